@@ -1,3 +1,4 @@
+import FoundationEssentials
 import Glibc
 
 /// Makes the disk fail under an open file: its descriptor is pointed at a device with the wanted fault,
@@ -27,7 +28,9 @@ struct DescriptorFault {
     }
 
     private static func descriptor(of path: String) -> Int32? {
-        for candidate in Int32(0)..<1_024 {
+        // Tests that run beside this one may hold thousands.
+        let open = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")) ?? []
+        for candidate in open.compactMap({ Int32($0) }).sorted() {
             var target = [CChar](repeating: 0, count: 4_096)
             let count = unsafe readlink("/proc/self/fd/\(candidate)", &target, target.count)
             guard count > 0 else { continue }
