@@ -14,7 +14,7 @@ extension ClusterTests {
                 var tokens: [String] = []
                 for number in 0..<60 { tokens.append(try await survivors[0].mint("victim \(number)", by: admin)) }
 
-                let watches = survivors.map { VerificationWatch(of: steady, on: $0) }
+                let watch = try await VerificationWatch(of: steady, on: survivors)
                 var acknowledged: [(token: String, index: Int64)] = []
                 var afterTheKill = 0
                 for (number, token) in tokens.enumerated() {
@@ -28,11 +28,7 @@ extension ClusterTests {
                 }
                 #expect(afterTheKill == 40, "writes resume by themselves")
 
-                for watch in watches {
-                    let (asked, failures) = await watch.stop()
-                    #expect(asked > 20, "the watch must have watched")
-                    #expect(failures.isEmpty, "\(failures.prefix(3))")
-                }
+                #expect(try await watch.stop() == [])
                 try await expectRefused(acknowledged, on: survivors)
                 try await cluster.start(leader)
                 try await expectRefused(acknowledged, on: [leader])
@@ -123,30 +119,5 @@ extension ClusterTests {
                 }
             }
         }
-    }
-}
-
-/// Verifies one good token on one member, again and again, as a proxy would, and remembers every answer but yes.
-struct VerificationWatch {
-    private let task: Task<(asked: Int, failures: [String]), Never>
-
-    init(of token: String, on member: Member) {
-        task = Task {
-            var asked = 0
-            var failures: [String] = []
-            while !Task.isCancelled {
-                asked += 1
-                guard let answer = try? await member.call("GET", "/auth/verify", token: token) else { continue }
-                if answer.status != 200, !Task.isCancelled { failures.append("\(member.name): \(answer.summary)") }
-                // So as not to take the processor from those who are watched.
-                try? await Task.sleep(for: .milliseconds(10))
-            }
-            return (asked, failures)
-        }
-    }
-
-    func stop() async -> (asked: Int, failures: [String]) {
-        task.cancel()
-        return await task.value
     }
 }

@@ -73,17 +73,13 @@ extension ClusterTests {
                 let token = try await members[4].mint("steady", by: admin)
                 try await cluster.awaitVoters(3, accordingTo: members[0])
                 let leader = try await cluster.leader(accordingTo: members[4], of: members)
-                let watches = members[3...].map { VerificationWatch(of: token, on: $0) }
+                let watch = try await VerificationWatch(of: token, on: Array(members[3...]))
                 try await cluster.kill(leader)
                 let other = try await members[4].mint("other", by: admin)
                 _ = try await eventually("changes go on through a replica") {
                     try await members[4].revoke(other, by: admin)
                 }
-                for watch in watches {
-                    let (asked, failures) = await watch.stop()
-                    #expect(asked > 20, "the watch must have watched")
-                    #expect(failures.isEmpty, "\(failures.prefix(3))")
-                }
+                #expect(try await watch.stop() == [])
             }
         }
 

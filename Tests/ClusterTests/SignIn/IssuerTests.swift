@@ -95,11 +95,9 @@ extension ClusterTests {
 
                 try await issuer.publish("two", "three")
                 let third = try await issuer.token(kid: "three")
-                let began = ContinuousClock.now
                 _ = try await eventually("the third key is known", within: .seconds(35)) {
                     try await Self.status(follower, third) == 200 ? true : nil
                 }
-                #expect(ContinuousClock.now - began < .seconds(35))
                 for member in members {
                     _ = try await eventually("\(member.name) refuses the first key", within: .seconds(20)) {
                         try await Self.status(member, old) == 401 ? true : nil
