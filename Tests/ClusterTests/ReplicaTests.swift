@@ -83,6 +83,28 @@ extension ClusterTests {
             }
         }
 
+        @Test("a machine joins a cluster whose long log begins with members that are all gone")
+        func founderGone() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let founder = await cluster[0]
+                // More entries than the appends hold that are under way to a joiner at once.
+                let filled = try await Command.run(
+                    "curl",
+                    [
+                        "--silent", "--fail", "--parallel", "--unix-socket", founder.socket, "--json",
+                        #"{"token_id":"again"}"#, "http://localhost/1.0/revocations#[1-3000]",
+                    ])
+                try #require(filled.exitCode == 0, "\(filled.errorOutput)")
+                let heir = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: founder))
+                try await cluster.awaitVoters(2, accordingTo: heir)
+                let removed = try await heir.operate("cluster", "remove", "m1", "--yes")
+                try #require(removed.exitCode == 0, "\(removed.transcript)")
+                let late = try await cluster.join("m3", with: cluster.joinToken(for: "m3", madeOn: heir))
+                let status = try await late.callLocally("GET", "/1.0/cluster/status").metadata
+                #expect(status["applied_index"]?.integerValue ?? 0 > 3_000)
+            }
+        }
+
         @Test("a replica that was away while all voters were replaced finds the new ones through another replica")
         func votersReplaced() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in

@@ -24,7 +24,8 @@ extension Node {
     /// Whom this member dials. One that is looking for the cluster dials those as well who may know where it is.
     var neighbours: [MemberFile.Peer] {
         guard isReplica else { return knownPeers }
-        return ownPeers.filter { votes($0.id) || $0.id == core.leader || guides.contains($0.id) } + introduced
+        let others = guides.union(peersOfJoin(beyond: state).map(\.id))
+        return ownPeers.filter { votes($0.id) || $0.id == core.leader || others.contains($0.id) } + introduced
     }
 
     /// Whom a member that joins is told of until it has the state: it begins as a replica.

@@ -14,15 +14,21 @@ extension Node {
 
     /// Those whom this member knows by itself.
     var ownPeers: [MemberFile.Peer] {
-        guard state.cluster != nil else { return bootstrapPeers }
-        return state.members.values.filter { $0.id != identity.id }.map(MemberFile.Peer.init)
+        let told = peersOfJoin(beyond: state)
+        let left = Set(told.map(\.id) + [identity.id])
+        return told + state.members.values.filter { !left.contains($0.id) }.map(MemberFile.Peer.init)
+    }
+
+    /// Until a joiner has read the log as far as its own join, its state names the members of former times, who may all be gone.
+    nonisolated func peersOfJoin(beyond state: TrustState) -> [MemberFile.Peer] {
+        state.members[identity.id] == nil && state.removedMembers[identity.id] == nil ? bootstrapPeers : []
     }
 
     /// From any thread, by the current view. A removed member's key is known too: it is told so, and nothing else.
     nonisolated func isKnownPeerKey(_ key: [UInt8]) -> Bool {
         if introducedKeys.withLock({ $0.contains(key) }) { return true }
         let state = box.view.state
-        guard state.cluster != nil else { return bootstrapPeers.contains { $0.publicKey == key } }
+        if peersOfJoin(beyond: state).contains(where: { $0.publicKey == key }) { return true }
         return state.member(publicKey: key).map { $0.id != identity.id } ?? (state.removedMember(publicKey: key) != nil)
     }
 
