@@ -1648,6 +1648,16 @@ paths:
                 server_name:
                   type: string
                   description: "The name the new member will have."
+                verifier:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "It only checks tokens: it gets no secret of the cluster, and can change nothing."
+                replicas:
+                  type:
+                    - integer
+                    - "null"
+                  description: "So many machines may use the token, 1 to 1024. They never vote, and are named server_name-ID."
               additionalProperties: true
               required:
                 - server_name

@@ -27,7 +27,7 @@ package struct ClusterStatus: Equatable, Sendable {
 }
 
 package struct MemberStatus: Equatable, Sendable {
-    package enum Role: String, Sendable { case voter, replica }
+    package enum Role: String, Sendable { case voter, replica, verifier }
     package enum State: String, Sendable { case online, offline }
 
     package let id: MemberID

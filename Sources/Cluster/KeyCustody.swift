@@ -7,7 +7,7 @@ import Synchronization
 import Tokens
 import TrustStore
 
-/// The cluster's data key, held in memory by every member: seals what the replicated state must not
+/// The cluster's data key, held in memory by every member but verifiers: seals what the replicated state must not
 /// show and opens it again. Each seal names what it is for, so that one secret cannot be passed off as another.
 ///
 /// The key can be rotated (docs/architecture.md, "Identity and secrets"). What is sealed begins with the id of its key, which is empty for the first.
@@ -181,7 +181,7 @@ extension KeyCustody {
             return try resealed(sealed, .authorityKey)
         }
         var members: [RotateDataKey.Resealed] = []
-        for member in state.members.values.sorted(by: { $0.id < $1.id }) {
+        for member in state.keyHolders {
             let envelope = try KeyEnvelope.seal(
                 bytes, to: PublicKey(spki: member.publicKey), context: Self.envelopeContext(clusterID, member.id))
             members.append(RotateDataKey.Resealed(member.id.description, envelope))

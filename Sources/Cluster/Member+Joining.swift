@@ -9,25 +9,26 @@ package struct JoinTokenGrant: Equatable, Sendable {
     package let id: String
     package let createdAt: Int64
     package let token: JoinToken
+    package let admission: Admission
 }
 
 extension Member {
-    /// Makes a token that admits one member of this name, once, through any member.
+    /// Makes a token that admits one member of this name, or replicas named after it, through any member.
     package func createJoinToken(
-        for name: String, by actor: TrustStore.Actor, requestID: RequestID? = nil
+        for name: String, admitting admission: Admission = Admission(), by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> JoinTokenGrant {
         let state = view.state
         guard let cluster = state.cluster else { throw .noLeader }
         let secret = Hex.encode(SecureRandom.bytes(JoinToken.secretBytes))
         let now = time.roughSeconds
-        let addresses = state.members.values.sorted { $0.name < $1.name }.flatMap(\.addresses)
         let token = JoinToken(
             serverName: name, fingerprint: cluster.joinFingerprint,
-            addresses: JoinToken.fitting(addresses), secret: secret, expiresAt: now + cluster.settings.joinTokenSeconds)
+            addresses: JoinToken.fitting(state.joinAddresses), secret: secret, expiresAt: now + cluster.settings.joinTokenSeconds,
+            isForVerifiers: admission.isForVerifiers)
         let id = JoinSecret.tokenID(of: secret)
         let new = AddJoinToken(
             id: id, memberName: name, secretHash: JoinSecret.hash(of: secret), expiresAt: token.expiresAt,
-            sealedSecret: node.identity.custody.sealToken(secret, for: .joinToken(id: id), in: state))
+            sealedSecret: node.identity.custody.sealToken(secret, for: .joinToken(id: id), in: state), admission: admission)
         let committed = try await propose(new, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == id else {
@@ -36,7 +37,7 @@ extension Member {
                     .requestReused,
                     "a join token was already made for this Idempotency-Key; look it up (credence cluster list-tokens), or ask with another key"))
         }
-        return JoinTokenGrant(id: committed.result.id, createdAt: now, token: token)
+        return JoinTokenGrant(id: committed.result.id, createdAt: now, token: token, admission: admission)
     }
 
     /// Nil for a token of the first version, or from before the cluster's encryption key was rotated.
@@ -54,7 +55,7 @@ extension Member {
         guard state.isJoinTokenKnown(tokenID), let cluster = state.cluster else {
             throw .refused(CommandRefusal(.joinTokenUnknown, "No matching cluster join operation found"))
         }
-        let candidate = try admit(request, cluster: cluster)
+        let candidate = try admit(request, by: state.joinTokens[tokenID], cluster: cluster)
         if let member = state.members[request.memberID] {
             guard member.publicKey == candidate.publicKey else {
                 throw .refused(CommandRefusal(.joinTokenUsed, "the join token was used by another machine; make a new one"))
@@ -70,12 +71,14 @@ extension Member {
         }
         _ = try await propose(
             JoinMember(tokenID: tokenID, secretHash: JoinSecret.hash(of: request.secret), member: candidate),
-            by: TrustStore.Actor(id: request.serverName, method: "join", address: address))
+            by: TrustStore.Actor(id: candidate.name, method: "join", address: address))
         return try response(to: request, cluster: cluster, tokenID: tokenID, tellers: await node.firstPeers)
     }
 
     /// Signs the joiner's key with the cluster CA.
-    private func admit(_ request: JoinRequest, cluster: ClusterRecord) throws(ProposeError) -> NewMember {
+    ///
+    /// - Parameter token: nil once it is used up; the log then adds nobody.
+    private func admit(_ request: JoinRequest, by token: JoinTokenRecord?, cluster: ClusterRecord) throws(ProposeError) -> NewMember {
         let signed: CertificateRequest
         do {
             signed = try CertificateRequest(der: request.certificateRequest)
@@ -87,9 +90,12 @@ extension Member {
                 pkcs8: node.identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
             let certificate = try Founding.makeMemberCertificate(
                 signed.publicKey, clusterID: cluster.id, member: request.memberID,
-                authority: Certificate(der: cluster.caCertificate), authorityKey, now: time.roughSeconds)
+                authority: Certificate(der: cluster.caCertificate), authorityKey, now: time.roughSeconds,
+                // What the log refuses stands in it all the same, where verifiers read it.
+                isVerifier: token?.admission.isForVerifiers ?? true)
+            let name = token.flatMap { $0.memberName == request.serverName ? $0.name(of: request.memberID) : nil }
             return NewMember(
-                id: request.memberID, name: request.serverName, addresses: request.addresses,
+                id: request.memberID, name: name ?? request.serverName, addresses: request.addresses,
                 publicKey: signed.publicKey.spki, certificate: certificate.der, featureLevel: request.featureLevel)
         } catch {
             throw .keyUnavailable("the member certificate could not be issued: \(error)")
@@ -107,7 +113,7 @@ extension Member {
         let peers = state.members.values.filter { $0.id != member.id && tellers.contains($0.id) }.sorted { $0.name < $1.name }
         return JoinResponse(
             clusterID: cluster.id, certificate: member.certificate, caCertificate: cluster.caCertificate,
-            peers: peers.map(MemberFile.Peer.init), dataKey: node.identity.custody.shared)
+            peers: peers.map(MemberFile.Peer.init), dataKey: member.isVerifier ? nil : node.identity.custody.shared)
     }
 }
 

@@ -1,4 +1,5 @@
 import EventLoop
+import JOSE
 package import Logging
 import TrustStore
 
@@ -29,6 +30,13 @@ extension Member {
             start.loop.shutdown()
             throw error
         }
+    }
+
+    /// Whether a start with these options is a verifier's. What cannot be read is for the start to complain of.
+    package static func startsAsVerifier(_ options: MemberOptions) -> Bool {
+        if let token = options.joinToken { return (try? JoinToken(text: token))?.isForVerifiers ?? false }
+        let bytes = try? PrivateFile.read(options.dataDirectory + "/member.json", bytesMax: MemberFile.bytesMax)
+        return bytes.flatMap { try? MemberFile(JSON(parsing: $0)) }?.isVerifier ?? false
     }
 
     private static func check(_ options: MemberOptions) throws(StartError) {

@@ -48,6 +48,7 @@ package final class Member: Sendable {
     /// As the cluster knows it now; a member that waits for its first entries goes by the name it joined with.
     package var name: String { view.state.members[id]?.name ?? node.identity.name }
     package var clusterID: String { node.identity.clusterID }
+    package var isVerifier: Bool { node.identity.isVerifier }
 
     // MARK: - Reading
 

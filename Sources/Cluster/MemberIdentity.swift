@@ -2,6 +2,7 @@ import Crypto
 import Raft
 import Synchronization
 import TLS
+import Tokens
 import TrustStore
 
 /// Who this member is, and the secrets by which it proves it. Made at the start; only the certificate is ever renewed.
@@ -12,17 +13,28 @@ final class MemberIdentity: Sendable {
     /// Written by the cluster loop when its record has a newer one, read by whoever opens a connection.
     private let currentCertificate: Mutex<Certificate>
     let key: PrivateKey
+    /// A verifier's has a key of its own making, which opens nothing.
     let custody: KeyCustody
+    let isVerifier: Bool
 
+    /// - Parameter dataKey: nil for a verifier.
     init(
-        id: MemberID, name: String, clusterID: String, certificate: Certificate, key: PrivateKey, dataKey: SecretBytes
+        id: MemberID, name: String, clusterID: String, certificate: Certificate, key: PrivateKey, dataKey: SecretBytes?
     ) {
         self.id = id
         self.name = name
         self.clusterID = clusterID
         currentCertificate = Mutex(certificate)
         self.key = key
-        custody = KeyCustody(dataKey: dataKey, clusterID: clusterID)
+        custody = KeyCustody(dataKey: dataKey ?? SecretBytes(count: AESGCM.keyByteCount), clusterID: clusterID)
+        isVerifier = dataKey == nil
+    }
+
+    /// The keys of a whole state, as far as this member can have them.
+    func ring(of state: TrustState) -> KeyRing {
+        var ring = custody.ring(of: state)
+        ring.hasSecrets = !isVerifier
+        return ring
     }
 
     /// Whether the data key is another one now; see `KeyCustody.follow`.

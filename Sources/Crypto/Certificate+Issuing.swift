@@ -84,6 +84,8 @@ extension Certificate {
                 switch usage {
                 case .serverAuth: "serverAuth"
                 case .clientAuth: "clientAuth"
+                // A certificate without any purpose has all. This one is obsolete, and every parser knows it.
+                case .pinnedOnly: "ipsecEndSystem"
                 }
             }
             try add(NID_ext_key_usage, names.sorted().joined(separator: ","), issuer)

@@ -1,6 +1,10 @@
 /// What a certificate to be issued says, besides its key and issuer.
 package struct CertificateTemplate: Sendable {
-    package enum Usage: Hashable, Sendable { case serverAuth, clientAuth }
+    package enum Usage: Hashable, Sendable {
+        case serverAuth, clientAuth
+        /// For those who pin its key. Who goes by its CA takes it neither for a server nor for a client.
+        case pinnedOnly
+    }
 
     package var commonName: String
     /// 16 bytes, best random: a positive number that is unique per issuer.

@@ -23,7 +23,7 @@ package struct Keystore: Sendable {
     /// PKCS #8.
     package let memberKey: SecretBytes
     /// Nil while a join has not been answered: the key exists before, so that a repeated join is
-    /// recognised by it.
+    /// recognised by it. A verifier never has one.
     package let membership: Membership?
 
     package static func exists(path: String) -> Bool {

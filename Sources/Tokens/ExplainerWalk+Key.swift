@@ -28,6 +28,12 @@ extension ExplainerWalk {
             tellKey(signer, jws, algorithm)
             checkSignature(jws, key, of: signer)
             return signer
+        } catch .secretRequired {
+            fail(
+                .key, .secretRequired, "\(algorithm.rawValue) is checked with a secret, and a verifier holds none",
+                hint: "ask a member that is no verifier, or have tokens signed by a key pair: credence key default ES256")
+            skip(.signature, "there is no key to check it with")
+            return nil
         } catch {
             switch asked {
             case .cluster:

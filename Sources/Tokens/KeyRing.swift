@@ -42,6 +42,9 @@ package struct KeyRing: Sendable {
     /// Of the state it follows.
     package private(set) var authorities = AuthoritySet.empty
 
+    /// False on a verifier, which is not meant to have any.
+    package var hasSecrets = true
+
     package init() {}
 
     package var count: Int { keys.count }
@@ -118,6 +121,7 @@ package struct KeyRing: Sendable {
         unsealImported: (ImportedKeyRecord) -> SecretBytes?
     ) -> KeyRing {
         var ring = KeyRing()
+        ring.hasSecrets = hasSecrets
         ring.trusted = trusted
         ring.authorities = authorities
         ring.issuers = issuers

@@ -27,6 +27,8 @@ package enum RejectionReason: String, Error, Sendable, CaseIterable {
     case memberStale = "member_stale"
     /// The member does not know the time, or the log's differs from it, and the verdict depends on it.
     case clockUnsure = "clock_unsure"
+    /// Only a secret can check it, and this member does not hold that: it is a verifier.
+    case secretRequired = "secret_required"
 }
 
 extension RejectionReason {
@@ -34,7 +36,7 @@ extension RejectionReason {
     /// And what says nothing of the token: a good one must not be thrown away over it.
     package var isDisclosable: Bool {
         switch self {
-        case .malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure: true
+        case .malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure, .secretRequired: true
         case .unknownKey, .keyRetired, .algorithmMismatch, .badSignature, .missingClaim, .unknownCertificate, .unknownClient,
             .certificateExpired, .certificateRevoked, .crlOverdue, .tokenRevoked, .subjectRevoked, .issuerMismatch,
             .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch:
@@ -43,12 +45,12 @@ extension RejectionReason {
     }
 
     /// Whether the member cannot tell, whatever the token is like.
-    package var isOfMember: Bool { self == .memberStale || self == .clockUnsure }
+    package var isOfMember: Bool { self == .memberStale || self == .clockUnsure || self == .secretRequired }
 
     /// Whether another time could lead to another verdict.
     package var dependsOnTime: Bool {
         switch self {
-        case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked: false
+        case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired: false
         case .unknownKey, .keyRetired, .expired, .notYetValid, .unknownCertificate, .unknownClient, .certificateExpired, .certificateRevoked, .crlOverdue,
             .subjectRevoked, .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .memberStale, .clockUnsure:
             true

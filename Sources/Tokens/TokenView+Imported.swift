@@ -17,6 +17,7 @@ extension TokenView {
     func importedKey(
         of signature: Span<UInt8>, over signed: Span<UInt8>
     ) throws(RejectionReason) -> ImportedTokenKey {
+        guard keys.hasSecrets || state.importedKeys.isEmpty else { throw .secretRequired }
         let candidates = keys.importedKeys(in: state)
         for key in candidates where key.verification.isValidSignature(signature, for: signed) { return key }
         // A key that could not be unsealed here may be the one: then nothing is known about the signature.

@@ -12,7 +12,7 @@ package struct TrustState: Sendable, Equatable {
     /// The highest level whose commands this binary can apply. Members tell each other.
     ///
     /// 1: 41cbdf6. 2: what trust that was taken away leaves behind, and how it was renewed; clients with a secret; an issuer that can change;
-    /// tokens of other issuers.
+    /// tokens of other issuers; verifiers, and join tokens for several.
     package static let featureLevel: Int64 = 2
 
     /// For so long a token must be over before its revocation may be forgotten.
@@ -72,6 +72,14 @@ package struct TrustState: Sendable, Equatable {
 
     /// The answer a request got, while it is remembered.
     package func outcome(of requestID: RequestID) -> CommandOutcome? { requests[requestID]?.outcome }
+
+    /// The members that have the data key, by id.
+    package var keyHolders: [MemberRecord] { members.values.filter { !$0.isVerifier }.sorted { $0.id < $1.id } }
+
+    /// For join tokens, which may lack room for all: replicas come and go, so they are last.
+    package var joinAddresses: [String] {
+        members.values.sorted { ($0.role == .replica ? 1 : 0, $0.name) < ($1.role == .replica ? 1 : 0, $1.name) }.flatMap(\.addresses)
+    }
 
     package func member(named name: String) -> MemberRecord? {
         members.values.first { $0.name == name }

@@ -296,11 +296,12 @@ extension ClusterCommand {
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
             let before = try await ClusterCommand.members(remote)
-            guard before.contains(where: { $0["name"]?.stringValue == name }) else {
+            guard let member = before.first(where: { $0["name"]?.stringValue == name }) else {
                 throw .refused("Cluster member not found; see `credence cluster list`")
             }
             if !yes { try Terminal.confirm("Remove \(name) from the cluster? Its data directory is of no use afterwards.") }
             _ = try await remote.delete(ClusterCommand.path(name))
+            guard member["role"] != "verifier" else { return Terminal.error("\(name) is removed. It held none of the cluster's keys") }
             Terminal.error("\(name) is removed. Its disk still holds the cluster's keys: if that machine is not in your hands, `credence cluster rotate-encryption-key`, `credence key rotate` and `credence revoke key`")
             // The member that answered may be the one that is gone.
             guard let members = try? await ClusterCommand.members(remote) else { return }
@@ -348,19 +349,35 @@ extension ClusterCommand {
             abstract: "Make a join token for a new member. Prints it on standard output, and nothing else there.")
 
         @Argument(help: "The name the new member will have.") var name: String
+        @Flag(help: "It only checks tokens, for services on its machine: it gets no secret of the cluster, and can change nothing.")
+        var verifier = false
+        @Option(help: "So many machines may use the token. They never vote, and are named NAME-ID.") var replicas: Int64?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let operation = try await connection.remote().post("/1.0/cluster/members", ["server_name": .string(name)])
-            let token = try Self.joinToken(of: operation)
+            let token = try Self.joinToken(of: try await operation(connection.remote()))
             let expiresAt = RFC3339.text(token.expiresAt)
             let shown: JSON = [
                 "name": .string(token.serverName), "token": .string(token.text), "expires_at": .string(expiresAt),
             ]
             if let text = connection.format.text(of: shown) { return Terminal.out(text) }
-            Terminal.error("for \(name), once, until \(expiresAt): credence serve --join TOKEN")
+            let whom = replicas.map { "up to \($0) named \(name)-ID" } ?? "\(name), once"
+            Terminal.error("for \(whom), until \(expiresAt): credence serve --join TOKEN\(verifier ? " --listen-loopback PORT" : "")")
             Terminal.out(token.text)
-            if let advice = await Self.advice(connection) { Terminal.error(advice) }
+            if !verifier, let advice = await Self.advice(connection) { Terminal.error(advice) }
+        }
+
+        /// An older member ignores fields that it does not know, and its token would hand a verifier all keys.
+        private func operation(_ remote: Remote) async throws(CommandFailure) -> JSON {
+            var body: JSONObject = ["server_name": .string(name)]
+            if verifier { body["verifier"] = true }
+            body["replicas"] = replicas.map(JSON.integer)
+            let operation = try await remote.post("/1.0/cluster/members", body)
+            guard ["verifier", "replicas"].allSatisfy({ operation["metadata"]?[$0] == body[$0] }) else {
+                _ = try? await remote.delete("/1.0/operations/\(PercentEncoding.encode(operation["id"]?.stringValue ?? ""))")
+                throw .refused("this member's version knows neither --verifier nor --replicas; upgrade all members first")
+            }
+            return operation
         }
 
         /// Members join without it; clients that check the name of whom they talk to do not.
@@ -381,7 +398,8 @@ extension ClusterCommand {
                 let expiresAt = metadata?["expiresAt"]?.stringValue.flatMap({ RFC3339.seconds($0) })
             else { throw .refused("the member answered with an operation that is no join token; do the versions differ?") }
             return JoinToken(
-                serverName: name, fingerprint: fingerprint, addresses: addresses, secret: secret, expiresAt: expiresAt)
+                serverName: name, fingerprint: fingerprint, addresses: addresses, secret: secret, expiresAt: expiresAt,
+                isForVerifiers: metadata?["verifier"] == true)
         }
     }
 
@@ -405,7 +423,8 @@ extension ClusterCommand {
                 .array(operations),
                 columns: [
                     .init("NAME") { $0["metadata"]?["serverName"] }, .init("ID", "id"),
-                    .init("EXPIRES") { $0["metadata"]?["expiresAt"] },
+                    .init("EXPIRES") { $0["metadata"]?["expiresAt"] }, .init("USES LEFT") { $0["metadata"]?["replicas"] ?? 1 },
+                    .init("VERIFIER") { $0["metadata"]?["verifier"] ?? false },
                 ])
         }
 

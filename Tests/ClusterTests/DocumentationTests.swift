@@ -12,7 +12,8 @@ extension ClusterTests {
             defer { if ProcessInfo.processInfo.environment["CREDENCE_KEEP_TEST_DATA"] == nil { try? Files.remove(folder) } }
             let python = await Python.hasPyJWT
             let machines = DocumentedMachines(
-                folder: folder, ports: (shared: try await FreePorts.take(), laptop: try await FreePorts.take()), modules: python ? ["jwt"] : [])
+                folder: folder, ports: (shared: try await FreePorts.take(), laptop: try await FreePorts.take()),
+                loopbackPort: try await FreePorts.take(), modules: python ? ["jwt"] : [])
             let pages = try DocumentationPage.executable
             #expect(pages.flatMap(\.boxes).count { $0.machine != nil } > 40, "the boxes are still found")
             try Files.write(machines.script(of: pages), to: "\(folder)/script")
@@ -27,7 +28,7 @@ extension ClusterTests {
             let folder = "/tmp/credence-test-\(UInt32.random(in: .min ... .max))"
             try Files.makeDirectory(folder)
             defer { try? Files.remove(folder) }
-            let machines = DocumentedMachines(folder: folder, ports: (1, 2), modules: [])
+            let machines = DocumentedMachines(folder: folder, ports: (1, 2), loopbackPort: 3, modules: [])
             for (box, isGood) in [("```sh run m1\nfalse\ntrue\n```", false), ("```sh run m1 exit=4\ntrue\n```", false), ("```sh run m1 exit=1\nfalse\n```", true)] {
                 let page = DocumentationPage(path: "docs/x.md", text: box)
                 try Files.write(machines.script(of: [page]), to: "\(folder)/script")

@@ -61,6 +61,23 @@ extension ClusterTests {
             }
         }
 
+        @Test(
+            "a verifier takes a member's place behind nginx, and closes the pages when all members are gone",
+            .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
+        func nginxAsksVerifier() async throws {
+            try await withGuardedPages(.nginx, byVerifier: true) { pages in
+                let token = try await pages.goodToken()
+                try await expectPasses(token, pages)
+                try await expectRefusals(.nginx, pages)
+                try await pages.cluster.kill(pages.cluster[0])
+                let status = try await eventually("the page is closed") {
+                    let status = try await pages.ask(token).status
+                    return status == 200 ? nil : status
+                }
+                #expect(status == 503)
+            }
+        }
+
         @Test("a proxy of HTTP/1.0, as nginx is unless told otherwise, gets its answer and the end of the connection")
         func http10() async throws {
             let loopback = try await FreePorts.take()

@@ -256,6 +256,7 @@ enum Fixtures {
         RemoveIssuer(name: "github"),
         Revoke(.issuer("github", before: 5), reason: "leak"),
         Revoke(.session("08a5", issuer: "github"), reason: nil),
+        AddJoinToken(id: "t2", memberName: "web", secretHash: secretHash(2), expiresAt: startSeconds + hour, admission: Admission(isForVerifiers: true, replicas: 50)),
     ]
 }
 

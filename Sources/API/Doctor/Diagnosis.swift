@@ -379,7 +379,7 @@ package struct Diagnosis: Sendable {
         return members.compactMap { member in
             guard let name = member["name"]?.stringValue, let heard = member["hears"]?.arrayValue else { return nil }
             // Replicas keep to the voters.
-            let neighbours = members.filter { $0["role"] != "replica" || member["role"] != "replica" }.compactMap {
+            let neighbours = members.filter { $0["role"] == "voter" || member["role"] == "voter" }.compactMap {
                 $0["name"]?.stringValue
             }
             return hearing(name, silent: neighbours.filter { $0 != name && !heard.contains(.string($0)) })

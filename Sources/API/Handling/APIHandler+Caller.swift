@@ -136,5 +136,11 @@ extension Problem {
     static let clockUnsure = Problem.unavailable("clock_unsure: this member does not know the time; ask another member")
 
     /// - Parameter reason: one that says nothing of the token.
-    init(ofMember reason: RejectionReason) { self = reason == .clockUnsure ? .clockUnsure : .memberStale }
+    init(ofMember reason: RejectionReason) {
+        switch reason {
+        case .clockUnsure: self = .clockUnsure
+        case .secretRequired: self = .unavailable("secret_required: only a secret can check this token, and a verifier holds none; ask another member")
+        default: self = .memberStale
+        }
+    }
 }

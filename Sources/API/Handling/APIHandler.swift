@@ -87,7 +87,8 @@ struct Call: Sendable {
 extension APIHandler {
     private func parse(_ request: IncomingRequest, _ label: RequestLabel) throws(Problem) -> Call {
         let head = request.head
-        let route = try table.route(head.method, path: try segments(head), inClear: request.connection.isClear)
+        let route = try table.route(head.method, path: try segments(head), inClear: request.connection.isClear && !member.isVerifier)
+        if member.isVerifier, !VerifierRoutes.has(route.endpoint, inClear: request.connection.isClear) { throw VerifierRoutes.refusal }
         if PageOfAnotherSite.sent(request), !route.endpoint.isPublicDocument {
             throw Problem(.forbidden, "not authorized: sent by a page of another site")
         }

@@ -18,7 +18,7 @@ enum ClusterEndpoints {
         },
         .post("/1.0/cluster/members", joinTokenDocument, reading: JoinTokenRequest.init) {
             (exchange, request) async throws(Problem) in
-            let grant = try await exchange.createJoinToken(for: request.serverName)
+            let grant = try await exchange.createJoinToken(for: request.serverName, request.admission)
             let operation = TokenOperation(grant, location: exchange.member.name)
             return .operation(operation.json, at: operation.url)
         },
@@ -52,7 +52,11 @@ enum ClusterEndpoints {
 
     private static let joinTokenDocument = EndpointDocument(
         summary: "Make a join token for a new member, as an operation of class token",
-        body: [.required("server_name", .string, "The name the new member will have.")],
+        body: [
+            .required("server_name", .string, "The name the new member will have."),
+            .optional("verifier", .boolean, "It only checks tokens: it gets no secret of the cluster, and can change nothing."),
+            .optional("replicas", .integer, "So many machines may use the token, 1 to \(StateLimits.membersMax). They never vote, and are named server_name-ID."),
+        ],
         unknownMembers: .ignored, statuses: [202])
 
     private static let leaderDocument = EndpointDocument(
@@ -87,14 +91,18 @@ struct HealRequest {
 
 struct JoinTokenRequest {
     let serverName: String
+    let admission: Admission
 
     init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
         serverName = try reader.string("server_name", min: 1)
+        admission = Admission(
+            isForVerifiers: try reader.optionalBool("verifier") ?? false,
+            replicas: try reader.optionalInteger("replicas", in: Admission.replicasRange))
     }
 }
 
 extension Exchange {
-    fileprivate func createJoinToken(for name: String) async throws(Problem) -> JoinTokenGrant {
+    fileprivate func createJoinToken(for name: String, _ admission: Admission) async throws(Problem) -> JoinTokenGrant {
         // Apply checks these again; here they answer at once, and on a member without a leader too.
         guard MemberName.isValid(name) else {
             throw .badRequest(
@@ -106,7 +114,7 @@ extension Exchange {
         }
         let requestID = try requestID
         do throws(ProposeError) {
-            return try await member.createJoinToken(for: name, by: actor, requestID: requestID)
+            return try await member.createJoinToken(for: name, admitting: admission, by: actor, requestID: requestID)
         } catch {
             throw Problem(error)
         }

@@ -12,9 +12,9 @@ struct MemberDescription {
 
     var json: JSON {
         var object: JSONObject = [
-            "server_name": .string(record.name), "url": .string("https://\(record.addresses.first ?? "")"),
+            "server_name": .string(record.name), "url": .string(record.addresses.first.map { "https://\($0)" } ?? ""),
             "database": .bool(isVoter), "status": .string(isOnline ? "Online" : "Offline"),
-            "message": .string(message), "architecture": .string(Build.architecture),
+            "message": .string(message), "architecture": .string(Build.architecture), "verifier": .bool(record.isVerifier),
         ]
         for member in changeableMembers { object[member.0] = member.1 }
         return .object(object)
@@ -42,7 +42,7 @@ struct MemberDescription {
         if isOnline, let age = own?.ageMilliseconds, age > UInt64(clamping: stalenessMax) {
             return "Refuses tokens and changes: out of touch with the majority for \(age / 1000)s"
         }
-        if isOnline { return "Fully operational" }
+        if isOnline { return record.isVerifier ? "Verifies tokens only" : "Fully operational" }
         guard let silence = own?.lastContactMilliseconds else { return "No heartbeat yet" }
         return "No heartbeat for \(silence / 1000)s"
     }

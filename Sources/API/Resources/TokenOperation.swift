@@ -21,7 +21,7 @@ struct TokenOperation {
         id = grant.id
         createdAt = grant.createdAt
         metadata = Self.join(
-            token.serverName, secret: token.secret, fingerprint: token.fingerprint, addresses: token.addresses, expiresAt: token.expiresAt)
+            token.serverName, grant.admission, secret: token.secret, fingerprint: token.fingerprint, addresses: token.addresses, expiresAt: token.expiresAt)
         self.location = location
     }
 
@@ -31,7 +31,7 @@ struct TokenOperation {
         id = record.id
         createdAt = record.createdAt
         let anchor = state.cluster?.joinFingerprint ?? ""
-        metadata = Self.join(record.memberName, secret: secret ?? "", fingerprint: anchor, addresses: addresses, expiresAt: record.expiresAt)
+        metadata = Self.join(record.memberName, record.admission, secret: secret ?? "", fingerprint: anchor, addresses: addresses, expiresAt: record.expiresAt)
         self.location = location
     }
 
@@ -57,12 +57,15 @@ struct TokenOperation {
     }
 
     private static func join(
-        _ name: String, secret: String, fingerprint: String, addresses: [String], expiresAt: Int64
+        _ name: String, _ admission: Admission, secret: String, fingerprint: String, addresses: [String], expiresAt: Int64
     ) -> JSONObject {
-        [
+        var metadata: JSONObject = [
             "serverName": .string(name), "secret": .string(secret), "fingerprint": .string(fingerprint),
             "addresses": .strings(addresses), "expiresAt": .string(RFC3339.text(expiresAt)),
         ]
+        if admission.isForVerifiers { metadata["verifier"] = true }
+        metadata["replicas"] = admission.replicas.map(JSON.integer)
+        return metadata
     }
 
     /// The fingerprint is that of the certificate which every member shows to clients, since that is what they pin.

@@ -48,7 +48,7 @@ package final class CredenceServer: Sendable {
         let loops = try makeLoops(options.requestLoops)
         do throws(ServerError) {
             var addresses = try await ListenAddresses(options, on: loops[0])
-            try await addresses.probe(on: loops[0])
+            try await addresses.probe(on: loops[0], withTLS: !Member.startsAsVerifier(options.member))
             let endNotice = EndNotice()
             let started = try await startMember(options, logger) { endNotice.end(.halted($0)) }
             onStart(started)
@@ -114,7 +114,7 @@ package final class CredenceServer: Sendable {
                 Task { await http.endConnections(ofClients: fingerprints) }
             }
             settings.history.keep(member, settings.counters, on: loops[0])
-            let address = try await addresses.open(on: http, tls: member.serverTLS.context)
+            let address = try await addresses.open(on: http, tls: member.isVerifier ? nil : member.serverTLS.context)
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext(member.serverTLS.context)
             return CredenceServer(member, address, loops, http, logger, endNotice)

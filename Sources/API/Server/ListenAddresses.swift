@@ -47,8 +47,8 @@ struct ListenAddresses: Sendable {
     /// between loops, and would silently share them with a forgotten server as well.
     ///
     /// Where there is no IPv6, what can do without it does from here on.
-    mutating func probe(on loop: EventLoop) async throws(ServerError) {
-        if let failure = await Self.failure(on: tls, loop) {
+    mutating func probe(on loop: EventLoop, withTLS: Bool) async throws(ServerError) {
+        if withTLS, let failure = await Self.failure(on: tls, loop) {
             guard let other = Self.withoutIPv6(tls, failure) else { throw .listen(address: "\(tls)", failure) }
             if let failure = await Self.failure(on: other, loop) { throw .listen(address: "\(other)", failure) }
             tls = other
@@ -93,12 +93,14 @@ struct ListenAddresses: Sendable {
         }
     }
 
-    /// - Returns: where the TLS listener is.
-    func open(on server: HTTPServer, tls context: TLSContext) async throws(ServerError) -> SocketAddress {
-        let address = try await Self.listen(.tls(tls, context), "\(tls)", on: server)
-        _ = try await Self.listen(.unix(path: socketPath, mode: Self.socketMode), socketPath, on: server)
+    /// - Parameter context: nil for a verifier, which offers the network nothing.
+    /// - Returns: where the TLS listener is, or else the one that services use.
+    func open(on server: HTTPServer, tls context: TLSContext?) async throws(ServerError) -> SocketAddress {
+        var address = loopback.first
+        if let context { address = try await Self.listen(.tls(tls, context), "\(tls)", on: server) }
+        let socket = try await Self.listen(.unix(path: socketPath, mode: Self.socketMode), socketPath, on: server)
         for address in loopback { _ = try await Self.listen(.clear(address), "\(address)", on: server) }
-        return address
+        return address ?? socket
     }
 
     private static func listen(

@@ -136,7 +136,7 @@ extension APIHandler {
     private static func problem(_ reason: RejectionReason, _ expectation: Expectation) -> Problem {
         var problem: Problem
         switch reason {
-        case .memberStale, .clockUnsure:
+        case _ where reason.isOfMember:
             problem = Problem(ofMember: reason)
         case .insufficientScope:
             problem = .notAuthorized(.insufficientScope(needed: expectation.scope ?? ""), message: reason.rawValue)

@@ -47,7 +47,7 @@ struct RenewCertificates: Duty {
         let former = try Certificate(der: member.certificate)
         let certificate = try Founding.makeMemberCertificate(
             former.publicKey, clusterID: round.identity.clusterID, member: member.id, authority: authority, key,
-            now: round.time)
+            now: round.time, isVerifier: member.isVerifier)
         round.logger.notice(
             "renewing a member's certificate",
             metadata: ["member": "\(member.name)", "former_until": "\(former.notAfterAt)"])

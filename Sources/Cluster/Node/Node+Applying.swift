@@ -128,7 +128,7 @@ extension Node {
     /// A joiner has the data key of its time, and opens nothing of what was sealed before until it has read so far. After that
     /// it must.
     func sayIfSecretsStayClosed() {
-        guard let cluster = state.cluster, openServerKey(of: cluster) == nil else { return }
+        guard !identity.isVerifier, let cluster = state.cluster, openServerKey(of: cluster) == nil else { return }
         logger.error(
             "the cluster's encryption key cannot be opened here, so tokens of its keys are refused here until it can",
             metadata: ["applied": "\(appliedIndex)"])

@@ -54,7 +54,7 @@ extension Node {
         soughtAt = now
         concludeIntroductions()
         let heard = ownPeers.map(\.id).filter { member in
-            reports[member].map { now - $0.at < Self.offlineAfter } ?? false
+            !isVerifier(member) && reports[member].map { now - $0.at < Self.offlineAfter } ?? false
         }
         if isReplica { seekGuides(hearsSomebody: !heard.isEmpty, now: now) }
         let tellers = Array(heard.shuffled().prefix(Introductions.tellersMax))
@@ -70,7 +70,7 @@ extension Node {
         if hearsSomebody { return follow(guides: guides.union(named)) }
         if let guidesChosenAt, now - guidesChosenAt < Self.guidesPeriod { return }
         guidesChosenAt = now
-        follow(guides: Set(known.filter { !votes($0) }.shuffled().prefix(Introductions.tellersMax)))
+        follow(guides: Set(known.filter { !votes($0) && !isVerifier($0) }.shuffled().prefix(Introductions.tellersMax)))
     }
 
     private static let guidesPeriod: Duration = .seconds(5)

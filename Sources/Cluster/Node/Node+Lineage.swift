@@ -26,8 +26,9 @@ extension Node {
     /// The peer says too what it has seen of this member: if that is a later or another run, this one is the old copy, and
     /// stops before it acts on anything a peer sends. What nobody can have seen proves nothing, and must not shut this member
     /// out for good; but nothing is heard of who says so, so that this is right even if it should be true.
-    func objection(to hello: PeerHello) -> PeerConnection.Objection? {
-        switch Self.objection(for: PeerLineages.verdict(on: ownLineage, knowing: hello.known)) {
+    /// A verifier's word about this member counts for nothing.
+    func objection(to hello: PeerHello, ofVerifier isVerifier: Bool) -> PeerConnection.Objection? {
+        switch Self.objection(for: PeerLineages.verdict(on: ownLineage, knowing: isVerifier ? nil : hello.known)) {
         case nil: break
         case .fenced(let reason):
             fence(reason)

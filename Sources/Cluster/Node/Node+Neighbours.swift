@@ -15,6 +15,9 @@ extension Node {
 
     func votes(_ member: MemberID) -> Bool { core.configuration.isVoter(member) }
 
+    /// Nobody dials one: it is spoken to over the connections that it opens.
+    func isVerifier(_ member: MemberID) -> Bool { state.members[member]?.isVerifier ?? false }
+
     /// A member that keeps to the voters.
     var isReplica: Bool { isSparse && !votes(identity.id) }
 

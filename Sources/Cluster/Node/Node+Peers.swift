@@ -38,7 +38,7 @@ extension Node {
 
     func updateLinks() {
         followPace()
-        let wanted = Dictionary(neighbours.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+        let wanted = Dictionary(neighbours.filter { !isVerifier($0.id) }.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
         for (id, link) in links where wanted[id] != link.peer {
             if let same = wanted[id], same.publicKey == link.peer.publicKey {
                 link.moved(to: same)
@@ -107,20 +107,24 @@ extension Node {
         _ transport: any Transport, with peer: MemberFile.Peer, speaking peerProtocol: PeerProtocol, isDialled: Bool,
         onEnd: @escaping (String) -> Void
     ) -> PeerConnection {
-        PeerConnection(
+        // Once for the connection: it must not gain anything when its member's record goes.
+        let isVerifier = assumeIsolated { $0.isVerifier(peer.id) }
+        return PeerConnection(
             transport, with: peer.id, speaking: peerProtocol, isDialled: isDialled, clusterID: identity.clusterID,
             owner: PeerConnection.Owner(
                 greeting: { [unowned self] in assumeIsolated { $0.greeting(for: peer.id, peerProtocol) } },
-                objection: { [weak self] hello in self?.assumeIsolated { $0.objection(to: hello) } },
+                objection: { [weak self] hello in self?.assumeIsolated { $0.objection(to: hello, ofVerifier: isVerifier) } },
                 onHello: { [weak self] in
                     self?.assumeIsolated { node in
                         if !isDialled { node.links[peer.id]?.renew(now: .now()) }
                         node.met(peer.id)
                     }
                 },
-                onFrame: { [weak self] frame in self?.assumeIsolated { $0.received(frame, from: peer.id) } },
+                onFrame: { [weak self] frame in
+                    self?.assumeIsolated { isVerifier ? $0.received(frame, fromVerifier: peer.id) : $0.received(frame, from: peer.id) }
+                },
                 onGoodbye: { [weak self] reason in self?.assumeIsolated { $0.links[peer.id]?.dismissed(reason) } },
-                onFenced: { [weak self] reason in self?.assumeIsolated { $0.fence(reason) } }, onEnd: onEnd))
+                onFenced: { [weak self] reason in if !isVerifier { self?.assumeIsolated { $0.fence(reason) } } }, onEnd: onEnd))
     }
 
     private func greeting(for peer: MemberID, _ peerProtocol: PeerProtocol) -> [PeerFrame] {
@@ -128,7 +132,7 @@ extension Node {
             PeerHello(
                 clusterID: identity.clusterID, member: identity.id, featureLevel: UInt32(clamping: announcedFeatureLevel),
                 lineage: ownLineage, known: lineageFile.peers[peer]))
-        guard peerProtocol == .bothWays else { return [hello] }
+        guard peerProtocol == .bothWays, !identity.isVerifier else { return [hello] }
         return [hello, .reached(at: likelyAddresses)]
     }
 
@@ -189,6 +193,15 @@ extension Node {
         connection.start()
     }
 
+    private func received(_ frame: PeerFrame, fromVerifier member: MemberID) {
+        guard isVerifier(member) else { return }
+        switch VerifierFrame(frame, term: core.term) {
+        case .heard: received(frame, from: member)
+        case .wantsKeys(let issuer): _ = keyQuestion(for: issuer)
+        case .ignored: logger.debug("a verifier's frame is ignored", metadata: ["member": "\(name(of: member))"])
+        }
+    }
+
     private func received(_ frame: PeerFrame, from member: MemberID) {
         guard run == .running else { return }
         switch frame {
@@ -205,7 +218,10 @@ extension Node {
             reports[member] = ReceivedReport(report: report, at: .now(), wallClock: WallClock.nowMilliseconds())
             // Only now it is known what the member understands, the time above all, which it may wait for.
             if isFirst { self.report(to: member, now: .now()) }
-            clock.heard(wall: report.wallClockMilliseconds, time: report.clusterTimeMilliseconds, from: member, at: .now())
+            // A verifier dates nothing, and could put the time in doubt.
+            if !isVerifier(member) {
+                clock.heard(wall: report.wallClockMilliseconds, time: report.clusterTimeMilliseconds, from: member, at: .now())
+            }
             appliedTimes.applied(report.appliedIndex, by: member, at: .now(), time: clock.now(at: .now()))
             heardGrowth(of: member, to: report.lineageCounter)
             watchClock(of: member)

@@ -20,7 +20,7 @@ extension Node {
         healed()
         guard state.featureLevel <= TrustState.featureLevel else { return halt("\(CommandError.featureLevel(state.featureLevel))") }
         followDataKey()
-        keys = identity.custody.ring(of: state)
+        keys = identity.ring(of: state)
         let proven = FreshnessPoint(continuing: box.view.proven.instant)
         box.replace(MemberView(tokens: TokenView(state: state, keys: keys), index: appliedIndex, proven: proven))
         if !distrusted.isEmpty { onDistrust?(distrusted) }

@@ -34,7 +34,7 @@ extension Node {
         let sight = isSelf ? ownSight(now: now) : isOnline ? sights.told[member.id] ?? accounts.sights[member.id] : nil
         return MemberStatus(
             id: member.id, name: member.name,
-            role: core.configuration.isVoter(member.id) ? .voter : .replica,
+            role: core.configuration.isVoter(member.id) ? .voter : member.isVerifier ? .verifier : .replica,
             isLeader: core.leader == member.id, state: isOnline ? .online : .offline,
             appliedIndex: applied, snapshot: isSelf ? core.status.incomingSnapshot : core.status.peers.first { $0.id == member.id }?.snapshot,
             lag: applied.map { core.commitIndex.rawValue - min($0.rawValue, core.commitIndex.rawValue) },

@@ -181,12 +181,14 @@ struct Founding {
     /// Names the member by URI. Members recognise each other by the key, so its expiry never stops the log.
     static func makeMemberCertificate(
         _ key: PublicKey, clusterID: String, member: MemberID, authority: Certificate, _ authorityKey: PrivateKey,
-        now: Int64
+        now: Int64, isVerifier: Bool = false
     ) throws(CryptoError) -> Certificate {
         let template = CertificateTemplate(
             commonName: "credence member \(member.description.prefix(8))", notBeforeAt: beginning(issuedAt: now),
             notAfterAt: now + memberCertificateDays * secondsPerDay,
-            uriNames: ["credence://\(clusterID)/\(member)"], usages: [.serverAuth, .clientAuth])
+            uriNames: ["credence://\(clusterID)/\(member)"],
+            // A joiner shows its secret to any server that the CA has signed, and gets the data key for that secret.
+            usages: isVerifier ? [.pinnedOnly] : [.serverAuth, .clientAuth])
         return try Certificate.issue(template, publicKey: key, issuer: authority, key: authorityKey)
     }
 }

@@ -66,17 +66,18 @@ package struct JoinResponse: Sendable {
     package let certificate: [UInt8]
     package let caCertificate: [UInt8]
     package let peers: [MemberFile.Peer]
-    let dataKey: SecretBytes
+    /// Nil for a verifier.
+    let dataKey: SecretBytes?
 
     package var json: JSON {
         [
             "cluster_id": .string(clusterID), "certificate": .string(Base64URL.encode(certificate)),
             "ca_certificate": .string(Base64URL.encode(caCertificate)), "members": .array(peers.map(\.json)),
-            "data_key": .string(dataKey.withSpan { Base64URL.encode($0) }),
+            "data_key": dataKey.map { key in JSON.string(key.withSpan { Base64URL.encode($0) }) } ?? .null,
         ]
     }
 
-    init(clusterID: String, certificate: [UInt8], caCertificate: [UInt8], peers: [MemberFile.Peer], dataKey: SecretBytes) {
+    init(clusterID: String, certificate: [UInt8], caCertificate: [UInt8], peers: [MemberFile.Peer], dataKey: SecretBytes?) {
         self.clusterID = clusterID
         self.certificate = certificate
         self.caCertificate = caCertificate
@@ -90,9 +91,9 @@ package struct JoinResponse: Sendable {
         certificate = try reader.base64URL("certificate", maxBytes: 16 * 1024)
         caCertificate = try reader.base64URL("ca_certificate", maxBytes: 16 * 1024)
         peers = try MemberFile.Peer.list(from: &reader, "members")
-        let dataKey = try reader.base64URL("data_key", maxBytes: AESGCM.keyByteCount)
-        guard dataKey.count == AESGCM.keyByteCount else { throw reader.error("data_key", "has the wrong length") }
-        self.dataKey = SecretBytes(dataKey)
+        let dataKey = try reader.optionalBase64URL("data_key", maxBytes: AESGCM.keyByteCount)
+        guard dataKey == nil || dataKey?.count == AESGCM.keyByteCount else { throw reader.error("data_key", "has the wrong length") }
+        self.dataKey = dataKey.map { SecretBytes($0) }
         try reader.finish(unknown: .ignore)
     }
 }

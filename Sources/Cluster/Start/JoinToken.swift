@@ -20,8 +20,11 @@ package struct JoinToken: Equatable, Sendable {
     package let secret: String
     /// Unix seconds.
     package let expiresAt: Int64
+    /// So that the joiner knows that it needs no port. What it becomes, the cluster decides by its own record of the token.
+    package let isForVerifiers: Bool
 
-    package init(serverName: String, fingerprint: String, addresses: [String], secret: String, expiresAt: Int64) {
+    package init(serverName: String, fingerprint: String, addresses: [String], secret: String, expiresAt: Int64, isForVerifiers: Bool = false) {
+        self.isForVerifiers = isForVerifiers
         self.serverName = serverName
         self.fingerprint = fingerprint
         self.addresses = addresses
@@ -40,11 +43,12 @@ package struct JoinToken: Equatable, Sendable {
     }
 
     package var text: String {
-        let object: JSON = [
+        var object: JSONObject = [
             "server_name": .string(serverName), "fingerprint": .string(fingerprint), "addresses": .strings(addresses),
             "secret": .string(secret), "expires_at": .string(RFC3339.text(expiresAt)),
         ]
-        return Base64.encode(object.encoded())
+        if isForVerifiers { object["verifier"] = true }
+        return Base64.encode(JSON.object(object).encoded())
     }
 
     package init(text: String) throws(StartError) {
@@ -63,6 +67,7 @@ package struct JoinToken: Equatable, Sendable {
                 throw reader.error("expires_at", "must be an RFC 3339 time in UTC")
             }
             self.expiresAt = expiresAt
+            isForVerifiers = try reader.optionalBool("verifier") ?? false
             guard !addresses.isEmpty else { throw reader.error("addresses", "must not be empty") }
             guard Hex.decode(secret) != nil else { throw reader.error("secret", "must be hexadecimal") }
             guard Hex.decode(fingerprint) != nil else { throw reader.error("fingerprint", "must be hexadecimal") }

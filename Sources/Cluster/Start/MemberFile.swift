@@ -34,6 +34,8 @@ package struct MemberFile: Equatable, Sendable {
     package var caCertificate: [UInt8]?
     /// Who to talk to until the replicated membership has arrived.
     package var peers: [Peer]
+    /// Its keystore has no data key. Written only where it is so: a version without verifiers refuses such a directory.
+    package var isVerifier = false
 
     package init(
         phase: Phase, clusterID: String?, memberID: MemberID, name: String, certificate: [UInt8]?,
@@ -79,6 +81,7 @@ extension MemberFile {
         object["cluster_id"] = clusterID.map(JSON.string)
         object["certificate"] = certificate.map { .string(Base64URL.encode($0)) }
         object["ca_certificate"] = caCertificate.map { .string(Base64URL.encode($0)) }
+        if isVerifier { object["verifier"] = true }
         object["peers"] = .array([])
         object["peers"] = .array(Peer.fitting(peers, bytesMax: Self.bytesMax - JSON.object(object).encoded().count))
         return .object(object)
@@ -100,6 +103,7 @@ extension MemberFile {
         certificate = try reader.optionalBase64URL("certificate", maxBytes: Self.bytesMax)
         caCertificate = try reader.optionalBase64URL("ca_certificate", maxBytes: Self.bytesMax)
         peers = try Peer.list(from: &reader, "peers")
+        isVerifier = try reader.optionalBool("verifier") ?? false
         try reader.finish()
     }
 }

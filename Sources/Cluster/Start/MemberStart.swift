@@ -124,6 +124,7 @@ struct MemberStart {
             file.certificate = answer.certificate
             file.caCertificate = answer.caCertificate
             file.peers = answer.peers
+            file.isVerifier = answer.dataKey == nil
         } catch {
             // The cluster judges by its own time; only for want of a better reason does this machine's clock count.
             if earlier == nil, token.expiresAt <= WallClock.nowSeconds() { throw .joinTokenExpired(expiredAt: token.expiresAt) }
@@ -155,9 +156,10 @@ struct MemberStart {
             guard known.clusterID == answer.clusterID else { throw StartError.alreadyMember(cluster: known.clusterID, path: directory.path) }
             return
         }
+        guard let dataKey = answer.dataKey else { return }
         _ = try Keystore.completeJoin(
             path: directory.keystorePath, lock: keystoreLock(),
-            membership: Keystore.Membership(clusterID: answer.clusterID, dataKey: answer.dataKey))
+            membership: Keystore.Membership(clusterID: answer.clusterID, dataKey: dataKey))
     }
 
     /// Opens what is on disk and starts the member.
@@ -168,13 +170,13 @@ struct MemberStart {
         let identity: MemberIdentity
         do {
             let keystore = try Keystore.open(path: directory.keystorePath, lock: keystoreLock())
-            guard let membership = keystore.membership, membership.clusterID == clusterID,
+            guard keystore.membership?.clusterID == (file.isVerifier ? nil : clusterID),
                 keystore.memberID == file.memberID
             else { throw StartError.mixedDirectory(path: directory.path) }
             identity = MemberIdentity(
                 id: file.memberID, name: file.name, clusterID: clusterID,
                 certificate: try Certificate(der: certificateBytes),
-                key: try PrivateKey(pkcs8: keystore.memberKey), dataKey: membership.dataKey)
+                key: try PrivateKey(pkcs8: keystore.memberKey), dataKey: keystore.membership?.dataKey)
         } catch {
             throw StartError(error, doing: "this member's identity cannot be used")
         }
@@ -242,7 +244,7 @@ struct MemberStart {
         }
         // A state that is older than what this member joined with leads to its key only later.
         _ = try? identity.followDataKey(of: state)
-        let keys = identity.custody.ring(of: state)
+        let keys = identity.ring(of: state)
         let core: RaftCore
         do throws(RestoreError) {
             core = try RaftCore(id: identity.id, settings: settings, restored: restored, seed: RequestID.random().high)
@@ -259,7 +261,7 @@ struct MemberStart {
             loop: loop, identity: identity, box: ViewBox(view), storage: storage,
             timing: options.timing, logger: logger, core: core, state: state, applied: applied, keys: keys,
             bootstrapPeers: peers, lineage: lineage, lineageNonce: RequestID.random().low, scrubPeriod: options.scrubPeriod,
-            announcedAddresses: options.announcesAddresses ? options.advertise : nil, likelyAddresses: options.advertise, peerHints: options.peers, holdsFeatureLevel: options.holdsFeatureLevel)
+            announcedAddresses: options.announcesAddresses && !identity.isVerifier ? options.advertise : nil, likelyAddresses: options.advertise, peerHints: options.peers, holdsFeatureLevel: options.holdsFeatureLevel)
         return (Node(parts, onHalt: onHalt), storage)
     }
 

@@ -82,6 +82,9 @@ package struct Recovering {
 
     private static func readMemberFile(_ directory: DataDirectory) throws(StartError) -> MemberFile {
         guard let file = try directory.readMemberFile(), file.clusterID != nil else { throw .noMember(path: directory.path) }
+        guard !file.isVerifier else {
+            throw .nothingToRecover(path: directory.path, reason: "it is a verifier, and holds none of the cluster's keys; recover another member, or restore a backup")
+        }
         switch file.phase {
         case .ready, .recovering: return file
         case .joining: throw .joinUnfinished(path: directory.path)

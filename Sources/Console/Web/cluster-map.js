@@ -28,7 +28,7 @@ function layout(count) {
 }
 
 /** Replicas keep to the voters. */
-export const areNeighbours = (a, b) => a !== b && (a.role !== 'replica' || b.role !== 'replica');
+export const areNeighbours = (a, b) => a !== b && (a.role === 'voter' || b.role === 'voter');
 
 /** True when each hears the other, false when one does not, null when neither has said or would. */
 function contact(a, b) {

@@ -17,7 +17,7 @@ export default async ({ path, parts }) => {
   return path.length ? one(members.find(other => other.name === path[0]), path[0]) : all(members, status);
 };
 
-const voting = one => (one.role === 'voter' ? 'votes' : one.role === 'replica' ? 'replica' : one.role);
+const voting = one => (one.role === 'voter' ? 'votes' : one.role);
 
 function all(members, status) {
   const voters = members.filter(one => one.role === 'voter'), up = voters.filter(one => !isSilent(one)), needed = Math.floor(voters.length / 2) + 1, spare = up.length - needed;
@@ -40,7 +40,7 @@ function clock(one) {
 
 function one(found, name) {
   if (!found) return [h('h1', `There is no member ${name}`), h('p', link('#/members', 'All members'))];
-  const facts = { State: standing(found), Role: voting(found), Addresses: found.addresses.join(', '), Version: found.version ?? 'not known', Clock: clock(found),
+  const facts = { State: standing(found), Role: voting(found), Addresses: found.addresses.join(', ') || 'none', Version: found.version ?? 'not known', Clock: clock(found),
     'Its certificate ends': found.certificate_expires_at ? `${when(found.certificate_expires_at)}; it is renewed by itself` : 'not known', 'Hears': found.hears?.join(', ') ?? 'not known' };
   const does = isSilent(found) ? `${found.name} has not been heard here. It may be well and only cut off: look at its machine.`
     : found.leader ? 'It leads: all changes go through it.' : 'It follows the leader.';
@@ -48,7 +48,7 @@ function one(found, name) {
     h('header.lead', h('h1', found.name), h('p', does)),
     h('table.facts', h('tbody', Object.entries(facts).map(([label, value]) => h('tr', h('th', { scope: 'row' }, label), h('td', value))))),
     may('admin') && h('div.actions.pad', found.role === 'voter' && !found.leader && !isSilent(found) && change(`Let ${name} lead…`, 'transfer', found),
-      change('Change its role…', 'role', { name, role: found.wanted }), change(`Remove ${name}…`, 'removeMember', found)),
+      found.role !== 'verifier' && change('Change its role…', 'role', { name, role: found.wanted }), change(`Remove ${name}…`, 'removeMember', found)),
     h('p.pad', link('#/members', 'All members')),
   ];
 }

@@ -9,7 +9,7 @@ package struct RotateDataKey: AppliedChange {
     package var id: [UInt8] = []
     /// Of the key in use, empty for the one the cluster was founded with. Another one by then refuses this.
     package var formerID: [UInt8] = []
-    /// The key itself, for each member by its id, sealed to the member's own key. Exactly the members there are.
+    /// The key itself, for each member by its id, sealed to the member's own key. Exactly `TrustState.keyHolders`.
     package var members: [Resealed] = []
     /// By kid: exactly those there are.
     package var signingKeys: [Resealed] = []
@@ -107,7 +107,7 @@ package struct RotateDataKey: AppliedChange {
         guard formerID == cluster.dataKeyID, caCertificate == cluster.caCertificate,
             (sealedFormerCAKey != nil) == (cluster.formerAuthority != nil),
             serverCertificate == cluster.serverCertificate.first,
-            Self.names(members) == state.members.keys.map(\.description).sorted(),
+            Self.names(members) == state.keyHolders.map(\.id.description).sorted(),
             Self.names(signingKeys) == state.signingKeys.keys.sorted(),
             Self.names(importedKeys) == state.importedKeys.keys.sorted()
         else { throw CommandRefusal(.dataKeyChanged, "keys or members changed at the same moment; try again") }

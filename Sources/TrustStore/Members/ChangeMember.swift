@@ -51,6 +51,7 @@ package struct ChangeMember: AppliedChange {
             throw CommandRefusal(
                 .memberChanged, "the member was changed meanwhile; look at it again, then repeat the change")
         }
+        if addresses != nil || role ?? .replica != .replica { try record.checkIsNoVerifier() }
         if let name, name != record.name {
             guard step.state.member(named: name) == nil else {
                 throw CommandRefusal(.memberNameTaken, "The cluster already has a member with name: \(name)")
@@ -114,6 +115,7 @@ package struct ChangeMemberAddresses: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.member(member)
+        try record.checkIsNoVerifier()
         record.addresses = addresses
         record.version = step.index
         step.put(record)
@@ -198,6 +200,15 @@ package struct RenewMemberCertificate: AppliedChange {
         record.formerCertificates = kept.suffix(StateLimits.formerCertificatesMax)
         step.put(record)
         return step.done(member.description)
+    }
+}
+
+extension MemberRecord {
+    fileprivate func checkIsNoVerifier() throws(CommandRefusal) {
+        guard isVerifier else { return }
+        throw CommandRefusal(
+            .memberRole,
+            "\(name) is a verifier, which has neither a vote nor an address; remove it, and add it without --verifier")
     }
 }
 

@@ -1,7 +1,7 @@
 import HashTreeCollections
 package import Raft
 
-/// A promise that one machine may join under one name, once, for a while.
+/// A promise that one machine may join under one name, or some under names made from it, for a while.
 package struct AddJoinToken: AppliedChange {
     static let kind = ChangeKind("add_join_token", event: "cluster-token-created")
 
@@ -13,10 +13,15 @@ package struct AddJoinToken: AppliedChange {
     package var expiresAt: Int64 = 0
     /// The secret under the cluster's data key, so that administrators can look the token up until it is used.
     package var sealedSecret: [UInt8]?
+    package var admission = Admission()
 
     init() {}
 
-    package init(id: String, memberName: String, secretHash: [UInt8], expiresAt: Int64, sealedSecret: [UInt8]? = nil) {
+    package init(
+        id: String, memberName: String, secretHash: [UInt8], expiresAt: Int64, sealedSecret: [UInt8]? = nil,
+        admission: Admission = Admission()
+    ) {
+        self.admission = admission
         self.id = id
         self.memberName = memberName
         self.secretHash = secretHash
@@ -30,7 +35,10 @@ package struct AddJoinToken: AppliedChange {
         visit("secret_hash", &secretHash, .hash)
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("sealed_secret", &sealedSecret, .blob, since: 2)
+        admission.fields(&visit)
     }
+
+    func checkWhole() throws(CommandRefusal) { try admission.check(memberName) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
@@ -81,6 +89,10 @@ package struct JoinTokenRecord: Sendable, Equatable {
     package var secretHash: [UInt8] { token.secretHash }
     package var expiresAt: Int64 { token.expiresAt }
     package var sealedSecret: [UInt8]? { token.sealedSecret }
+    package var admission: Admission { token.admission }
+
+    /// What a machine is called that joins with it.
+    package func name(of member: MemberID) -> String { admission.name(of: member, after: memberName) }
 
     var withoutSecret: Self {
         var record = self
@@ -101,6 +113,7 @@ extension JoinTokenRecord: TableRow {
         visit("created_at", &createdAt)
         visit("created_by", &createdBy)
         visit("sealed_secret", &token.sealedSecret)
+        token.admission.fields(&visit)
     }
 }
 
@@ -198,7 +211,7 @@ package struct JoinMember: AppliedChange {
                 .memberRemoved, "this member was removed from the cluster; empty its directory, and join with a new key"
             )
         }
-        try checkToken(step)
+        var token = try checkedToken(step)
         guard member.featureLevel >= state.featureLevel else {
             throw CommandRefusal(
                 .memberTooOld,
@@ -207,13 +220,20 @@ package struct JoinMember: AppliedChange {
         }
         try checkIsNew(in: state)
         try step.checkRoom(state.members.count, below: StateLimits.membersMax, "members")
-        step.remove(JoinTokenRecord.self, tokenID)
-        step.put(MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID))
+        if let left = token.admission.replicas, left > 1 {
+            token.token.admission.replicas = left - 1
+            step.put(token)
+        } else {
+            step.remove(JoinTokenRecord.self, tokenID)
+        }
+        var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
+        token.admission.restrict(&record)
+        step.put(record)
         return step.done(member.id.description)
     }
 
     /// Name and secret together, and only then the expiry: who holds no secret learns nothing of the token.
-    private func checkToken(_ step: Step) throws(CommandRefusal) {
+    private func checkedToken(_ step: Step) throws(CommandRefusal) -> JoinTokenRecord {
         guard let token = step.state.joinTokens[tokenID] else {
             guard step.state.members.values.contains(where: { $0.joinTokenID == tokenID }) else {
                 throw Self.unknownToken
@@ -221,12 +241,13 @@ package struct JoinMember: AppliedChange {
             throw CommandRefusal(.joinTokenUsed, "the join token was used by another machine; make a new one")
         }
         let isSecretRight = Step.isEqual(token.secretHash, secretHash)
-        guard isSecretRight, token.memberName == member.name else {
+        guard isSecretRight, token.name(of: member.id) == member.name else {
             throw CommandRefusal(.joinTokenMismatch, "the join token's name or secret does not match")
         }
         guard token.expiresAt > step.now else {
             throw CommandRefusal(.joinTokenExpired, "the join token has expired; make a new one")
         }
+        return token
     }
 
     private func checkIsNew(in state: TrustState) throws(CommandRefusal) {

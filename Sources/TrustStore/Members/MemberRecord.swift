@@ -5,7 +5,7 @@ package import Raft
 package struct MemberRecord: Sendable, Equatable {
     package var id = MemberID(high: 0, low: 0)
     package var name = ""
-    /// `host:port`, the first one preferred.
+    /// `host:port`, the first one preferred. A verifier has none.
     package var addresses: [String] = []
     /// SPKI. Members recognise each other by this key and by nothing else, so the expiry of a
     /// certificate never stops the log.
@@ -21,6 +21,8 @@ package struct MemberRecord: Sendable, Equatable {
     /// a token that never was.
     package var joinTokenID: String?
     package var role = RoleWish.automatic
+    /// A replica that gets no secret of the cluster and can change nothing; for as long as it is a member.
+    package var isVerifier = false
     /// An operator has asked for its removal, and the leader is about it.
     package var isLeaving = false
     /// For people.
@@ -79,6 +81,7 @@ extension MemberRecord: TableRow {
         visit("joined_index", &joinedIndex)
         visit("join_token_id", &joinTokenID)
         visit("role", &role, absent: .automatic)
+        visit("is_verifier", &isVerifier, absent: false)
         visit("is_leaving", &isLeaving, absent: false)
         visit("summary", &summary, absent: "")
         visit("failure_domain", &failureDomain, absent: Self.failureDomainDefault)

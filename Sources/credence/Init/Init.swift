@@ -17,6 +17,7 @@ struct Init: Verb {
     var join: String?
     @Option(help: "HOST:PORT under which others reach this member. Default: the host name, and port 8443.") var address: String?
     @Option(help: "HOST:PORT to listen on. Default: all addresses of this machine, and the port of --address.") var listen: String?
+    @Option(help: "A port on 127.0.0.1 and ::1 where a proxy or a service on this machine has tokens checked.") var listenLoopback: String?
     @Option(help: "The member's name when it founds a cluster. Default: the host name.") var name: String?
     @Option(help: "Where the member keeps everything.", completion: .directory) var data: String?
     @Option(help: "A file that holds the passphrase for the keys on this disk; it is read at every start.", completion: .file())

@@ -1,3 +1,4 @@
+import Cluster
 import Crypto
 import EventLoop
 import Intake
@@ -14,13 +15,14 @@ struct InitAnswers {
     var join: String?
     var address: String?
     var listen: String?
+    var listenLoopback: String?
     var name: String?
     var data: String
     var keystore: Keystore?
     /// False while nobody has said whether to found or to join.
     private var isJoinDecided: Bool
 
-    private static let names: Set = ["join", "address", "listen", "name", "data", "passphrase", "passphrase-file", "no-passphrase"]
+    private static let names: Set = ["join", "address", "listen", "listen-loopback", "name", "data", "passphrase", "passphrase-file", "no-passphrase"]
     static let port: UInt16 = 8443
 
     init(_ flags: Init) throws(CommandFailure) {
@@ -30,6 +32,7 @@ struct InitAnswers {
         isJoinDecided = join != nil || flags.preseed != nil
         address = answer("address", flags.address)
         listen = answer("listen", flags.listen)
+        listenLoopback = answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) }
         name = answer("name", flags.name)
         data = FilePaths.absolute(DataDirectory.choose(answer("data", flags.data)))
         let said = try Self.keystore(flags)
@@ -86,7 +89,8 @@ struct InitAnswers {
             let token = Terminal.readSecret(prompt: "Join token: ", isPasted: true).map { String(decoding: $0.withSpan { bytes in bytes.indices.map { bytes[$0] } }, as: UTF8.self) }
             answers.join = token.flatMap { $0.isEmpty ? nil : $0 }
         }
-        if answers.address == nil {
+        // Nobody dials a verifier.
+        if answers.address == nil, answers.join.flatMap({ try? JoinToken(text: $0) })?.isForVerifiers != true {
             let proposal = "\(Terminal.hostName):\(Self.port)"
             let text = Terminal.readAnswer(prompt: "Address under which other machines reach this one [\(proposal)]: ")
             answers.address = text.isEmpty ? proposal : text
@@ -146,6 +150,7 @@ struct InitAnswers {
         let address = address ?? "\(Terminal.hostName):\(Self.port)"
         var options = [("data", data), ("advertise", address)]
         options.append(("listen", listen ?? Self.listening(for: address)))
+        if let listenLoopback { options.append(("listen-loopback", listenLoopback)) }
         if let name { options.append(("name", name)) }
         if let passphraseFile {
             options.append(("keystore-passphrase-file", passphraseFile))

@@ -148,15 +148,24 @@ extension TestCluster {
 
 extension TestCluster {
     /// Where disks are so slow that the cluster takes no more for a moment, nothing was changed, and one asks again.
-    func joinToken(for name: String, madeOn member: Member) async throws -> String {
+    func joinToken(for name: String, madeOn member: Member, options: [String] = []) async throws -> String {
         try await eventually("\(member.name) makes a join token for \(name)") {
-            let added = try await member.operate("cluster", "add", name, "--format", "json")
+            let added = try await member.operate(["cluster", "add", name, "--format", "json"] + options)
             if added.exitCode != 0, added.errorOutput.contains("storage_unavailable") { return nil }
             guard added.exitCode == 0, let token = (try? JSON(parsing: added.output))?["token"]?.stringValue else {
                 throw TestFailure("no join token from \(member.name): \(added.transcript)")
             }
             return token
         }
+    }
+
+    /// It answers in clear on the port that another member would speak TLS on.
+    @discardableResult
+    func joinVerifier(_ name: String, port: Int? = nil) async throws -> Member {
+        let token = try await joinToken(for: name, madeOn: members[0], options: ["--verifier"])
+        let member = if let port { Member(name: name, port: port, directory: directory) } else { try await newMember(name) }
+        try await start(member, arguments: ["--join", token, "--listen-loopback", "\(member.port)"])
+        return member
     }
 
     /// The member that this one takes for the leader.

@@ -4,6 +4,7 @@ struct DocumentedMachines {
     let folder: String
     /// Two in a row that are free.
     let ports: (shared: Int, laptop: Int)
+    let loopbackPort: Int
     /// Modules of Python that are there.
     let modules: Set<String>
 
@@ -35,6 +36,7 @@ struct DocumentedMachines {
     private func placed(_ text: String, on machine: String) -> String {
         text.replacing("/var/lib/credence", with: "\(folder)/\(machine)/data").replacing("/etc/credence", with: "\(folder)/\(machine)/etc")
             .replacing("10.0.0.", with: "127.0.0.").replacing(":8443", with: ":\(ports.shared)").replacing(":8450", with: ":\(ports.laptop)")
+            .replacing(" 8451", with: " \(loopbackPort)").replacing(":8451", with: ":\(loopbackPort)")
     }
 
     /// `systemctl` starts, stops and restarts the member of its machine, as the unit would, and waits for it as systemd does. Its

@@ -72,13 +72,16 @@ extension GuardedPages {
 }
 
 /// A cluster whose first member also listens on loopback, and pages that are guarded by `kind`, for the length of `body`.
+///
+/// - Parameter byVerifier: a verifier listens there in its place.
 func withGuardedPages(
-    _ kind: Guard, members names: [String] = ["m1"], _ body: (GuardedPages) async throws -> Void
+    _ kind: Guard, members names: [String] = ["m1"], byVerifier: Bool = false, _ body: (GuardedPages) async throws -> Void
 ) async throws {
     let loopback = try await FreePorts.take()
     let folder = try await GuardProgram.makeFolder()
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    try await withCluster(names, firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
+    try await withCluster(names, firstArguments: byVerifier ? [] : ["--listen-loopback", "\(loopback)"]) { cluster in
+        if byVerifier { try await cluster.joinVerifier("web7", port: loopback) }
         let application = try await Application.start(in: folder)
         let pages = GuardedPages(cluster: cluster, port: try await FreePorts.take(), log: "\(folder)/guard.log")
         let file = "\(folder)/\(kind.rawValue)"

@@ -54,6 +54,19 @@ extension ClusterTests {
             return findings.first { $0["check"]?.stringValue == "issuer github" } ?? .null
         }
 
+        @Test("a new key that only a verifier has met is fetched")
+        func metByVerifier() async throws {
+            try await Self.withIssuer(refresh: "1h") { cluster, issuer in
+                let verifier = try await cluster.joinVerifier("web7")
+                try await issuer.publish("one", "two")
+                let token = try await issuer.token(kid: "two")
+                #expect(try await verifier.verdict(on: token)["reason"] == "unknown_key")
+                _ = try await eventually("the verifier knows the key") {
+                    try await verifier.verdict(on: token)["valid"] == true ? true : nil
+                }
+            }
+        }
+
         @Test(
             "what is added on one member holds on all; without the issuer, and after a restart of everything, it goes on"
         )
