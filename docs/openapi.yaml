@@ -2779,6 +2779,11 @@ paths:
                     - integer
                     - "null"
                   description: "How long a voter may be away before a replica takes its place; 0: only an operator changes roles."
+                forget_after_seconds:
+                  type:
+                    - integer
+                    - "null"
+                  description: "How long a verifier, or a member whose role is replica, may be away before it is removed; 0: only an operator removes."
                 token_algorithm:
                   type:
                     - string

@@ -83,6 +83,22 @@ extension ClusterTests {
             }
         }
 
+        @Test("two machines join with one token, and the one that vanishes is forgotten")
+        func comeAndGo() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let first = await cluster[0]
+                let token = try await cluster.joinToken(for: "edge", madeOn: first, options: ["--replicas", "2"])
+                let stays = try await cluster.join("a", with: token)
+                try await cluster.kill(cluster.join("b", with: token))
+                #expect(try await entries(accordingTo: first).keys.count { $0.hasPrefix("edge-") } == 2)
+                #expect(try await first.operate("config", "set", "forget_after_seconds=10").exitCode == 0)
+                _ = try await eventually("one is forgotten") {
+                    try await entries(accordingTo: stays).count == 2 ? true : nil
+                }
+                #expect(try await stays.revoke(cluster.adminToken, by: cluster.adminToken) != nil)
+            }
+        }
+
         @Test("a machine joins a cluster whose long log begins with members that are all gone")
         func founderGone() async throws {
             try await withCluster(["m1"]) { cluster in

@@ -20,6 +20,7 @@ private struct Leader {
     private(set) var time = Self.start
     private(set) var errands: [String] = []
     var applied: [MemberID: LogIndex] = [:]
+    var heardAt: [MemberID: MonotonicInstant] = [:]
     var commonFeatureLevel = TrustState.featureLevel
     private var index = LogIndex(1)
 
@@ -48,7 +49,8 @@ private struct Leader {
         var round = Round(
             state: state, changed: duties.changed, identity: founding.identity,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
-            now: now, time: time, mayForget: true, applied: applied, commonFeatureLevel: commonFeatureLevel,
+            now: now, time: time, mayForget: true, applied: applied, heardAt: heardAt,
+            commonFeatureLevel: commonFeatureLevel,
             proposals: duties.proposals)
         duties.perform(&round)
         errands = round.errands.map(\.name)
@@ -72,6 +74,28 @@ struct DutyTests {
         var leader = try Leader()
         for _ in 1...100 { #expect(try leader.names(after: .milliseconds(200)) == []) }
         #expect(leader.errands == [])
+    }
+
+    @Test("only a member that never votes is forgotten, only by the setting, and counted from its last word")
+    func replicasForgotten() throws {
+        let other = MemberID(high: 1, low: 2)
+        var leader = try Leader()
+        try leader.join(other)
+        var withoutSetting = leader
+        try withoutSetting.apply(ChangeMember(other, role: .replica))
+        let setting = ChangeSettings(SettingsChange([.forgetAfterSeconds: 60]))
+        #expect(setting.featureLevel == 2)
+        try leader.apply(setting)
+        for _ in 1...2 {
+            #expect(try withoutSetting.names(after: .seconds(600)) == [])
+            #expect(try leader.names(after: .seconds(600)) == [])
+        }
+        try leader.apply(ChangeMember(other, role: .replica))
+        for _ in 1...2 { #expect(try leader.names(after: .seconds(59)) == []) }
+        leader.heardAt[other] = leader.now
+        #expect(try leader.names(after: .seconds(59)) == [])
+        #expect(try leader.names(after: .seconds(1)) == ["change_member"])
+        #expect(leader.state.members[other]?.isLeaving == true)
     }
 
     @Test("a new key signs once every member has applied it, or once those that have not accept nothing any more")

@@ -60,7 +60,7 @@ struct SettingsTests {
     func names(setting: ClusterSetting) throws {
         let usual = ClusterSettings()
         #expect(!setting.summary.isEmpty && !setting.summary.hasSuffix("."))
-        let other: JSON = setting == .stalenessPolicy ? "serve" : setting == .tokenAlgorithm ? "RS256" : setting == .votersMax ? 5 : .integer((usual[setting].integerValue ?? 0) + 1)
+        let other: JSON = setting == .stalenessPolicy ? "serve" : setting == .tokenAlgorithm ? "RS256" : setting == .votersMax ? 5 : .integer((usual[setting].integerValue ?? 0) + 10)
         var reader = try JSONObjectReader(.object([setting.rawValue: other]))
         let change = try SettingsChange(from: &reader)
         try reader.finish()

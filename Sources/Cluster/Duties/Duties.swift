@@ -19,6 +19,7 @@ struct Duties {
         ActivateSigningKeys(), RotateSigningKeys(), SettleSigningKeys(),
         SweepTokens(), ForgetEndedRevocations(), SweepRevocationLists(), FetchRevocationLists(), FetchIssuerKeys(),
         SweepIssuedCertificates(), SignClusterList(), EndOverlap(), RenewCertificates(), FollowFeatureLevel(),
+        ForgetReplicas(),
     ]
 
     init(since: MonotonicInstant, term: Term) {

@@ -26,6 +26,8 @@ struct Round {
     let mayForget: Bool
     /// The last entry that each other member has told to have applied.
     let applied: [MemberID: LogIndex]
+    /// When each of them has told that.
+    let heardAt: [MemberID: MonotonicInstant]
     /// The highest feature level that every member has told to know.
     let commonFeatureLevel: Int64
 
@@ -36,7 +38,8 @@ struct Round {
     init(
         state: TrustState, changed: Set<StateCollection>, identity: MemberIdentity, logger: Logger,
         now: MonotonicInstant, time: Int64,
-        mayForget: Bool, applied: [MemberID: LogIndex], commonFeatureLevel: Int64, proposals: ProposalTimes
+        mayForget: Bool, applied: [MemberID: LogIndex], heardAt: [MemberID: MonotonicInstant],
+        commonFeatureLevel: Int64, proposals: ProposalTimes
     ) {
         self.state = state
         self.changed = changed
@@ -46,6 +49,7 @@ struct Round {
         self.time = time
         self.mayForget = mayForget
         self.applied = applied
+        self.heardAt = heardAt
         self.commonFeatureLevel = commonFeatureLevel
         self.proposals = proposals
     }

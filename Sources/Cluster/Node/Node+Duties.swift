@@ -23,7 +23,8 @@ extension Node {
         var round = Round(
             state: state, changed: duties.changed, identity: identity, logger: logger, now: now,
             time: time.roughSeconds, mayForget: mayForget,
-            applied: reports.mapValues(\.report.appliedIndex), commonFeatureLevel: commonFeatureLevel(now: now),
+            applied: reports.mapValues(\.report.appliedIndex), heardAt: reports.mapValues(\.at),
+            commonFeatureLevel: commonFeatureLevel(now: now),
             proposals: duties.proposals)
         duties.perform(&round)
         round.changes.forEach(proposeAsLeader)

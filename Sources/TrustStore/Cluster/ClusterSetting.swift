@@ -13,6 +13,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case keyRotationSeconds = "key_rotation_seconds"
     case votersMax = "voters_max"
     case replaceAfterSeconds = "replace_after_seconds"
+    case forgetAfterSeconds = "forget_after_seconds"
     case tokenAlgorithm = "token_algorithm"
     /// No part of `ClusterSettings`, but the cluster's own: each cluster has one from its founding on.
     case issuer
@@ -60,6 +61,11 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
                 .zeroOr(10...2_592_000),
                 "How long a voter may be away before a replica takes its place; 0: only an operator changes roles"
             )
+        case .forgetAfterSeconds:
+            (
+                .zeroOr(10...StateLimits.secondsMax),
+                "How long a verifier, or a member whose role is replica, may be away before it is removed; 0: only an operator removes"
+            )
         case .tokenAlgorithm:
             (
                 .words([ClusterSettings.automatic] + SigningKeyAlgorithm.allCases.map(\.rawValue)),
@@ -74,7 +80,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     }
 
     /// The feature level that brought it.
-    fileprivate var featureLevel: Int64 { self == .tokenAlgorithm || self == .issuer ? 2 : 1 }
+    fileprivate var featureLevel: Int64 { [.forgetAfterSeconds, .tokenAlgorithm, .issuer].contains(self) ? 2 : 1 }
 }
 
 /// Which values a setting of the cluster may have.
@@ -135,6 +141,7 @@ extension ClusterSettings {
         switch setting {
         case .issuer: ""
         case .tokenAlgorithm: .string(tokenAlgorithm)
+        case .forgetAfterSeconds: .integer(forgetAfterSeconds)
         default: json[setting.rawValue] ?? .null
         }
     }
@@ -179,7 +186,7 @@ package struct SettingsChange: Sendable, Equatable, Record {
                 values[setting] = text.map(JSON.string)
             } else {
                 var number = values[setting]?.integerValue
-                visit(name, &number)
+                visit(name, &number, since: setting.featureLevel)
                 values[setting] = number.map(JSON.integer)
             }
         }

@@ -11,6 +11,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var keyRotationSeconds: Int64 = 7_776_000
     package var votersMax: Int64 = 3
     package var replaceAfterSeconds: Int64 = 600
+    package var forgetAfterSeconds: Int64 = 0
     package var tokenAlgorithm = automatic
 
     package init() {}
@@ -42,6 +43,7 @@ extension ClusterSettings: Record {
         visit("replace_after_seconds", &replaceAfterSeconds)
         // Members of the first version have no such member in their record, and states are compared by their bytes.
         visit("token_algorithm", &tokenAlgorithm, absent: Self.automatic)
+        visit("forget_after_seconds", &forgetAfterSeconds, absent: 0)
     }
 
     func checkWhole() throws(CommandRefusal) {

@@ -1,0 +1,34 @@
+import EventLoop
+import HashTreeCollections
+import Logging
+import Raft
+import TrustStore
+
+/// Begins the removal of members that never vote and have been away for `forget_after_seconds`.
+///
+/// By this leader's steady clock, and only from when it first saw the member: neither a wall clock's jump nor a
+/// cluster that was switched off makes anybody seem to have been away.
+struct ForgetReplicas: Duty {
+    private static let period: Duration = .seconds(1)
+
+    private var lookedAt: MonotonicInstant?
+    private var awaySince: [MemberID: MonotonicInstant] = [:]
+
+    mutating func perform(_ round: inout Round) {
+        let limit = round.state.settings.forgetAfterSeconds
+        guard limit > 0, lookedAt.map({ round.now - $0 >= Self.period }) ?? true else { return }
+        lookedAt = round.now
+        let before = awaySince
+        awaySince = [:]
+        for member in round.state.members.values
+        where member.role == .replica && !member.isLeaving && member.id != round.identity.id {
+            let known = before[member.id] ?? round.now
+            let since = max(known, round.heardAt[member.id] ?? known)
+            awaySince[member.id] = since
+            guard round.now - since >= .seconds(limit), round.proposals.begin("forget \(member.id)", now: round.now)
+            else { continue }
+            round.logger.notice("removing a replica that stays away", metadata: ["member": "\(member.name)"])
+            round.propose(ChangeMember(member.id, expectedVersion: member.version, isLeaving: true))
+        }
+    }
+}
