@@ -208,6 +208,13 @@ package final class Member: Sendable {
         return committed
     }
 
+    /// As `propose`, for one part of a long list: it waits first while the replicas are behind.
+    package func propose(part: any Change, by actor: TrustStore.Actor, timeout: Duration) async throws(ProposeError) -> Committed {
+        try await node.outcome { (node: isolated Node) async throws(ProposeError) in
+            try await node.propose(part: part, by: actor, timeout: timeout)
+        }.get()
+    }
+
     @discardableResult package func waitUntilApplied(
         _ index: LogIndex, timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> LogIndex {

@@ -107,6 +107,15 @@ struct Exchange: Sendable {
         try await propose(body, nil)
     }
 
+    /// One part of a long list.
+    func propose(part: any Change) async throws(Problem) -> Committed {
+        do throws(ProposeError) {
+            return try await member.propose(part: part, by: actor, timeout: conditions.timeout)
+        } catch {
+            throw Problem(error)
+        }
+    }
+
     /// What was asked for is the last one; the others make way for it, and are proposed anew with a repeated request.
     func propose(inOrder commands: [any Change]) async throws(Problem) {
         for command in commands.dropLast() { _ = try await proposeNext(command) }

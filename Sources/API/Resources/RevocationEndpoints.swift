@@ -236,7 +236,8 @@ extension Exchange {
             let part = ids[start..<min(start + RevokeTokens.countMax, ids.count)].map { RevokeTokens.Token(id: $0, expiresAt: request.expiresAt) }
             let committed: Committed
             do throws(Problem) {
-                committed = try await proposeNext(RevokeTokens(part, reason: request.reason))
+                let change = RevokeTokens(part, reason: request.reason)
+                committed = try await part.count == ids.count ? proposeNext(change) : propose(part: change)
             } catch {
                 throw error.afterPart(start, of: ids.count)
             }

@@ -43,6 +43,7 @@ actor Node {
 
     var pending: [RequestID: PendingProposal] = [:]
     var offers = OfferTable()
+    var importPace = ImportPace()
     var indexWaiters = IndexWaiters()
     var reads = ReadTable()
     var transfers = TransferWaiters()

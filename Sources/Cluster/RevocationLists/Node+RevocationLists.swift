@@ -44,7 +44,9 @@ extension Node {
                     let end = min(start + stride, group.bytes.count)
                     let chunk = RevokedSerialsRecord(
                         list: id, sequence: sequence, length: group.length, bytes: Array(group.bytes[start..<end]))
-                    _ = try await change(chunk, by: actor)
+                    _ = try await outcome { (node: isolated Node) async throws(ProposeError) in
+                        try await node.propose(part: chunk, by: actor, timeout: Member.defaultTimeout)
+                    }.get()
                     sequence += 1
                     start = end
                 }
