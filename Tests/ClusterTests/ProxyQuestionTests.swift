@@ -3,13 +3,13 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    /// Proxies that neither Debian nor PyPI has, asked for by what they send as their documents and sources say.
+    /// Proxies that neither Debian, PyPI nor conda-forge has, asked for by what they send as their documents and sources say.
     @Suite("Questions of proxies that are not here")
     struct ProxyQuestionTests {
         @Test(
-            "the examples for Envoy, Traefik and ingress-nginx let in whom a member vouches for, by any method, and nobody else",
+            "the examples for Envoy and ingress-nginx let in whom a member vouches for, by any method, and nobody else",
             .enabled("no Python with Envoy's schema: see cluster/test") { await PythonTool.hasSchemas },
-            arguments: ["envoy", "traefik", "ingress"])
+            arguments: ["envoy", "ingress"])
         func questions(proxy: String) async throws {
             let loopback = try await FreePorts.take()
             try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
@@ -43,11 +43,7 @@ extension ClusterTests {
                     proxy == "ingress"
                     ? ["credence.default.svc": .string(member.address)]
                     : ["127.0.0.1:8451": .string("127.0.0.1:\(loopback)")]
-                let file =
-                    [
-                        "envoy": "proxies/envoy.yaml", "traefik": "proxies/traefik.yaml",
-                        "ingress": "kubernetes/ingress.yaml",
-                    ][proxy] ?? ""
+                let file = proxy == "envoy" ? "proxies/envoy.yaml" : "kubernetes/ingress.yaml"
                 let given: JSON = [
                     "proxy": .string(proxy), "file": .string("\(PythonTool.repository)/cluster/\(file)"),
                     "replace": replace, "requests": .array(cases.map(\.request)),

@@ -97,7 +97,8 @@ extension ClusterTests.ProxyTests {
             ] {
                 let answer = try await RawClient.webSocket(
                     port: pages.port, fields: fields + [authorization], message: "hello")
-                guard kind.passesWebSockets else {
+                // Traefik opens none for a client that asks for h2c as well.
+                guard kind.passesWebSockets, kind != .traefik || !fields.contains("Upgrade: h2c") else {
                     #expect(answer == .null, "\(fields): \(answer.encodedString)")
                     continue
                 }

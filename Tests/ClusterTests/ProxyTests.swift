@@ -21,6 +21,18 @@ extension ClusterTests {
         func caddy() async throws { try await expectGuards(.caddy) }
 
         @Test(
+            "Traefik lets through whom a member accepts, tells the application who it is, and refuses all others",
+            .enabled("no traefik: see cluster/test") { GuardProgram.path("traefik") != nil })
+        func traefik() async throws {
+            try await expectGuards(.traefik)
+            try await withGuardedPages(.traefik) { pages in
+                let token = try await pages.goodToken()
+                try await pages.cluster.kill(pages.cluster[0])
+                #expect(try await pages.ask(token).status == 500)
+            }
+        }
+
+        @Test(
             "Apache lets through whom a member vouches for, or whom its keys prove, and refuses all others",
             .enabled("no apache2 with mod_auth_openidc: see cluster/test") { GuardProgram.hasApacheModule },
             arguments: [Guard.apache, .apacheJWKS])

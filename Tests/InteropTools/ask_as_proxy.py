@@ -1,4 +1,4 @@
-"""Asks a member as Envoy, Traefik and ingress-nginx do, by our own examples for them: each function reads the example and says what
+"""Asks a member as Envoy and ingress-nginx do, by our own examples for them: each function reads the example and says what
 such a proxy sends for a request of its client, and which fields of the answer it passes on.
 
 Reads {"proxy", "file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields"}]}; prints the answers."""
@@ -34,18 +34,6 @@ def envoy(text):
     return question, kept
 
 
-def traefik(text):
-    """forwardAuth asks by GET, or by the client's method (preserveRequestMethod)."""
-    settings = yaml.safe_load(text)["http"]["middlewares"]["credence"]["forwardAuth"]
-
-    def question(method, target, fields):
-        own = {name: value for name, value in fields.items() if name in settings["authRequestHeaders"]}
-        told = {"X-Forwarded-Method": method, "X-Forwarded-Uri": target, "X-Forwarded-Host": "reports.example", "X-Forwarded-Proto": "https"}
-        return method, settings["address"], own | told
-
-    return question, settings["authResponseHeaders"]
-
-
 def ingress(text):
     """auth_request of nginx, with all fields of the client."""
     manifest = yaml.safe_load(text)
@@ -63,7 +51,7 @@ text = open(given["file"]).read()
 for old, new in given["replace"].items():
     assert old in text, old
     text = text.replace(old, new)
-question, kept = {"envoy": envoy, "traefik": traefik, "ingress": ingress}[given["proxy"]](text)
+question, kept = {"envoy": envoy, "ingress": ingress}[given["proxy"]](text)
 answers = []
 for request in given["requests"]:
     method, url, fields = question(request["method"], request["target"], request["fields"])

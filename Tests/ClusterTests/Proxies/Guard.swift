@@ -5,6 +5,7 @@ enum Guard: String, Sendable, CaseIterable {
     case haproxy = "haproxy.cfg"
     case haproxyJWT = "haproxy-jwt.cfg"
     case caddy = "Caddyfile"
+    case traefik = "traefik-routes.yaml"
     case apache = "apache.conf"
     case apacheJWKS = "apache-jwks.conf"
 
@@ -13,6 +14,7 @@ enum Guard: String, Sendable, CaseIterable {
         case .nginx, .nginxTLS: "nginx"
         case .haproxy, .haproxyJWT: "haproxy"
         case .caddy: "caddy"
+        case .traefik: "traefik"
         case .apache, .apacheJWKS: "apache2"
         }
     }
@@ -25,7 +27,7 @@ enum Guard: String, Sendable, CaseIterable {
     /// Whether a member is asked about each request. One that is not cannot know what was revoked.
     var asks: Bool {
         switch self {
-        case .nginx, .nginxTLS, .haproxy, .caddy, .apache: true
+        case .nginx, .nginxTLS, .haproxy, .caddy, .traefik, .apache: true
         case .haproxyJWT, .apacheJWKS: false
         }
     }
@@ -33,7 +35,7 @@ enum Guard: String, Sendable, CaseIterable {
     /// Whether the application can speak with a browser by WebSocket.
     var passesWebSockets: Bool {
         switch self {
-        case .haproxy, .haproxyJWT, .caddy: true
+        case .haproxy, .haproxyJWT, .caddy, .traefik: true
         case .nginx, .nginxTLS, .apache, .apacheJWKS: false
         }
     }
@@ -41,10 +43,11 @@ enum Guard: String, Sendable, CaseIterable {
     /// What it says when no member vouches. Apache's module takes every failure for a bad token.
     var statusWhenNobodyVouches: Int { self == .apache ? 401 : 503 }
 
-    var arguments: (_ folder: String, _ file: String) -> [String] {
+    func arguments(port: Int) -> (_ folder: String, _ file: String) -> [String] {
         switch program {
         case "nginx": { ["-e", "stderr", "-p", $0, "-c", $1] }
         case "caddy": { ["run", "--adapter", "caddyfile", "--config", $1] }
+        case "traefik": { ["--global.checkNewVersion=false", "--entryPoints.web.address=127.0.0.1:\(port)", "--providers.file.filename=\($1)"] }
         case "haproxy": { ["-db", "-C", $0, "-f", $1] }
         default: { ["-D", "FOREGROUND", "-d", $0, "-f", $1] }
         }

@@ -2,8 +2,9 @@ import FoundationEssentials
 
 /// The foreign programs of these tests: whether they are there, and how they are run.
 enum GuardProgram {
-    /// Where Debian has programs that serve, besides what is in PATH.
+    /// Where Debian has programs that serve, and where `cluster/test` has put those of conda-forge.
     private static let folders = ["/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin"]
+        + (ProcessInfo.processInfo.environment["CREDENCE_PROGRAMS"].map { [$0] } ?? [])
 
     static func path(_ program: String) -> String? {
         folders.map { "\($0)/\(program)" }.first { FileManager.default.isExecutableFile(atPath: $0) }
@@ -17,7 +18,7 @@ enum GuardProgram {
 
     /// Without any rights, as the examples promise: as nobody, when these tests run as root. `folder` is all that it may write to.
     static func start(_ program: String, _ arguments: [String], folder: String, log: String) async throws -> Server {
-        let environment = ["XDG_DATA_HOME": folder, "XDG_CONFIG_HOME": folder]
+        let environment = ["HOME": folder, "XDG_DATA_HOME": folder, "XDG_CONFIG_HOME": folder]
         guard let path = path(program) else { throw TestFailure("there is no \(program)") }
         guard isRoot else { return try await Server.start(arguments, log: log, binary: path, environment: environment) }
         let asNobody = ["--reuid=65534", "--regid=65534", "--clear-groups", path]

@@ -41,7 +41,7 @@ extension GuardedPages {
         try example.replace("127.0.0.1:9000", by: "127.0.0.1:\(application)")
         let authority = "\(folder)/credence-authority.crt"
         switch kind {
-        case .nginx, .haproxy, .caddy:
+        case .nginx, .haproxy, .caddy, .traefik:
             try example.replace("127.0.0.1:8451", by: "127.0.0.1:\(loopback)")
         case .nginxTLS:
             for (index, port) in [8441, 8442, 8443].enumerated() {
@@ -89,11 +89,12 @@ func withGuardedPages(
         let example = try await GuardedPages.configuration(
             of: kind, cluster, listen: pages.port, loopback: loopback, application: application.port, folder: folder)
         try Files.write(example.text, to: file)
-        let server = try await GuardProgram.start(kind.program, kind.arguments(folder, file), folder: folder, log: pages.log)
+        let server = try await GuardProgram.start(kind.program, kind.arguments(port: pages.port)(folder, file), folder: folder, log: pages.log)
         do {
             _ = try await eventually("\(kind.program) serves") {
                 guard server.isRunning else { throw TestFailure("\(kind.program) ended:\n\(Files.tail(pages.log))") }
-                return try await pages.ask(nil).status == 0 ? nil : true
+                // Traefik listens before it has read its routes.
+                return try await [0, 404].contains(pages.ask(nil).status) ? nil : true
             }
             try await body(pages)
             #expect(server.isRunning, "\(kind.program) must still run:\n\(Files.tail(pages.log))")

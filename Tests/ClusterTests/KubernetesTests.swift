@@ -1,0 +1,138 @@
+import JOSE
+import Subprocess
+import Testing
+
+extension ClusterTests {
+    @Suite(
+        "The API server of Kubernetes",
+        .enabled("no kube-apiserver with etcd: see cluster/test") {
+            ["kube-apiserver", "etcd"].allSatisfy { GuardProgram.path($0) != nil }
+        })
+    struct KubernetesTests {
+        /// The file for the webhook, as the manual has it.
+        private func webhook(of member: Member) async throws -> String {
+            let authority = "\(member.directory)/authority.crt"
+            try Files.write(try await member.operate("cluster", "certificate", "--authority").output, to: authority)
+            let lines = Files.text("\(PythonTool.repository)/docs/integrations.md").split(separator: "\n")
+            let text = lines.drop { !$0.contains("# /etc/kubernetes/credence.yaml") }.prefix { $0.hasPrefix("    ") }
+                .joined(separator: "\n").replacing("10.0.0.1:8443", with: member.address)
+                .replacing("/etc/kubernetes/credence-ca.crt", with: authority)
+            try #require(text.contains("https://\(member.address)/"))
+            try Files.write(text, to: "\(member.directory)/webhook.yaml")
+            return "\(member.directory)/webhook.yaml"
+        }
+
+        private func withAPIServer(asking member: Member, _ body: (_ url: String) async throws -> Void) async throws {
+            let (folder, port) = (member.directory, try await FreePorts.take())
+            let store = "http://127.0.0.1:\(try await FreePorts.take())"
+            let peers = "http://127.0.0.1:\(try await FreePorts.take())"
+            _ = try await Command.run("openssl", ["genrsa", "-out", "\(folder)/accounts.key"])
+            let programs = [
+                "etcd": [
+                    "--data-dir=\(folder)/etcd", "--listen-client-urls=\(store)", "--advertise-client-urls=\(store)",
+                    "--listen-peer-urls=\(peers)",
+                ],
+                "kube-apiserver": [
+                    "--etcd-servers=\(store)", "--cert-dir=\(folder)", "--bind-address=127.0.0.1",
+                    "--secure-port=\(port)",
+                    "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", "--api-audiences=kubernetes",
+                    "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
+                    "--service-account-key-file=\(folder)/accounts.key",
+                    "--service-account-signing-key-file=\(folder)/accounts.key",
+                    "--authentication-token-webhook-cache-ttl=1s",
+                    "--authentication-token-webhook-config-file=\(try await webhook(of: member))",
+                ],
+            ]
+            var servers: [Server] = []
+            do {
+                for (name, arguments) in programs {
+                    servers.append(
+                        try await Server.start(
+                            arguments, log: "\(folder)/\(name).log", binary: #require(GuardProgram.path(name))))
+                }
+                try await body("https://127.0.0.1:\(port)")
+            } catch {
+                Issue.record(error, "\(Files.tail("\(folder)/kube-apiserver.log"))")
+            }
+            for server in servers { try await server.end(by: .kill) }
+        }
+
+        private func post(_ url: String, _ yaml: String, by token: String) async throws -> Answer {
+            let fields = ["--header", "Authorization: Bearer \(token)", "--header", "Content-Type: application/yaml"]
+            return try await Member.curl(["--insecure", "--data-binary", "@-", url] + fields, input: yaml)
+        }
+
+        @Test("by the manual's commands the token of one of its service accounts is good here, and another's is not")
+        func serviceAccounts() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let own = try await member.mint("alice", by: cluster.adminToken, ["audience": "kubernetes"])
+                try await withAPIServer(asking: member) { url in
+                    _ = try await eventually("it has a namespace") {
+                        try await post("\(url)/api/v1/namespaces", "metadata: {name: shop}", by: own).status == 201
+                            ? true : nil
+                    }
+                    let keys = try await Member.curl(["--insecure", "--oauth2-bearer", own, "\(url)/openid/v1/jwks"])
+                    try Files.write(keys.body, to: "\(member.directory)/pods.jwks")
+                    let page = Files.text("\(PythonTool.repository)/docs/operating/issuers.md")
+                    for line in page.split(separator: "\n") where line.contains(" add pods ") {
+                        let words = line.replacing("pods.jwks", with: "\(member.directory)/pods.jwks").split(
+                            separator: " ")
+                        let done = try await member.operate(words.dropFirst().map(String.init))
+                        #expect(done.exitCode == 0, "\(done.transcript)")
+                    }
+                    for (name, status) in [("deployer", 200), ("other", 401)] {
+                        let accounts = "\(url)/api/v1/namespaces/shop/serviceaccounts"
+                        _ = try await post(accounts, "metadata: {name: \(name)}", by: own)
+                        let made = try await post(
+                            "\(accounts)/\(name)/token", "spec: {audiences: [credence.example]}", by: own)
+                        let token = try #require(made.json["status"]?["token"]?.stringValue, "\(made.summary)")
+                        #expect(
+                            try await member.call("GET", "/auth/verify?scope=deploy", token: token).status == status)
+                    }
+                }
+            }
+        }
+
+        @Test(
+            "it knows the holder of a token by the manual's webhook until the token is revoked, and takes the manifests"
+        )
+        func review() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let (member, admin) = (await cluster[0], await cluster.adminToken)
+                let token = try await member.mint("alice", by: admin, ["audience": "kubernetes"])
+                try await withAPIServer(asking: member) { url in
+                    func whoIs(_ token: String) async throws -> Answer {
+                        try await post(
+                            url + "/apis/authentication.k8s.io/v1/selfsubjectreviews", "kind: SelfSubjectReview",
+                            by: token)
+                    }
+                    let user = try await eventually("it knows alice") {
+                        try await whoIs(token).json["status"]?["userInfo"]
+                    }
+                    #expect(user["username"] == "credence:alice")
+                    #expect(user["groups"] == ["credence:read", "system:authenticated"])
+                    #expect(try await whoIs(member.mint("eve", by: admin, ["audience": "elsewhere"])).status == 401)
+
+                    let manifests = Files.text("\(PythonTool.repository)/cluster/kubernetes/credence.yaml").split(
+                        separator: "\n---\n")
+                    #expect(manifests.count == 4)
+                    for manifest in manifests {
+                        let version = try #require(manifest.firstMatch(of: /apiVersion: (\S+)/)).1
+                        let kind = try #require(manifest.firstMatch(of: /\nkind: (\S+)/)).1.lowercased()
+                        let path =
+                            "/\(version == "v1" ? "api" : "apis")/\(version)/namespaces/default/\(kind)s?fieldValidation=Strict"
+                        let made = try await eventually("its namespace and its addresses are there") {
+                            let answer = try await post(url + path, String(manifest), by: token)
+                            return [201, 400, 422].contains(answer.status) ? answer : nil
+                        }
+                        #expect(made.status == 201, "\(made.summary)")
+                    }
+
+                    try #require(try await member.revoke(token, by: admin) != nil)
+                    _ = try await eventually("it refuses alice") { try await whoIs(token).status == 401 ? true : nil }
+                }
+            }
+        }
+    }
+}
