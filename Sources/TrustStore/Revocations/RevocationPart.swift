@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// The revocations of one part of all ids, and a filter in front of them.
 struct RevocationPart: Sendable {
-    private(set) var compact: TreeDictionary<CompactTokenID, CompactRevocation> = [:]
+    private(set) var compact = CompactRevocations()
     private(set) var whole: TreeDictionary<String, RevocationRecord> = [:]
     private var filter = RevocationFilter()
 
@@ -21,18 +21,18 @@ struct RevocationPart: Sendable {
     /// - Parameter hash: that of the id's key.
     mutating func insert(_ id: CompactTokenID, _ entry: CompactRevocation, hash: UInt64) {
         note(hash)
-        compact[id] = entry
+        compact.put(entry, for: id, hash: hash)
         if !whole.isEmpty { whole[id.text] = nil }
     }
 
     mutating func insert(_ record: RevocationRecord, _ key: RevocationKey) {
         note(key.hash)
         whole[key.tokenID] = record
-        if let id = key.compact { compact[id] = nil }
+        if let id = key.compact { compact.remove(id) }
     }
 
     mutating func remove(_ key: RevocationKey) {
-        if let id = key.compact { compact[id] = nil }
+        if let id = key.compact { compact.remove(id) }
         if !whole.isEmpty { whole[key.tokenID] = nil }
     }
 
@@ -40,7 +40,7 @@ struct RevocationPart: Sendable {
     private mutating func note(_ hash: UInt64) {
         if filter.room == 0 {
             filter = RevocationFilter(twice: count + 1)
-            for id in compact.keys { filter.insert(RevocationKey.hash(id)) }
+            for (id, _) in compact { filter.insert(RevocationKey.hash(id)) }
             for text in whole.keys { filter.insert(RevocationKey(text).hash) }
         }
         filter.insert(hash)

@@ -1,0 +1,63 @@
+import HashTreeCollections
+
+/// Compact revocations by id, in short lists that have no room to spare. A copy shares all lists but those changed since.
+///
+/// A tree of the records themselves takes twice their size, since most of its nodes hold two or three. Searching a list
+/// is for ids that `RevocationFilter` has let through.
+struct CompactRevocations: Sendable, Sequence {
+    typealias Element = (key: CompactTokenID, value: CompactRevocation)
+
+    /// On average; then there are twice as many lists.
+    private static let listLengthMax = 32
+
+    /// By the last bits of the ids' hashes.
+    private var lists: TreeDictionary<Int, [Element]> = [:]
+    /// A power of two.
+    private var listsCount = 1
+    private(set) var count = 0
+
+    subscript(id: CompactTokenID) -> CompactRevocation? {
+        lists[place(RevocationKey.hash(id))]?.first { $0.key == id }?.value
+    }
+
+    /// - Parameter hash: that of the id's key.
+    mutating func put(_ entry: CompactRevocation, for id: CompactTokenID, hash: UInt64) {
+        if count == listsCount * Self.listLengthMax { split() }
+        if Self.put((id, entry), into: &lists[place(hash), default: []]) { count += 1 }
+    }
+
+    mutating func remove(_ id: CompactTokenID) {
+        let place = place(RevocationKey.hash(id))
+        guard var list = lists[place], let position = list.firstIndex(where: { $0.key == id }) else { return }
+        list.remove(at: position)
+        lists[place] = list.isEmpty ? nil : list
+        count -= 1
+    }
+
+    func makeIterator() -> FlattenSequence<[[Element]]>.Iterator { Array(lists.values).joined().makeIterator() }
+
+    private func place(_ hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (listsCount - 1) }
+
+    /// - Returns: whether its id is new.
+    private static func put(_ element: Element, into list: inout [Element]) -> Bool {
+        if let position = list.firstIndex(where: { $0.key == element.key }) {
+            list[position] = element
+            return false
+        }
+        // By itself an array would double.
+        list.reserveCapacity(list.count + 1)
+        list.append(element)
+        return true
+    }
+
+    private mutating func split() {
+        let former = listsCount
+        listsCount *= 2
+        for lower in 0..<former {
+            guard var list = lists.removeValue(forKey: lower) else { continue }
+            let middle = list.partition { place(RevocationKey.hash($0.key)) != lower }
+            lists[lower] = Array(list[..<middle])
+            lists[lower + former] = Array(list[middle...])
+        }
+    }
+}
