@@ -7,7 +7,8 @@ package import Raft
 /// and so one fsync per call, however many operations it is given. Not thread-safe; the storage thread
 /// owns it.
 package final class LogStore {
-    /// From so many bytes on, the WAL is worth moving into the file: some four thousand small entries.
+    /// From so many bytes on, the WAL is worth moving into the file: some four thousand small entries, or a thousand
+    /// transactions. It is then written over from its beginning, and a sync has no growth of the file to record.
     package static let checkpointBytes = 4 << 20
     /// Entries below the base that are deleted at a time.
     package static let purgeMax = 10_000
@@ -236,7 +237,7 @@ package final class LogStore {
         tail = newTail
         hardState = newHardState
         scan = nil
-        bytesSinceCheckpoint += bytes
+        bytesSinceCheckpoint += bytes + Self.pageBytes
         unmarkedThrough = operations.last?.id
         try acknowledgeTail()
         unmarkedThrough = nil
@@ -330,6 +331,8 @@ package final class LogStore {
 
     /// What a row takes beside its payload, about.
     private static let rowBytes = 64
+    /// Each transaction writes the last page again, however little it adds to it.
+    private static let pageBytes = 4_096
 
     private static func append(_ db: Database, _ entry: Entry, to tail: inout LogTail) throws {
         guard entry.index == tail.position.index.next, entry.term >= tail.position.term else {

@@ -1,5 +1,5 @@
 import Raft
-import Storage
+@testable import Storage
 import Testing
 
 @Suite("The log on disk")
@@ -268,6 +268,16 @@ struct LogStoreTests {
             try store.checkpointIfDue()
             #expect(try countWithoutWAL() == (number < 4 ? 0 : 4))
         }
+    }
+
+    @Test("small changes, one at a time, do not let the WAL grow to many times what a checkpoint is due at")
+    func checkpointOfSmallChanges() throws {
+        let store = try LogStore.create(path: path, identity: Samples.identity)
+        for number in UInt64(1)...1_600 {
+            try store.perform([append([Entry(index: LogIndex(number), term: Term(1), kind: .command, payload: [1])])])
+            try store.checkpointIfDue()
+        }
+        #expect(try PrivateFile.size(path: path + "-wal") < LogStore.checkpointBytes * 3 / 2)
     }
 
     @Test("the files are their owner's alone")
