@@ -1,11 +1,17 @@
+internal import Crypto
+
 extension JSON {
     /// The compact text of the value. The same value always gives the same bytes: members stay in
     /// their order, there is no white space, and only what RFC 8259 §7 demands is escaped.
     package func encoded() -> [UInt8] {
         var output: [UInt8] = []
+        output.reserveCapacity(Self.usualBytes)
         encode(into: &output)
         return output
     }
+
+    /// Of a row or an answer, which then is not moved five times while it grows.
+    private static let usualBytes = 224
 
     package var encodedString: String {
         String(decoding: encoded(), as: UTF8.self)
@@ -42,6 +48,11 @@ extension JSON {
     /// Appends a string with its quotes.
     package static func encode(_ string: String, into output: inout [UInt8]) {
         output.append(UInt8(ascii: "\""))
+        let bytes = string.utf8.span
+        if bytes.endOfPlainText(from: 0) == bytes.count {
+            unsafe bytes.withUnsafeBufferPointer { unsafe output.append(contentsOf: $0) }
+            return output.append(UInt8(ascii: "\""))
+        }
         for byte in string.utf8 {
             switch byte {
             case UInt8(ascii: "\""), UInt8(ascii: "\\"):

@@ -16,7 +16,7 @@ package struct JSONObject: Equatable, Sendable {
         members = elements.map { Member(name: $0.0, value: $0.1) }
         for index in members.indices {
             precondition(
-                !members[..<index].contains { $0.name == members[index].name },
+                position(of: members[index].name) == index,
                 "a JSON object literal names a member twice")
         }
     }

@@ -1,5 +1,4 @@
 import Crypto
-import Foundation
 import GRDB
 import JOSE
 import Raft
@@ -49,13 +48,11 @@ enum AuditRows {
 
     static func insert(_ db: Database, _ record: AuditRecord) throws {
         let outcome = record.outcome?.encodedJSON.encodedString
-        let entry = record.entry
-        try db.cachedStatement(sql: "INSERT INTO entries (\(archiveColumns)) VALUES (?, ?, ?, ?, ?, ?, ?)").execute(
-            arguments: [
-                Int64(entry.index.rawValue), Int64(entry.term.rawValue), Int64(entry.kind.rawValue), Data(entry.payload),
-                Data(record.chain), outcome, Data(checksum(outcome: outcome, chain: record.chain)),
-            ])
+        let own: [Statement.Value] = [outcome.map { .text(Array($0.utf8)) } ?? .null, .blob(checksum(outcome: outcome, chain: record.chain))]
+        try db.cachedStatement(sql: insertion).write(LogSchema.values(record.entry, chain: record.chain) + own)
     }
+
+    private static let insertion = "INSERT INTO entries (\(archiveColumns)) VALUES (?, ?, ?, ?, ?, ?, ?)"
 
     /// The outcome is no part of the chain, since the log does not hold it; this ties it to its entry, against accidents.
     static func checksum(outcome: String?, chain: [UInt8]) -> [UInt8] {

@@ -25,11 +25,14 @@ enum LogSchema {
     static let columns = "idx, term, kind, payload, chain"
 
     static func insert(_ db: Database, _ entry: Entry, chain: [UInt8]) throws {
-        try db.cachedStatement(sql: "INSERT INTO entries (\(columns)) VALUES (?, ?, ?, ?, ?)").execute(
-            arguments: [
-                Int64(entry.index.rawValue), Int64(entry.term.rawValue), Int64(entry.kind.rawValue),
-                Data(entry.payload), Data(chain),
-            ])
+        try db.cachedStatement(sql: insertion).write(values(entry, chain: chain))
+    }
+
+    private static let insertion = "INSERT INTO entries (\(columns)) VALUES (?, ?, ?, ?, ?)"
+
+    /// For `columns`.
+    static func values(_ entry: Entry, chain: [UInt8]) -> [Statement.Value] {
+        [.integer(entry.index.rawValue), .integer(entry.term.rawValue), .integer(UInt64(entry.kind.rawValue)), .blob(entry.payload), .blob(chain)]
     }
 
     /// Everything goes; what follows begins anew.

@@ -69,16 +69,24 @@ enum StateSchema {
         return point
     }
 
-    static func perform(_ db: Database, _ change: StateChange) throws {
-        let table = change.collection.rawValue
-        guard let value = change.value else {
-            try db.cachedStatement(sql: "DELETE FROM \(table) WHERE key = ?").execute(arguments: [change.key])
-            return
+    /// In their order. Only the last change of a row counts, and some rows change with every entry.
+    static func perform(_ db: Database, _ changes: [StateChange]) throws {
+        for (collection, changes) in Dictionary(grouping: changes, by: \.collection) {
+            let table = collection.rawValue
+            let deletion = try db.cachedStatement(sql: "DELETE FROM \(table) WHERE key = ?")
+            let insertion = try db.cachedStatement(sql: "INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)")
+            let last = Dictionary(changes.enumerated().lazy.map { ($1.key, $0) }, uniquingKeysWith: { $1 })
+            var checksums = RowChecksum(table: table)
+            for (position, change) in changes.enumerated() where last[change.key] == position {
+                let key = Array(change.key.utf8)
+                guard let value = change.value else {
+                    try deletion.write([.text(key)])
+                    continue
+                }
+                let checksum = checksums.of(key: key.span, value: value.span)
+                try insertion.write([.text(key), .text(value), .blob(checksum.indices.map { checksum[$0] })])
+            }
         }
-        var checksums = RowChecksum(table: table)
-        let checksum = checksums.of(key: change.key.utf8.span, value: value.span)
-        try db.cachedStatement(sql: "INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)")
-            .execute(arguments: [change.key, String(decoding: value, as: UTF8.self), Data(checksum.indices.map { checksum[$0] })])
     }
 
     /// Every row, checked; a flipped bit in a revocation would otherwise bring its token back to life.

@@ -91,11 +91,7 @@ package final class StateStore {
             guard point.position.index > before else {
                 throw StorageError.outOfOrder(expected: before.next, found: point.position.index)
             }
-            // Only the last change of a row counts, and some rows change with every entry.
-            var done: Set<RowID> = []
-            for change in changes.reversed() where done.insert(RowID(change.collection, change.key)).inserted {
-                try StateSchema.perform(db, change)
-            }
+            try StateSchema.perform(db, changes)
             try StateSchema.put(db, applied: point)
         }
         applied = point
@@ -127,15 +123,5 @@ package final class StateStore {
 
     package func close() throws(StorageError) {
         try file.close()
-    }
-}
-
-private struct RowID: Hashable {
-    let collection: StateCollection
-    let key: String
-
-    init(_ collection: StateCollection, _ key: String) {
-        self.collection = collection
-        self.key = key
     }
 }

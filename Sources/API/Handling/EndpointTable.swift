@@ -3,6 +3,13 @@ import HTTPTypes
 /// Every route this server has. The OpenAPI document is made from it, so the two cannot disagree.
 struct EndpointTable: Sendable {
     let endpoints: [Endpoint]
+    /// Those without parameters, by their path.
+    private let literal: [[PathPattern.Segment]: [Endpoint]]
+
+    private init(endpoints: [Endpoint]) {
+        self.endpoints = endpoints
+        literal = Dictionary(grouping: endpoints.filter(\.path.parameterNames.isEmpty), by: \.path.segments)
+    }
 
     static let all = EndpointTable(
         endpoints: [
@@ -53,12 +60,12 @@ struct EndpointTable: Sendable {
     func route(
         _ method: HTTPRequest.Method, path parts: [String], inClear: Bool
     ) throws(Problem) -> Route {
-        var matches = endpoints.compactMap { endpoint -> Route? in
+        // `/1.0/tokens/verify` is itself, not the token called "verify".
+        let candidates = literal[parts.map(PathPattern.Segment.literal)] ?? endpoints
+        let matches = candidates.compactMap { endpoint -> Route? in
             guard endpoint.isServedInClear || !inClear, let parameters = endpoint.path.match(parts) else { return nil }
             return Route(endpoint: endpoint, parameters: parameters)
         }
-        // `/1.0/tokens/verify` is itself, not the token called "verify".
-        if matches.contains(where: \.parameters.isEmpty) { matches.removeAll { !$0.parameters.isEmpty } }
         let wanted = method == .head ? .get : method
         if let route = matches.first(where: { $0.endpoint.method == wanted }) { return route }
         if matches.isEmpty { throw .notFound() }

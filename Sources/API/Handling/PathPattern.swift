@@ -1,6 +1,6 @@
 /// The path of an endpoint, such as `/1.0/tokens/{id}`. Matches whole segments, never prefixes.
 struct PathPattern: Sendable {
-    enum Segment: Sendable, Equatable {
+    enum Segment: Sendable, Hashable {
         case literal(String)
         case parameter(String)
     }

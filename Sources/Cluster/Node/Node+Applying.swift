@@ -35,6 +35,7 @@ extension Node {
         var first: LogIndex?
         var last: LogIndex?
         var commands: [AppliedCommand] = []
+        var changes: [StateChange] = []
         var touched = Set<StateCollection>()
         /// Fingerprints.
         var touchedCertificates = Set<String>()
@@ -49,13 +50,12 @@ extension Node {
             if let level = (command.change as? RaiseFeatureLevel)?.level, level > TrustState.featureLevel {
                 throw .featureLevel(level)
             }
-            let transition = state.applying(command, at: entry.index)
+            let transition = state.apply(command, at: entry.index)
             if command.change is SetTime, case .done = transition.outcome {
                 lastStampMilliseconds = stampsSince?.milliseconds ?? 0
                 stampsSince = nil
                 logger.notice("the log's time is set right; all tokens of before have ended")
             }
-            state = transition.state
             changes = transition.changes
             batch.touched.formUnion(changes.map(\.collection))
             for change in changes where change.collection == .certificates { batch.touchedCertificates.insert(change.key) }
@@ -65,7 +65,7 @@ extension Node {
         advance(past: entry, changes)
         let finding = trail.applied(applied)
         batch.finding = batch.finding ?? finding
-        storage.record(changes, through: applied)
+        batch.changes += changes
         batch.first = batch.first ?? entry.index
         batch.last = entry.index
     }
@@ -81,6 +81,7 @@ extension Node {
     }
 
     private func publish(_ batch: AppliedBatch, through last: LogIndex) {
+        storage.record(batch.changes, through: applied)
         if batch.touched.contains(.cluster) { followDataKey() }
         if !batch.touched.isDisjoint(with: [.signingKeys, .importedKeys]) { rebuildKeys() }
         keys.follow(certificates: batch.touchedCertificates, in: state)

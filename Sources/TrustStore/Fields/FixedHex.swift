@@ -1,7 +1,10 @@
 /// Sixteen lower hexadecimal digits, so that text order is number order.
 enum FixedHex {
     static func digits(_ value: UInt64) -> String {
-        let digits = String(value, radix: 16)
-        return String(repeating: "0", count: 16 - digits.utf8.count) + digits
+        let digits = (0..<UInt64(16)).map { place -> UInt8 in
+            let digit = UInt8(truncatingIfNeeded: value >> (60 - 4 * place)) & 15
+            return digit + (digit < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10)
+        }
+        return String(decoding: digits, as: UTF8.self)
     }
 }

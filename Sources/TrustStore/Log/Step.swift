@@ -90,8 +90,19 @@ struct Step {
         Transition(state: state, changes: changes, outcome: outcome, isRepeat: isRepeat)
     }
 
-    /// Carries the command out, or says why not; the caller drops this step then.
-    mutating func perform() throws(CommandRefusal) -> CommandResult {
+    /// Carries the command out, or says why not. A refusal half-way leaves nothing of the first half.
+    mutating func attempt() -> CommandOutcome {
+        let before = (state: state, count: changes.count)
+        do throws(CommandRefusal) {
+            return .done(try perform())
+        } catch {
+            state = before.state
+            changes.removeLast(changes.count - before.count)
+            return .refused(error)
+        }
+    }
+
+    private mutating func perform() throws(CommandRefusal) -> CommandResult {
         let change = command.change.applied
         try checkAge()
         try command.actor.checkFields()

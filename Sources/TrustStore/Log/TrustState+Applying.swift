@@ -6,21 +6,20 @@ extension TrustState {
     ///
     /// The caller applies entries in order, each once.
     package func applying(_ command: Command, at index: LogIndex) -> Transition {
+        var state = self
+        return state.apply(command, at: index)
+    }
+
+    /// The same in place. The answers of many entries then go into one copy of the table of answers, and not each into its own.
+    package mutating func apply(_ command: Command, at index: LogIndex) -> Transition {
         precondition(index > lastCommandIndex, "entry \(index) applied after \(lastCommandIndex)")
-        var step = Step(state: self, command: command, index: index)
+        var step = Step(state: exchange(&self, with: TrustState()), command: command, index: index)
+        defer { self = step.state }
         step.advance()
         if let earlier = step.state.requests[command.requestID] {
             return step.finished(with: Self.answer(to: command.change.kind, from: earlier), isRepeat: true)
         }
-        // A second copy, so that a refusal half-way leaves nothing of the first half.
-        var attempt = step
-        let outcome: CommandOutcome
-        do throws(CommandRefusal) {
-            outcome = .done(try attempt.perform())
-            step = attempt
-        } catch {
-            outcome = .refused(error)
-        }
+        let outcome = step.attempt()
         step.remember(outcome)
         return step.finished(with: outcome, isRepeat: false)
     }
