@@ -25,6 +25,8 @@ struct AppliedTimes {
         if marks[member]?.count ?? 0 >= 2 * Self.keptMax { marks[member]?.removeFirst(Self.keptMax) }
     }
 
+    mutating func keep(where isKnown: (MemberID) -> Bool) { marks = marks.filter { isKnown($0.key) } }
+
     mutating func stamped(_ index: LogIndex, _ milliseconds: Int64) {
         stamps.append((index, milliseconds))
         if stamps.count >= 2 * Self.keptMax { stamps.removeFirst(Self.keptMax) }

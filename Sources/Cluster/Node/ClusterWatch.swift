@@ -37,6 +37,9 @@ struct ClusterFacts: Equatable {
 /// Turns facts looked at again and again into what changed between two looks. What came and went in between is not told.
 struct ClusterWatch {
     private var last: ClusterFacts?
+    /// Of the facts, those that take longer the more members there are; noted when the membership changes.
+    var members: [MemberID: String] = [:]
+    var unwatched: Set<MemberID> = []
 
     mutating func observe(_ facts: ClusterFacts) -> [ClusterEvent] {
         guard let before = last else {
@@ -76,6 +79,11 @@ extension Node {
         for event in watch.observe(facts(now: now)) { onClusterEvent.call(event) }
     }
 
+    func watchMembership() {
+        watch.members = Dictionary(uniqueKeysWithValues: state.members.values.map { ($0.id, $0.name) })
+        watch.unwatched = isReplica ? Set(state.members.keys.filter { !areNeighbours($0, identity.id) }) : []
+    }
+
     private func facts(now: MonotonicInstant) -> ClusterFacts {
         var online: Set = [identity.id]
         for (id, report) in reports where now - report.at < Self.offlineAfter && state.members[id] != nil { online.insert(id) }
@@ -84,8 +92,7 @@ extension Node {
         let isReady = trouble == nil && isFresh && clock.isKnown
         return ClusterFacts(
             leader: core.leader, term: core.term, voters: core.configuration.voters,
-            members: Dictionary(uniqueKeysWithValues: state.members.values.map { ($0.id, $0.name) }), online: online,
-            unwatched: isReplica ? Set(state.members.keys.filter { !areNeighbours($0, identity.id) }) : [], isReady: isReady,
+            members: watch.members, online: online, unwatched: watch.unwatched, isReady: isReady,
             reason: trouble ?? (isReady ? nil : isFresh ? "clock_unsure: this member does not know the time" : "member_stale: the state of this member is not proven current"))
     }
 }

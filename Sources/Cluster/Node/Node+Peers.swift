@@ -38,6 +38,7 @@ extension Node {
 
     func updateLinks() {
         followPace()
+        watchMembership()
         let wanted = Dictionary(neighbours.filter { !isVerifier($0.id) }.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
         for (id, link) in links where wanted[id] != link.peer {
             if let same = wanted[id], same.publicKey == link.peer.publicKey {
@@ -61,6 +62,8 @@ extension Node {
         reports = reports.filter { known.contains($0.key) }
         accounts.keep { known.contains($0) }
         clock.keep { known.contains($0) }
+        appliedTimes.keep { known.contains($0) || $0 == identity.id }
+        clocksSaidAt = clocksSaidAt.filter { known.contains($0.key) || $0.key == identity.id }
         placesTold = placesTold.filter { known.contains($0.key) }
     }
 

@@ -16,15 +16,18 @@ struct ReceivedReport {
 extension Node {
     func status() -> ClusterStatus {
         let now = MonotonicInstant.now()
+        let transfers = core.status.peers.filter { $0.snapshot != nil }
         return ClusterStatus(
             leader: core.leader, term: core.term, commitIndex: core.commitIndex, appliedIndex: appliedIndex,
             featureLevel: state.featureLevel, haltedReason: haltedReason, quarantine: quarantine, storageTrouble: storage.trouble,
             clusterTimeMilliseconds: clock.now(at: now), logTimeMilliseconds: state.appliedAtMilliseconds,
             isRecovering: core.isRecovering, snapshot: core.status.incomingSnapshot,
-            members: state.members.values.map { status(of: $0, now: now) }.sorted { $0.name < $1.name })
+            members: state.members.values.map { member in
+                status(of: member, snapshot: transfers.first { $0.id == member.id }?.snapshot, now: now)
+            }.sorted { $0.name < $1.name })
     }
 
-    private func status(of member: MemberRecord, now: MonotonicInstant) -> MemberStatus {
+    private func status(of member: MemberRecord, snapshot: SnapshotProgress?, now: MonotonicInstant) -> MemberStatus {
         let isSelf = member.id == identity.id
         let received = latestReport(of: member.id)
         let sinceContact = received.map { now - $0.at }
@@ -36,7 +39,7 @@ extension Node {
             id: member.id, name: member.name,
             role: core.configuration.isVoter(member.id) ? .voter : member.isVerifier ? .verifier : .replica,
             isLeader: core.leader == member.id, state: isOnline ? .online : .offline,
-            appliedIndex: applied, snapshot: isSelf ? core.status.incomingSnapshot : core.status.peers.first { $0.id == member.id }?.snapshot,
+            appliedIndex: applied, snapshot: isSelf ? core.status.incomingSnapshot : snapshot,
             lag: applied.map { core.commitIndex.rawValue - min($0.rawValue, core.commitIndex.rawValue) },
             ageMilliseconds: isSelf ? ownAgeMilliseconds : Self.currentAge(received, sinceContact),
             version: isSelf ? CredenceVersion.text : received?.report.version,
