@@ -12,13 +12,15 @@ package struct JWSCompact: Equatable, Sendable {
     /// How many of the received bytes, from the first, the signature covers: `header.payload`.
     package let signedByteCount: Int
 
-    package init(parsing token: Span<UInt8>) throws(JWSError) {
+    /// - Parameter known: of an earlier token; taken for this one's if that has the very same bytes.
+    package init(parsing token: Span<UInt8>, known: KnownHeader? = nil) throws(JWSError) {
         let segments = try JWSSegments(token)
-        let headerBytes = try segments.decoded(.header, of: token)
+        let same = known?.header(of: token.extracting(segments.header))
+        let headerBytes = same == nil ? try segments.decoded(.header, of: token) : []
         payload = try segments.decoded(.payload, of: token)
         signature = try segments.decoded(.signature, of: token)
         signedByteCount = segments.payload.upperBound
-        header = try JOSEHeader(parsing: headerBytes)
+        if let same { header = same } else { header = try JOSEHeader(parsing: headerBytes) }
     }
 }
 

@@ -1,3 +1,5 @@
+internal import JOSE
+
 /// Remembers tokens whose signature was good, so that the next request with the same bytes needs no
 /// public-key operation. It never says yes to a token: it only says that these bytes carried a good
 /// signature by that key as stored then.
@@ -23,6 +25,8 @@ package final class SignatureCache {
     private var slotByHash: [Int: Int] = [:]
     package private(set) var count = 0
     package private(set) var tokenBytes = 0
+    /// Of the last token whose signature was good.
+    var lastHeader: KnownHeader?
 
     package init(entriesMax: Int = entriesMaxDefault, tokenBytesMax: Int = tokenBytesMaxDefault) {
         precondition(entriesMax > 0 && tokenBytesMax > 0, "a cache of nothing")

@@ -19,7 +19,8 @@ package enum TokenVerifier {
     }
 
     private static func verify(
-        _ token: Span<UInt8>, in view: TokenView, at clock: Int64, expecting expectation: Expectation, cache: SignatureCache?
+        _ token: Span<UInt8>, in view: TokenView, at clock: Int64, expecting expectation: Expectation,
+        cache: SignatureCache?
     ) -> Verdict {
         let hash = cache == nil ? 0 : SignatureCache.hash(token)
         let verified: VerifiedToken
@@ -27,7 +28,7 @@ package enum TokenVerifier {
             verified = known
         } else {
             do {
-                verified = try signatureChecked(token, in: view, at: clock)
+                verified = try signatureChecked(token, in: view, at: clock, cache: cache)
             } catch {
                 return .rejected(error)
             }
@@ -41,15 +42,20 @@ package enum TokenVerifier {
 
     /// Cheapest first: a stranger's garbage costs no public-key operation unless it names a live key.
     private static func signatureChecked(
-        _ token: Span<UInt8>, in view: TokenView, at now: Int64
+        _ token: Span<UInt8>, in view: TokenView, at now: Int64, cache: SignatureCache?
     ) throws(RejectionReason) -> VerifiedToken {
         // An empty payload is legal in a JWS, but never claims.
-        guard let jws = try? JWSCompact(parsing: token), !jws.payload.isEmpty else { throw .malformed }
+        guard let jws = try? JWSCompact(parsing: token, known: cache?.lastHeader), !jws.payload.isEmpty else {
+            throw .malformed
+        }
         try TokenRules.checkType(jws.header)
         guard let algorithm = jws.header.algorithm else { throw .unsupportedAlgorithm }
         let asked = try AskedSigner(jws, algorithm, in: view)
         let (signer, key) = try view.signer(asked, of: jws, algorithm, token, at: now)
-        guard key.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) else { throw .badSignature }
+        guard key.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) else {
+            throw .badSignature
+        }
+        if let cache, cache.lastHeader?.header != jws.header { cache.lastHeader = KnownHeader(of: jws, token) }
         guard let claims = try? asked.claims ?? view.claims(jws.payload) else { throw .malformed }
         var faults: [TokenFault] = []
         let verified = VerifiedToken(claims, by: signer, id: signer.tokenID(claims, jws, token), faults: &faults)
