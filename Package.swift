@@ -18,7 +18,11 @@ let strict: [SwiftSetting] = [
 /// that it leaves other builds alone.
 let optimised: [SwiftSetting] = Context.environment["CREDENCE_OPTIMISED"] == nil ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
-let collections: Target.Dependency = .product(name: "Collections", package: "swift-collections")
+/// And each target of tests compiled in one go: file by file, the macros of Swift Testing are expanded again and again. With threads the
+/// compiler writes an object for each file, as the package manager expects.
+let inOneGo: [SwiftSetting] = optimised.isEmpty ? [] : [.unsafeFlags(["-whole-module-optimization", "-num-threads", "2"])]
+
+let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
@@ -32,7 +36,7 @@ func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
-    .testTarget(name: name, dependencies: dependencies, swiftSettings: strict)
+    .testTarget(name: name, dependencies: dependencies, swiftSettings: strict + inOneGo)
 }
 
 let package = Package(
@@ -75,9 +79,9 @@ let package = Package(
         tests("HTTPTests", ["HTTP", "TLS", "Crypto", "EventLoop", httpTypes]),
         tests("JOSETests", ["JOSE", "Crypto"]),
         tests("IntakeTests", ["Intake", "JOSE", "Crypto", subprocess]),
-        .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict),
+        .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + inOneGo),
         .testTarget(
-            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", collections], exclude: ["Formats"], swiftSettings: strict),
+            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", collections], exclude: ["Formats"], swiftSettings: strict + inOneGo),
         tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections, subprocess]),
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto"]),
         tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", collections, logging]),
