@@ -122,6 +122,8 @@ extension Caller {
             throw problem
         case .certificate(let record, _) where record.isRestricted:
             throw Problem(.forbidden, "Certificate is restricted")
+        case .token(let token) where !token.projects.isEmpty:
+            throw Problem(.forbidden, "not authorized: this token is restricted to projects; the cluster itself needs a rule without --project")
         case .token, .operatingSystemUser, .certificate, .client, .metrics:
             throw .notAuthorized(
                 .insufficientScope(needed: scope.rawValue),

@@ -50,7 +50,8 @@ enum Caller: Sendable {
         switch self {
         case .untrusted, .metrics: false
         case .operatingSystemUser: true
-        case .token(let token), .certificate(_, let token?): token.scopes.permits(scope.rawValue)
+        // The cluster is no project: scopes that were given for some are none here.
+        case .token(let token), .certificate(_, let token?): token.projects.isEmpty && token.scopes.permits(scope.rawValue)
         case .client(let record): ScopeSet(record.scopes).permits(scope.rawValue)
         case .certificate(let record, nil): !record.isRestricted
         }

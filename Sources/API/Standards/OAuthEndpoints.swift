@@ -69,6 +69,7 @@ enum OAuthEndpoints {
         answer["iat"] = good.issuedAt.map(JSON.integer)
         answer["nbf"] = good.notBeforeAt.map(JSON.integer)
         answer["aud"] = good.claims["aud"]
+        if !good.projects.isEmpty { answer["projects"] = .strings(good.projects) }
         answer["cnf"] = good.claims["cnf"]
         let reply = Answer.json(.object(answer))
         return StalenessWarning(freshness).map { reply.with(.warning, $0.value) } ?? reply

@@ -54,6 +54,26 @@ extension ClusterTests {
             return findings.first { $0["check"]?.stringValue == "issuer github" } ?? .null
         }
 
+        @Test("admin for a project administers nothing of the cluster, nor does what is exchanged for it")
+        func projects() async throws {
+            try await Self.withIssuer { cluster, issuer in
+                let member = await cluster[0]
+                try await Self.operate(
+                    member, "issuer", "rule", "add", "github", "--match", "repository=org/shop", "--scope", "admin",
+                    "--project", "shop")
+                let token = try await issuer.token(["repository": "org/shop"])
+                let exchanged = try #require(try await Self.exchange(member, token).json["access_token"]?.stringValue)
+                for token in [token, exchanged] {
+                    let answer = try await member.call(
+                        "POST", "/1.0/cluster/members", ["server_name": "m9"], token: token)
+                    #expect(answer.status == 403)
+                    let told = try await member.callLocally(
+                        "POST", "/oauth2/introspect", options: ["--data", "token=\(token)"])
+                    #expect(told.json["projects"] == ["shop"], "\(told.summary)")
+                }
+            }
+        }
+
         @Test("a new key that only a verifier has met is fetched")
         func metByVerifier() async throws {
             try await Self.withIssuer(refresh: "1h") { cluster, issuer in
