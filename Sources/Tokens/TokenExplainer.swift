@@ -128,6 +128,8 @@ extension ExplainerWalk {
             if error.isOfHeader {
                 pass(.form, "three segments of unpadded base64url")
                 fail(.header, .malformed, error.description)
+            } else if case .emptySegment(.signature) = error {
+                fail(.form, .malformed, error.description, hint: "a token without a signature is never accepted: its alg is none, or its end was cut off")
             } else {
                 fail(.form, .malformed, error.description, hint: PastedText(token).hint(in: view, wallClock, expectation))
             }
