@@ -14,6 +14,7 @@ package struct PublicKeyFile: Sendable {
 
     package enum Flaw: Error, Equatable, Sendable {
         case unreadable
+        case brokenJSON(JSONError)
         case holdsPrivateKey
         case tooMany(Int)
         /// With why each of its keys is none.
@@ -27,7 +28,13 @@ package struct PublicKeyFile: Sendable {
     package let leftOut: [String]
 
     package init(_ bytes: [UInt8]) throws(Flaw) {
-        if let json = try? JSON(parsing: Array(PlainText.of(bytes).utf8)) {
+        let text = PlainText.of(bytes)
+        let json: JSON?
+        do throws(JSONError) { json = try JSON(parsing: text) } catch {
+            guard !text.contains("\"kty\"") else { throw .brokenJSON(error) }
+            json = nil
+        }
+        if let json {
             try self.init(json)
         } else {
             switch EncodedFile(bytes) {
@@ -147,6 +154,7 @@ extension PublicKeyFile.Flaw: CustomStringConvertible {
         switch self {
         case .unreadable:
             "it holds no public keys: a JSON Web Key Set, or public keys or certificates in PEM, are wanted"
+        case .brokenJSON(let error): "it has a JSON Web Key, and cannot be read: \(error)"
         case .holdsPrivateKey:
             "it holds a private key, which only the issuer may have; give the public one (openssl pkey -pubout)"
         case .tooMany(let count): "it holds \(count) keys; \(PublicKeyFile.keysMax) are the most there can be"

@@ -131,7 +131,7 @@ extension MintRequest {
             throw JSONFieldError(field: "scopes", "must hold at most \(Self.scopesCountMax) elements")
         }
         guard scopes.allSatisfy({ ScopeToken.isValid($0) && $0.utf8.count <= Self.scopeBytesMax }) else {
-            throw JSONFieldError(field: "scopes", "must hold names of 1 to \(Self.scopeBytesMax) visible characters, without spaces, quotes or backslashes")
+            throw JSONFieldError(field: "scopes", "must hold names of 1 to \(Self.scopeBytesMax) visible ASCII characters, without spaces, quotes or backslashes")
         }
         guard Set(scopes).count == scopes.count else { throw JSONFieldError(field: "scopes", "must not name a scope twice") }
         guard audiences.count <= Self.audiencesCountMax else {

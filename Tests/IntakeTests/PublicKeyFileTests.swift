@@ -69,6 +69,7 @@ struct PublicKeyFileTests {
         #expect(
             flaw(Array("<html>".utf8)) == .unreadable && flaw(Array("{}".utf8)) == .unreadable
                 && flaw([]) == .unreadable && flaw(Array("[]".utf8)) == .unreadable)
+        #expect(flaw(Array(#"{"keys":[{"kty":"EC"},]}"#.utf8))?.description.contains("22") == true)
         #expect(flaw(Self.set()) == PublicKeyFile.Flaw.none([]))
         let key = try PrivateKey.generate(.p256)
         let pem = key.pkcs8().withSpan { bytes in PEM.encode(label: "PRIVATE KEY", bytes.indices.map { bytes[$0] }) }

@@ -103,7 +103,7 @@ struct IssuerRuleBody {
         }
         let scopes = try reader.strings("scopes", max: StateLimits.scopesMax, each: StateLimits.scopeBytesMax)
         guard scopes.allSatisfy(ScopeToken.isValid) else {
-            throw reader.error("scopes", "must hold names of visible characters, without quotes or backslashes")
+            throw reader.error("scopes", "must hold names of visible ASCII characters, without quotes or backslashes")
         }
         rule = IssuerRule(
             name: name, match: match, scopes: scopes,

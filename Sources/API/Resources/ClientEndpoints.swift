@@ -137,7 +137,7 @@ private enum ClientScopes {
         else {
             throw reader.error(
                 "scopes",
-                "must hold names of 1 to \(StateLimits.scopeBytesMax) visible characters, each once, without quotes or backslashes"
+                "must hold names of 1 to \(StateLimits.scopeBytesMax) visible ASCII characters, each once, without quotes or backslashes"
             )
         }
     }

@@ -2,7 +2,6 @@ package import JOSE
 
 /// An identity provider at which people sign in, as `GET /1.0/providers` describes it. Holds no secret.
 package struct SignInProvider: Equatable, Sendable {
-    package static let providersMax = 256
     private static let scopesMax = 64
     /// Of all certificates, in PEM.
     private static let authoritiesBytesMax = 256 << 10

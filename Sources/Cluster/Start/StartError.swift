@@ -86,7 +86,7 @@ extension StartError: CustomStringConvertible {
             "\"\(address)\" is not an address; write HOST:PORT, for example 10.0.0.1:8443 or [::1]:8443"
         case .addressesTooMany(let count): "\(count) addresses are advertised, and a member has at most \(StateLimits.addressesMax); leave out some --advertise"
         case .nameInvalid(let name):
-            "\"\(name)\" is not a member name: 1 to 64 visible characters that start and end with a letter or digit, without $ ? & + \" ' ` * /"
+            "\"\(name)\" is not a member name: 1 to 64 visible ASCII characters that start and end with a letter or digit, without $ ? & + \" ' ` * /"
         case .storage(let error): error.description
         case .crypto(let error): "the crypto library failed: \(error)"
         case .internalFailure(let reason): reason
