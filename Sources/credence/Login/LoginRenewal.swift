@@ -77,9 +77,10 @@ extension Remote {
     }
 
     static func afterRefusal(of login: SignedIn, _ challenge: String) -> String {
-        if isRevoked(challenge) {
+        // One that could not be renewed is sent until its last second, and may end on the way.
+        if isRevoked(challenge) || challenge.contains("expired") {
             return
-                "; your sign-in as \(Table.printable(login.user)) was revoked: sign in again with `credence login \(Table.printable(login.provider.name))`"
+                "; your sign-in as \(Table.printable(login.user)) \(isRevoked(challenge) ? "was revoked" : "has ended"): sign in again with `credence login \(Table.printable(login.provider.name))`"
         }
         return "; you are signed in as \(Table.printable(login.user)), see `credence logout`"
     }
