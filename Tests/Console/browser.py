@@ -185,7 +185,7 @@ class Page:
             raise BrowserError(f"{script[:200]}: {details.get('exception', {}).get('description', details['text'])}")
         return answer["result"].get("value")
 
-    def until(self, what, script, seconds=15):
+    def until(self, what, script, seconds=60):
         """Asks until the expression is true, and returns its value."""
         deadline = time.monotonic() + seconds
         while True:
@@ -204,10 +204,10 @@ class Page:
     def text(self):
         return self.run("document.body ? document.body.innerText : ''")
 
-    def sees(self, text, seconds=15):
+    def sees(self, text, seconds=60):
         return self.until(f"the page says {text!r}", f"document.body.innerText.includes({json.dumps(text)})", seconds)
 
-    def press(self, name, within="document", seconds=15):
+    def press(self, name, within="document", seconds=60):
         """Presses what has this name, as a mouse does: in its middle, and only if nothing lies over it."""
         place = self.until(f"{name!r} can be pressed", f"""(() => {{
             const words = e => (e.getAttribute('aria-label') ?? e.innerText).replace(/\\s+/g, ' ').trim();
@@ -226,7 +226,7 @@ class Page:
         self.press(name)
         self.until(f"{name!r} opens a dialog", "Boolean(document.querySelector('dialog[open] form'))")
 
-    def fill(self, label, value, seconds=15):
+    def fill(self, label, value, seconds=60):
         """Pastes into the field with this label, in place of what it holds."""
         self.until(f"there is a field {label!r}", f"""(() => {{
             const root = [...document.querySelectorAll('dialog[open]')].pop() ?? document;

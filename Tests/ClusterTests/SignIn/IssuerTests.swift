@@ -128,11 +128,11 @@ extension ClusterTests {
 
                 try await issuer.publish("two", "three")
                 let third = try await issuer.token(kid: "three")
-                _ = try await eventually("the third key is known", within: .seconds(35)) {
+                _ = try await eventually("the third key is known") {
                     try await Self.status(follower, third) == 200 ? true : nil
                 }
                 for member in members {
-                    _ = try await eventually("\(member.name) refuses the first key", within: .seconds(20)) {
+                    _ = try await eventually("\(member.name) refuses the first key") {
                         try await Self.status(member, old) == 401 ? true : nil
                     }
                 }
