@@ -760,6 +760,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/Envelope"
+        "404":
+          description: "There is none of that name"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/Envelope"
         "409":
           description: "Not as things are; the error says why"
           content:

@@ -41,7 +41,9 @@ extension ClusterTests {
                     "--exclude-path-regex", "events|/rpc/|/crl$|^/auth/", "--exclude-checks",
                     "positive_data_acceptance,missing_required_header,ignored_auth",
                     "--phases", "coverage,fuzzing", "--max-examples", "20", "--max-time", "60", "--seed", "1",
-                    "--continue-on-failure", "--no-shrink", "--workers", "2",
+                    "--continue-on-failure", "--no-shrink",
+                    // With more, the parser of Python 3.11 fails now and then.
+                    "--workers", "1",
                 ]
                 let run = try await PythonTool.runProgram(
                     "schemathesis", arguments, in: member.directory, secondsMax: 300)

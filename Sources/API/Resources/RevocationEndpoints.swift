@@ -68,7 +68,7 @@ enum RevocationEndpoints {
                 "wait", .string,
                 "committed (default), or everywhere: answers when no member accepts what is revoked any more, or when it can no longer wait, and says why for each."),
         ],
-        statuses: [201])
+        statuses: [201, 404])
 }
 
 /// A revocation as a list shows it.
