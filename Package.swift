@@ -66,7 +66,7 @@ let package = Package(
         layer("Tokens", ["TrustStore", "Intake", "JOSE", "Crypto", "Raft", collections]),
         layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", grdb, sqlite], exclude: ["DESIGN.md"]),
         layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", collections, httpTypes, logging]),
-        .plugin(name: "EmbedConsole", capability: .buildTool()),
+        .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict, plugins: ["EmbedConsole"]),
         layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, collections]),
         .executableTarget(

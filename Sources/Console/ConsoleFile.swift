@@ -1,4 +1,4 @@
-/// One file of the console. `Plugins/EmbedConsole` lists them all from the folder `Web`.
+/// One file of the console. `cluster/EmbedConsole` lists them all from the folder `Web`.
 package struct ConsoleFile: Sendable {
     /// Without a folder: there is none in `Web`.
     package let name: String
