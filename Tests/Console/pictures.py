@@ -8,7 +8,8 @@ import subprocess
 import time
 
 import crowd
-from flows import mint, turned
+from flows import mint, turn_pages, turned
+from members import until
 
 
 def as_somebody(cluster, token, path, body):
@@ -100,10 +101,14 @@ def take(desk, cluster, folder, entries, everything):
         away.signal(signal.SIGCONT)
     if entries:
         begun = time.monotonic()
-        crowd.trust(cluster, entries)
-        print(f"{entries} certificates were added in {time.monotonic() - begun:.0f} s", flush=True)
-        page.look(1280)
-        page.run("location.hash = '#/trusted'")
+        # An open page would ask again after each of them.
+        desk.close()
+        until("the members are back", lambda: all(one.is_ready() for one in cluster.members))
+        missing = entries - len(cluster.members[0].get("/1.0/certificates"))
+        crowd.trust(cluster, missing)
+        print(f"{missing} certificates were added in {time.monotonic() - begun:.0f} s", flush=True)
+        page = desk.admin("trusted")
         page.sees("laptop-")
         keep(page, "trusted-many", whole=False)
+        print(f"the next hundred took {turn_pages(page):.0f} ms (median of 5)")
 
