@@ -373,6 +373,14 @@ def fits(desk, cluster):
     looks.check(page, "a dialog at 390 px")
 
 
+@flow("when the system turns dark, the button offers light")
+def dusk(desk, cluster):
+    page = desk.admin()
+    for dark, offer in ((False, "Dark"), (True, "Light")):
+        page.look(1280, dark=dark)
+        page.until(f"the button says {offer}", f"document.querySelector('#who button')?.innerText == '{offer}'")
+
+
 @flow("all of it can be done with the keyboard", long=True)
 def keyboard(desk, cluster):
     page = desk.admin("trusted")

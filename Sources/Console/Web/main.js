@@ -119,8 +119,11 @@ function answering() {
   ]);
 }
 
+const prefersDark = matchMedia('(prefers-color-scheme: dark)');
+prefersDark.addEventListener('change', who);
+
 function who() {
-  const dark = matchMedia('(prefers-color-scheme: dark)').matches, theme = document.documentElement.dataset.theme ?? (dark ? 'dark' : 'light');
+  const theme = document.documentElement.dataset.theme ?? (prefersDark.matches ? 'dark' : 'light');
   const other = theme === 'dark' ? 'light' : 'dark';
   morphChildren(byId('who'), [
     session.user && h('p.small.muted', session.user, session.scopes.includes('admin') ? ', administrator' : ', reader', session.isLimited && ': you signed in without a majority. Sign out and in again to change something.'),
@@ -129,11 +132,15 @@ function who() {
   ].filter(Boolean));
 }
 
+/** Of hundreds of members, the line at the top has room for these. */
+const elsewhereMax = 4;
+
 /** What every page needs to know of the cluster: how old a proof may be, and where else to ask. */
 async function learn() {
   const [settings, status] = await Promise.all([get('/cluster/settings'), get('/cluster/status')]);
   member.bound = settings.max_staleness_milliseconds;
-  member.elsewhere = status.members.filter(one => one.name !== member.name && one.addresses[0])
+  member.elsewhere = status.members.filter(one => one.name !== member.name && one.addresses[0] && one.role !== 'verifier')
+    .sort((a, b) => (a.role === 'replica') - (b.role === 'replica')).slice(0, elsewhereMax)
     .map(one => ({ name: one.name, url: new URL(`https://${one.addresses[0]}/ui/`).href }));
 }
 
