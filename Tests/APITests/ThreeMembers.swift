@@ -5,6 +5,7 @@ import HTTP
 import JOSE
 import Raft
 import Synchronization
+import Testing
 import Tokens
 import TrustStore
 
@@ -85,22 +86,27 @@ final class ThreeMembers: Sendable {
         }
     }
 
-    /// Ports that nobody listens on. They are found together, so that none is found twice.
+    /// Below those that the system hands out, which another test's connection may take before a member listens.
+    private static let unusedPorts = Mutex<[UInt16]>((28_000..<30_000).shuffled())
+
+    /// Ports that nobody listens on, and that no other test of this run was given.
     private static func freePorts(_ count: Int, on loop: EventLoop) async throws -> [UInt16] {
-        let found = await withCheckedContinuation {
-            (continuation: CheckedContinuation<Result<[UInt16], EventLoopError>, Never>) in
+        var found: [UInt16] = []
+        while found.count < count {
+            let next: UInt16? = unusedPorts.withLock { $0.popLast() }
+            let port = try #require(next, "no port is free")
+            if await isFree(port, on: loop) { found.append(port) }
+        }
+        return found
+    }
+
+    private static func isFree(_ port: UInt16, on loop: EventLoop) async -> Bool {
+        await withCheckedContinuation { (continuation: CheckedContinuation<Bool, Never>) in
             loop.execute {
-                continuation.resume(
-                    returning: Result { () throws(EventLoopError) in
-                        var listeners: [StreamListener] = []
-                        defer { for listener in listeners { listener.close() } }
-                        for _ in 0..<count {
-                            listeners.append(try .listen(on: .loopback(port: 0), loop: loop) { $0.close() })
-                        }
-                        return listeners.compactMap(\.localAddress.port)
-                    })
+                let listener = try? StreamListener.listen(on: .loopback(port: port), loop: loop) { $0.close() }
+                listener?.close()
+                continuation.resume(returning: listener != nil)
             }
         }
-        return try found.get()
     }
 }

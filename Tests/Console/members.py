@@ -1,11 +1,13 @@
 """Three real members on loopback, as processes of this test."""
 
 import base64
+import contextlib
 import hashlib
 import http.client
 import json
 import os
 import pathlib
+import random
 import shutil
 import signal
 import socket
@@ -15,18 +17,19 @@ import tempfile
 import time
 
 READY_SECONDS = 60
+# Below those that the system hands out, which any connection may take before a member listens.
+UNUSED_PORTS = random.sample(range(30_000, 32_000), 2_000)
 
 
 def free_ports(count):
-    """Ports that nobody has now; taken all at once, so that they differ."""
-    sockets = [socket.socket() for _ in range(count)]
-    try:
-        for one in sockets:
-            one.bind(("127.0.0.1", 0))
-        return [one.getsockname()[1] for one in sockets]
-    finally:
-        for one in sockets:
-            one.close()
+    """Ports that nobody has now, and that were not given out before."""
+    found = []
+    while len(found) < count:
+        port = UNUSED_PORTS.pop()
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            found.append(port)
+    return found
 
 
 def until(what, ask, seconds=READY_SECONDS):
