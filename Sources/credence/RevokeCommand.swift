@@ -33,8 +33,7 @@ struct RevokeCommand: Noun {
         private static let batchCountMax = 100_000
 
         func perform() async throws(CommandFailure) {
-            // In the order of state.db, where each would otherwise have a page of its own written.
-            let ids = Self.ids(in: try TextFile.read(file, bytesMax: Self.fileBytesMax)).sorted()
+            let ids = Self.ids(in: try TextFile.read(file, bytesMax: Self.fileBytesMax))
             guard !ids.isEmpty else { throw .usage("\(file) holds no token ids") }
             let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in try Moment.end(of: text, option: "--expires-at", .future) }
             let remote = try options.connection.remote()
