@@ -127,7 +127,7 @@ extension Exchange {
         if verdict().reason == .unknownKey,
             let issuer = TokenVerifier.issuerOfUnknownKey(Array(idToken.utf8).span, in: exchange.view.tokens)
         {
-            await member.refreshedKeys(of: issuer)
+            try await refreshKeys(of: issuer)
             exchange.view = member.view
         }
         switch verdict() {

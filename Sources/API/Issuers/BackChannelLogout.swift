@@ -15,8 +15,8 @@ enum BackChannelLogout {
                 return OAuthError(.invalidRequest, "logout_token is required").answer
             }
             let token: LogoutToken
-            do throws(LogoutToken.Flaw) { token = try await exchange.logoutToken(text) } catch {
-                return OAuthError(.invalidRequest, "\(error)").answer
+            do throws(Problem) { token = try await exchange.logoutToken(text) } catch {
+                return OAuthError(error).answer
             }
             let actor = Actor(
                 id: token.issuer.name, method: "logout-token",
@@ -41,12 +41,18 @@ enum BackChannelLogout {
 
 extension Exchange {
     /// A provider whose key is new is asked for it.
-    fileprivate func logoutToken(_ text: String) async throws(LogoutToken.Flaw) -> LogoutToken {
+    fileprivate func logoutToken(_ text: String) async throws(Problem) -> LogoutToken {
         do throws(LogoutToken.Flaw) {
             return try LogoutToken(text, in: state, at: member.time.roughSeconds)
         } catch .unknownKey(let issuer) {
-            await member.refreshedKeys(of: issuer.name)
+            try await refreshKeys(of: issuer.name)
+        } catch {
+            throw .badRequest("\(error)")
+        }
+        do throws(LogoutToken.Flaw) {
             return try LogoutToken(text, in: member.view.state, at: member.time.roughSeconds)
+        } catch {
+            throw .badRequest("\(error)")
         }
     }
 }

@@ -25,9 +25,9 @@ enum OAuthTokenEndpoint {
             try exchange.limitStrangers()
             do throws(OAuthError) {
                 let request = try OAuthTokenRequest(form)
-                let exchange = await exchange.knowingKeys(for: request)
+                let exchange = try await exchange.knowingKeys(for: request)
                 let client =
-                    if let holder = exchange.holder(of: request) { holder } else {
+                    if let holder = try exchange.holder(of: request) { holder } else {
                         try await exchange.oauthClient(request)
                     }
                 return try await exchange.grant(request, to: client)
@@ -273,22 +273,25 @@ extension Exchange {
     }
 
     /// Whoever brings a trusted issuer's token asks for himself, and needs no other proof. Nil for who has one, and for other tokens.
-    fileprivate func holder(of request: OAuthTokenRequest) -> OAuthClient? {
+    fileprivate func holder(of request: OAuthTokenRequest) throws(OAuthError) -> OAuthClient? {
         guard case .exchange(let text) = request.grant, request.assertion == nil, case .untrusted(nil) = caller,
-            (try? presentedClient()) == nil,
-            case .accepted(let token) = judge(subjectToken: text), token.foreign != nil,
+            !state.issuers.isEmpty, (try? presentedClient()) == nil,
             // Libraries name themselves always. Whoever names a client of the cluster has to prove it.
             request.clientID.map({ !OAuthClientID.isValid($0) && !Fingerprint.isValid($0.lowercased()) }) ?? true
         else { return nil }
-        return OAuthClient(holderOf: token)
+        switch judge(subjectToken: text) {
+        case .accepted(let token) where token.foreign != nil: return OAuthClient(holderOf: token)
+        case .rejected(let reason, _) where reason.isOfMember: throw OAuthError(Problem(ofMember: reason))
+        case .accepted, .rejected: return nil
+        }
     }
 
     /// As it goes on once the issuer of the subject token has been asked for the key that signed it, where nobody here knows that.
-    fileprivate func knowingKeys(for request: OAuthTokenRequest) async -> Exchange {
+    fileprivate func knowingKeys(for request: OAuthTokenRequest) async throws(OAuthError) -> Exchange {
         guard case .exchange(let text) = request.grant, judge(subjectToken: text).reason == .unknownKey,
             let issuer = TokenVerifier.issuerOfUnknownKey(Array(text.utf8).span, in: view.tokens)
         else { return self }
-        await member.refreshedKeys(of: issuer)
+        do throws(Problem) { try await refreshKeys(of: issuer) } catch { throw OAuthError(error) }
         return Exchange(
             member: member, view: member.view, caller: caller, access: access, request: self.request,
             parameters: parameters, query: query, conditions: conditions,

@@ -66,7 +66,7 @@ actor Node {
     /// Of fetches; written where they end, read by any request loop that shows authorities.
     nonisolated let listBook = Mutex(RevocationListBook())
     /// Under way, by issuer: any request loop joins or begins one.
-    nonisolated let keyQuestions = Mutex<[String: Task<Void, Never>]>([:])
+    nonisolated let keyQuestions = Mutex<[String: KeyQuestion]>([:])
     let scrubPeriod: Duration
     var scrubbedAt: MonotonicInstant?
     private var snapshotSaidAt: MonotonicInstant?

@@ -8,18 +8,28 @@ extension ClusterTests {
     @Suite("Tokens of other issuers", .enabled("no PyJWT: see cluster/test") { await Python.hasPyJWT })
     struct IssuerTests {
         private static func withIssuer(
-            _ names: [String] = ["m1"], refresh: String = "5m", _ body: (TestCluster, TokenIssuer) async throws -> Void
+            _ names: [String] = ["m1"], refresh: String = "5m", options: [String] = [],
+            _ body: (TestCluster, TokenIssuer) async throws -> Void
         ) async throws {
             try await withCluster(names) { cluster in
                 let issuer = try await TokenIssuer.start(in: cluster.directory)
                 let first = await cluster[0]
                 do {
-                    try await operate(
-                        first, "issuer", "add", "github", "--issuer", issuer.issuer, "--audience", "credence.example",
-                        "--issuer-ca", issuer.certificate, "--refresh", refresh)
+                    let added = try await first.operate(
+                        [
+                            "issuer", "add", "github", "--issuer", issuer.issuer, "--audience", "credence.example",
+                            "--issuer-ca", issuer.certificate, "--refresh", refresh,
+                        ] + options)
+                    try #require(added.exitCode == 0, "\(added.transcript)")
                     try await operate(
                         first, "issuer", "rule", "add", "github", "--match", "repository=org/app", "--match",
                         "ref=refs/heads/*", "--scope", "deploy")
+                    let token = try await issuer.token()
+                    for member in await cluster.members.dropFirst() {
+                        _ = try await eventually("\(member.name) has applied the issuer and its rule") {
+                            try await status(member, token) == 200 ? true : nil
+                        }
+                    }
                     try await body(cluster, issuer)
                 } catch {
                     try? await issuer.end()
@@ -71,6 +81,22 @@ extension ClusterTests {
                         "POST", "/oauth2/introspect", options: ["--data", "token=\(token)"])
                     #expect(told.json["projects"] == ["shop"], "\(told.summary)")
                 }
+            }
+        }
+
+        @Test("a member without a majority tells a job and a provider to come again, and blames neither")
+        func withoutMajority() async throws {
+            try await Self.withIssuer(["m1", "m2"], options: ["--client-id", "credence"]) { cluster, issuer in
+                let member = await cluster[1]
+                let (known, new) = (try await issuer.token(), try await issuer.token(kid: "two"))
+                try await cluster.kill(cluster[0])
+                #expect(try await Self.exchange(member, new).status == 503)
+                let logout = try await member.call(
+                    "POST", "/oidc/backchannel-logout", options: ["--data", "logout_token=\(new)"])
+                #expect(logout.status == 503, "\(logout.summary)")
+                _ = try await eventually("it is stale") { try await Self.status(member, known) == 503 ? true : nil }
+                let stale = try await Self.exchange(member, known)
+                #expect(stale.status == 503 && stale.body.contains("member_stale"), "\(stale.summary)")
             }
         }
 
