@@ -91,7 +91,9 @@ struct ClusterClock: Sendable {
         let now = time.map { Self.clamped($0) - steady }
         if let now {
             // Time does not leap: this machine stood still and none of its clocks noticed, or more than half of them were set.
-            if let earlier = told[member], now - earlier > Self.farMilliseconds { isToldLater = true }
+            // Unless it leaps to where this member is: then the report before was long on its way.
+            let isCarried = isKnown && offset.map { now - $0 <= Self.toldToleranceMilliseconds } ?? false
+            if let earlier = told[member], now - earlier > Self.farMilliseconds, !isCarried { isToldLater = true }
             told[member] = now
         }
         heard[member] = Heard(at: steady, wall: Self.clamped(wall) - steady, told: now)

@@ -80,6 +80,12 @@ extension Node {
 
     func resetSilentLinks(now: MonotonicInstant) {
         for (peer, link) in links { link.resetIfSilent(lastHeard: reports[peer]?.at, now: now) }
+        // Who dials reports there. What a cut network holds back would come after it has healed, and be taken for news.
+        for (member, connection) in inbound where connection.looksDead() {
+            inbound[member] = nil
+            connection.close()
+            logger.info("a member's silent connection is closed", metadata: ["member": "\(name(of: member))"])
+        }
     }
 
     /// Everybody with whom there is a connection, whoever opened it.
@@ -228,7 +234,8 @@ extension Node {
             appliedTimes.applied(report.appliedIndex, by: member, at: .now(), time: clock.now(at: .now()))
             heardGrowth(of: member, to: report.lineageCounter)
             watchClock(of: member)
-            settleEffects(now: .now())
+            // Each look goes over all members, so the reports of hundreds of replicas share that of the next tick.
+            if !isSparse || votes(member) { settleEffects(now: .now()) }
             compare(with: report, of: member)
         case .transfer(let target): transferAsked(to: target, by: member)
         case .reached(let addresses): told(where: member, isReached: addresses)

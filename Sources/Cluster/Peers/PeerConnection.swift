@@ -34,6 +34,9 @@ final class PeerConnection {
     /// What may wait for a slow peer, here and in the stream; beyond it frames are dropped.
     static let queueBytesMax = 16 << 20
 
+    /// Four seconds, at five looks a second: less than a report must be late to put the time in doubt.
+    private static let quietLooksMax = 20
+
     let member: MemberID
     private let transport: any Transport
     private let isDialled: Bool
@@ -43,6 +46,7 @@ final class PeerConnection {
     private var incoming = FrameAssembler()
     private var outgoing: [UInt8] = []
     private var isHeard = false
+    private var quietLooks = 0
     private var hasGreeted = false
     /// What was enqueued last is alone there: whoever flushes has to be told of this connection.
     private(set) var isFirstWaiting = false
@@ -78,7 +82,14 @@ final class PeerConnection {
 
     // MARK: - Hearing
 
+    /// To be asked five times a second. By looks and not by a clock: who was held up has not read what came meanwhile.
+    func looksDead() -> Bool {
+        quietLooks += 1
+        return quietLooks > Self.quietLooksMax
+    }
+
     private func received(_ bytes: borrowing Span<UInt8>) {
+        quietLooks = 0
         incoming.append(bytes)
         do throws(PeerFrameError) {
             while transport.isOpen, let frame = try incoming.next() { received(frame) }

@@ -87,6 +87,20 @@ struct ClusterClockTests {
     }
 
     @Test(
+        "a report that was long on its way is no sign that this machine stood still, and hides none",
+        arguments: [([0, -13_000, 0], false), ([0, -13_000, -6_000], false), ([0, -13_000, 6_000], true)]
+            as [([Int64], Bool)])
+    func lateReports(errors: [Int64], stoodStill: Bool) {
+        var clock = ClusterClock(of: Self.id, at: Self.instant(0))
+        _ = clock.tick(wall: Self.start, voters: [Self.id], at: Self.instant(0))
+        for time in errors.map({ Self.start + $0 }) {
+            clock.heard(wall: time, time: time, from: MemberID(high: 0, low: 2), at: Self.instant(0))
+        }
+        let leapt = clock.tick(wall: Self.start, voters: [Self.id], at: Self.instant(0))
+        #expect(leapt == stoodStill)
+    }
+
+    @Test(
         "a time that somebody writes into a report cannot make the arithmetic trap",
         arguments: [Int64.min, -1, 0, .max])
     func extremes(time: Int64) {
