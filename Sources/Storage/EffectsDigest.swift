@@ -15,14 +15,14 @@ package enum EffectsDigest {
         hash.update(previous)
         hash.update(index.rawValue)
         for change in changes {
-            append(Array(change.collection.rawValue.utf8), to: &hash)
-            append(Array(change.key.utf8), to: &hash)
-            if let value = change.value { append(value, to: &hash) } else { hash.update(UInt64.max) }
+            append(change.collection.rawValue.utf8.span, to: &hash)
+            append(change.key.utf8.span, to: &hash)
+            if let value = change.value { append(value.span, to: &hash) } else { hash.update(UInt64.max) }
         }
         return hash.finalize()
     }
 
-    private static func append(_ bytes: [UInt8], to hash: inout SHA256Stream) {
+    private static func append(_ bytes: Span<UInt8>, to hash: inout SHA256Stream) {
         hash.update(UInt64(bytes.count))
         hash.update(bytes)
     }

@@ -18,33 +18,34 @@ package struct TrustState: Sendable, Equatable {
     /// For so long a token must be over before its revocation may be forgotten.
     package static let endedSecondsMin: Int64 = ForgetRevocations.endedSecondsMin
 
+    // No table begins as `[:]`: a literal has the code for insertion compiled for each kind of record (see `set`).
     package internal(set) var cluster: ClusterRecord?
-    package internal(set) var members: TreeDictionary<MemberID, MemberRecord> = [:]
-    package internal(set) var removedMembers: TreeDictionary<MemberID, RemovedMemberRecord> = [:]
+    package internal(set) var members: TreeDictionary<MemberID, MemberRecord> = .init()
+    package internal(set) var removedMembers: TreeDictionary<MemberID, RemovedMemberRecord> = .init()
     /// By `kid`.
-    package internal(set) var signingKeys: TreeDictionary<String, SigningKeyRecord> = [:]
+    package internal(set) var signingKeys: TreeDictionary<String, SigningKeyRecord> = .init()
     /// By `jti`, or by `VerifiedToken.importedTokenID` where there is none.
     package internal(set) var revokedTokens = RevocationTable()
     /// By the name of the target.
-    package internal(set) var broadRevocations: TreeDictionary<String, BroadRevocationRecord> = [:]
+    package internal(set) var broadRevocations: TreeDictionary<String, BroadRevocationRecord> = .init()
     /// By `jti`.
-    package internal(set) var namedTokens: TreeDictionary<String, NamedTokenRecord> = [:]
+    package internal(set) var namedTokens: TreeDictionary<String, NamedTokenRecord> = .init()
     /// By fingerprint.
-    package internal(set) var certificates: TreeDictionary<String, TrustedCertificateRecord> = [:]
+    package internal(set) var certificates: TreeDictionary<String, TrustedCertificateRecord> = .init()
     /// By id.
-    package internal(set) var oauthClients: TreeDictionary<String, OAuthClientRecord> = [:]
+    package internal(set) var oauthClients: TreeDictionary<String, OAuthClientRecord> = .init()
     /// By id.
-    package internal(set) var importedKeys: TreeDictionary<String, ImportedKeyRecord> = [:]
+    package internal(set) var importedKeys: TreeDictionary<String, ImportedKeyRecord> = .init()
     /// By name.
-    package internal(set) var issuers: TreeDictionary<String, IssuerRecord> = [:]
+    package internal(set) var issuers: TreeDictionary<String, IssuerRecord> = .init()
     /// By fingerprint.
-    package internal(set) var authorities: TreeDictionary<String, AuthorityRecord> = [:]
+    package internal(set) var authorities: TreeDictionary<String, AuthorityRecord> = .init()
     /// By id; at most one of an authority is in force, and one on its way.
-    package internal(set) var revocationLists: TreeDictionary<String, RevocationListRecord> = [:]
+    package internal(set) var revocationLists: TreeDictionary<String, RevocationListRecord> = .init()
     /// By the id of their list.
-    package internal(set) var revokedSerials: TreeDictionary<String, RevokedSerials> = [:]
+    package internal(set) var revokedSerials: TreeDictionary<String, RevokedSerials> = .init()
     /// By fingerprint.
-    package internal(set) var issuedCertificates: TreeDictionary<String, IssuedCertificateRecord> = [:]
+    package internal(set) var issuedCertificates: TreeDictionary<String, IssuedCertificateRecord> = .init()
     package internal(set) var clusterList: ClusterListRecord?
     /// The newest stamp applied: a clock that never runs backwards, the same on every member.
     package internal(set) var appliedAtMilliseconds: Int64 = 0

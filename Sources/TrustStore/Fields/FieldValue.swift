@@ -173,7 +173,10 @@ extension RecordCodable {
         try Self(json: try reader.value(name), context: reader.path(name))
     }
 
-    static func stored(_ all: [Self]) -> JSON { .array(all.map(\.json)) }
+    // Compiled once, and not for each of ninety records, few of which ever stand in a list.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+    static func stored(_ all: [Self]) -> JSON { .array(all.map { $0.json }) }
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     static func readAll(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> [Self]
     {
         var records: [Self] = []

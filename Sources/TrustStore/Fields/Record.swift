@@ -82,7 +82,11 @@ struct FieldReader: FieldVisitor {
 
 /// Collects the members of one record; absent values leave no trace.
 struct RecordWriter: FieldVisitor {
+    private static let usualCount = 8
+
     private(set) var members: [(String, JSON)] = []
+
+    init() { members.reserveCapacity(Self.usualCount) }
 
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value) {
         guard field.absent != value else { return }

@@ -7,6 +7,9 @@ package protocol Change: Sendable {}
 /// What each kind of change says of itself, once. `Registry` lists them.
 protocol AppliedChange: Change, Record {
     static var kind: ChangeKind { get }
+    /// True for a change that has put and removed nothing whenever it refuses. It then needs no copy of the state to go
+    /// back to, which is most of the cost of a small change.
+    static var refusesFirst: Bool { get }
     /// What it is about; for events.
     func subject(_ result: CommandResult?) -> Subject
     /// Carries it out, or says why not; of a refusal nothing stays.
@@ -43,6 +46,8 @@ package struct Subject: Sendable, Equatable {
 }
 
 extension AppliedChange {
+    static var refusesFirst: Bool { false }
+
     func summarize(to writer: inout RecordWriter) {}
 }
 
@@ -65,6 +70,9 @@ extension Change {
     /// The level at which a cluster's log may hold this very change: that of its kind, or of the newest field that it uses.
     /// Members below would stop at it.
     package var featureLevel: Int64 { applied.fieldLevel(atLeast: kind.featureLevel) }
+
+    /// Whether a cluster at this level may have it in its log. At the newest, no field has to be looked at.
+    package func isKnown(at level: Int64) -> Bool { level >= TrustState.featureLevel || featureLevel <= level }
 
     /// What it was about, for the audit record.
     package var summary: JSONObject { applied.shownFields }

@@ -3,16 +3,27 @@ package import Raft
 
 /// The answers given within the last `StateLimits.requestWindowEntries` entries.
 struct RequestWindow: Sendable, Equatable {
-    private var byID: TreeDictionary<RequestID, RequestRecord> = [:]
-    private var byIndex: TreeDictionary<UInt64, RequestID> = [:]
+    /// Answers of neighbouring entries lie together: each state that a reader keeps costs a copy of the oldest and of
+    /// the newest page, however many entries came since the one before.
+    private static let entriesPerPage: UInt64 = 16
 
-    var count: Int { byID.count }
+    private var indexes: TreeDictionary<RequestID, LogIndex> = .init()
+    /// Each in the order of the log, and none empty.
+    private var pages: TreeDictionary<UInt64, [RequestRecord]> = .init()
 
-    subscript(requestID: RequestID) -> RequestRecord? { byID[requestID] }
+    var count: Int { indexes.count }
 
+    subscript(requestID: RequestID) -> RequestRecord? {
+        guard let index = indexes[requestID] else { return nil }
+        return pages[index.rawValue / Self.entriesPerPage]?.first { $0.index == index }
+    }
+
+    /// In any order: rows are loaded so.
     mutating func insert(_ record: RequestRecord) {
-        byID[record.requestID] = record
-        byIndex[record.index.rawValue] = record.requestID
+        indexes[record.requestID] = record.index
+        pages.updateValue(forKey: record.index.rawValue / Self.entriesPerPage, default: []) { page in
+            page.insert(record, at: page.firstIndex { $0.index > record.index } ?? page.count)
+        }
     }
 
     /// Forgets what has left the window now that `index` is being applied, the newest applied entry
@@ -26,16 +37,18 @@ struct RequestWindow: Sendable, Equatable {
         let first = previous.rawValue > width ? previous.rawValue - width + 1 : 1
         let last = min(index.rawValue - width, previous.rawValue)
         guard first <= last else { return [] }
-        let leaving: [UInt64]
-        if last - first < UInt64(byIndex.count) {
-            leaving = (first...last).filter { byIndex[$0] != nil }
-        } else {
-            leaving = byIndex.keys.filter { $0 <= last }.sorted()
+        let span = first / Self.entriesPerPage...last / Self.entriesPerPage
+        let numbers = span.count < pages.count ? Array(span) : pages.keys.filter { $0 <= span.upperBound }.sorted()
+        var leaving: [LogIndex] = []
+        for number in numbers {
+            guard var page = pages.removeValue(forKey: number) else { continue }
+            while let oldest = page.first, oldest.index.rawValue <= last {
+                indexes.removeValue(forKey: page.removeFirst().requestID)
+                leaving.append(oldest.index)
+            }
+            if !page.isEmpty { pages[number] = page }
         }
-        for left in leaving {
-            if let requestID = byIndex.removeValue(forKey: left) { byID.removeValue(forKey: requestID) }
-        }
-        return leaving.map { LogIndex($0) }
+        return leaving
     }
 }
 

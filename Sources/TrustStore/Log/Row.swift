@@ -37,7 +37,7 @@ extension MemberID: RowKey {
 extension TableRow {
     static var table: WritableKeyPath<TrustState, TreeDictionary<Key, Self>>? { nil }
     var rowKey: String { key.rowKey }
-    func put(into state: inout TrustState) { state[Self.self][key] = self }
+    func put(into state: inout TrustState) { state.set(self, for: key) }
 }
 
 extension TrustState {
@@ -45,6 +45,10 @@ extension TrustState {
         get { Record.table.map { self[keyPath: $0] } ?? others[type] }
         set { if let table = Record.table { self[keyPath: table] = newValue } else { others[type] = newValue } }
     }
+
+    /// Nil removes. Compiled once for all tables: a copy of the tree's code for each record takes the optimiser seconds.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+    mutating func set<Record: TableRow>(_ record: Record?, for key: Record.Key) { self[Record.self][key] = record }
 }
 
 /// The tables that the state has no property for.
@@ -52,7 +56,7 @@ struct OtherTables: Sendable, Equatable {
     private var tables: [StateCollection: any OtherTable] = [:]
 
     subscript<Record: TableRow>(type: Record.Type) -> TreeDictionary<Record.Key, Record> {
-        get { (tables[Record.collection] as? Table<Record>)?.records ?? [:] }
+        get { (tables[Record.collection] as? Table<Record>)?.records ?? .init() }
         set { tables[Record.collection] = newValue.isEmpty ? nil : Table(records: newValue) }
     }
 

@@ -35,13 +35,14 @@ struct Step {
     }
 
     mutating func remove<Record: TableRow>(_ type: Record.Type, _ key: Record.Key) {
-        state[type][key] = nil
+        state.set(nil as Record?, for: key)
         note(Record.collection, key.rowKey, nil)
     }
 
-    /// Sorted, because the order of a hash map differs from process to process.
+    /// Sorted, because the order of a hash map differs from process to process. Compiled once, like `set`.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     mutating func removeAll<Record: TableRow>(_ type: Record.Type, where isGone: (Record) -> Bool = { _ in true }) {
-        for key in state[type].filter({ isGone($0.value) }).keys.map({ ($0.rowKey, $0) }).sorted(by: { $0.0 < $1.0 }) {
+        for key in state[type].values.filter(isGone).map({ ($0.rowKey, $0.key) }).sorted(by: { $0.0 < $1.0 }) {
             remove(type, key.1)
         }
     }
@@ -92,18 +93,19 @@ struct Step {
 
     /// Carries the command out, or says why not. A refusal half-way leaves nothing of the first half.
     mutating func attempt() -> CommandOutcome {
-        let before = (state: state, count: changes.count)
+        let change = command.change.applied
+        let before = (state: type(of: change).refusesFirst ? nil : state, count: changes.count)
         do throws(CommandRefusal) {
-            return .done(try perform())
+            return .done(try perform(change))
         } catch {
-            state = before.state
+            precondition(before.state != nil || changes.count == before.count, "\(change.kind.name) refused half-way")
+            state = before.state ?? state
             changes.removeLast(changes.count - before.count)
             return .refused(error)
         }
     }
 
-    private mutating func perform() throws(CommandRefusal) -> CommandResult {
-        let change = command.change.applied
+    private mutating func perform(_ change: any AppliedChange) throws(CommandRefusal) -> CommandResult {
         try checkAge()
         try command.actor.checkFields()
         try change.checkFields()

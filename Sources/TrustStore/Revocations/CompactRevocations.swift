@@ -11,7 +11,7 @@ struct CompactRevocations: Sendable, Sequence {
     private static let listLengthMax = 32
 
     /// By the last bits of the ids' hashes.
-    private var lists: TreeDictionary<Int, [Element]> = [:]
+    private var lists: TreeDictionary<Int, [Element]> = .init()
     /// A power of two.
     private var listsCount = 1
     private(set) var count = 0

@@ -10,8 +10,8 @@ struct RevocationCauses: Sendable {
     /// Beyond these a record keeps its own texts.
     static let countMax = 65_536
 
-    private var causes: TreeDictionary<UInt32, Cause> = [:]
-    private var numbers: TreeDictionary<Cause, UInt32> = [:]
+    private var causes: TreeDictionary<UInt32, Cause> = .init()
+    private var numbers: TreeDictionary<Cause, UInt32> = .init()
 
     subscript(number: UInt32) -> Cause { causes[number] ?? Cause(reason: nil, createdBy: "") }
 

@@ -3,7 +3,7 @@ import HashTreeCollections
 /// The revocations of one part of all ids, and a filter in front of them.
 struct RevocationPart: Sendable {
     private(set) var compact = CompactRevocations()
-    private(set) var whole: TreeDictionary<String, RevocationRecord> = [:]
+    private(set) var whole: TreeDictionary<String, RevocationRecord> = .init()
     private var filter = RevocationFilter()
 
     var count: Int { compact.count + whole.count }

@@ -40,6 +40,7 @@ extension RevocationRecord: Row {
 
 package struct RevokeToken: AppliedChange {
     static let kind = ChangeKind("revoke_token", event: "token-revoked")
+    static let refusesFirst = true
 
     /// The token's `jti`, or what stands for it; visible ASCII.
     package var tokenID = ""
