@@ -84,9 +84,13 @@ extension Node {
         watch.unwatched = isReplica ? Set(state.members.keys.filter { !areNeighbours($0, identity.id) }) : []
     }
 
+    /// Those on record whose reports this member has had lately.
+    func membersHeard(now: MonotonicInstant) -> [MemberID] {
+        reports.compactMap { now - $1.at < Self.offlineAfter && state.members.keys.contains($0) ? $0 : nil }
+    }
+
     private func facts(now: MonotonicInstant) -> ClusterFacts {
-        var online: Set = [identity.id]
-        for (id, report) in reports where now - report.at < Self.offlineAfter && state.members[id] != nil { online.insert(id) }
+        let online = Set(membersHeard(now: now) + [identity.id])
         let trouble = haltedReason ?? quarantine ?? storage.trouble
         let isFresh = box.view.freshness(now: now).vouches
         let isReady = trouble == nil && isFresh && clock.isKnown

@@ -24,7 +24,8 @@ extension Node {
             state: state, changed: duties.changed, identity: identity, logger: logger, now: now,
             time: time.roughSeconds, mayForget: mayForget,
             applied: reports.mapValues(\.report.appliedIndex), heardAt: reports.mapValues(\.at),
-            commonFeatureLevel: commonFeatureLevel(now: now),
+            commonFeatureLevel: state.featureLevel < TrustState.featureLevel
+                ? commonFeatureLevel(now: now) : state.featureLevel,
             proposals: duties.proposals)
         duties.perform(&round)
         round.changes.forEach(proposeAsLeader)

@@ -23,8 +23,8 @@ extension Node {
     }
 
     func checkLevel(of body: any Change) throws(ProposeError) {
+        guard !body.isKnown(at: state.featureLevel) else { return }
         let needed = body.featureLevel
-        guard needed > state.featureLevel else { return }
         let now = MonotonicInstant.now()
         let behind = state.members.values.filter { featureLevel(of: $0, now: now) < needed }.map(\.name).sorted()
         throw .featureLevel(needed: needed, behind: behind.isEmpty ? ["the cluster is about to follow"] : behind)

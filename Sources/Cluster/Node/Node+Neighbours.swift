@@ -15,6 +15,8 @@ extension Node {
 
     func votes(_ member: MemberID) -> Bool { core.configuration.isVoter(member) }
 
+    var otherVoters: [MemberID] { core.configuration.voters.filter { $0 != identity.id } }
+
     /// Nobody dials one: it is spoken to over the connections that it opens.
     func isVerifier(_ member: MemberID) -> Bool { state.members[member]?.isVerifier ?? false }
 

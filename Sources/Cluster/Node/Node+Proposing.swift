@@ -23,7 +23,7 @@ extension Node {
         }
         if let trouble = storage.trouble { throw .storageUnavailable(trouble) }
         // Whom a refusal names must be told from the others.
-        if body.featureLevel > state.featureLevel { await learnOfOthers() }
+        if !body.isKnown(at: state.featureLevel) { await learnOfOthers() }
         try checkLevel(of: body)
         let deadline = MonotonicInstant.now() + timeout
         let encoded = TrustStore.Proposal(
@@ -95,19 +95,25 @@ extension Node {
         }
         guard core.role == .leader else { return reject(proposal.requestID, origin, .notLeader) }
         // A member that is ahead may believe in a level that this leader has not applied yet, or never will.
-        guard proposal.change.featureLevel <= state.featureLevel else {
+        guard proposal.change.isKnown(at: state.featureLevel) else {
             return reject(proposal.requestID, origin, .notUnderstood)
         }
         // Changes wait while this member does not know the time: it would date them wrongly.
-        guard let stamp = stamp(), let latest = clock.latestIssueSeconds(at: .now()) else {
+        guard let stamp = stamp(), let dated = dated(proposal) else {
             return reject(proposal.requestID, origin, .notLeader)
         }
         if let new = proposal.change as? SetTime { stampsSince = (core.term, new.seconds * 1_000) }
-        let command = Command(proposal.revoking(upTo: latest), stampedAtMilliseconds: stamp)
+        let command = Command(dated, stampedAtMilliseconds: stamp)
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
         if offer.isFirst {
             loop.execute { [weak self] in self?.assumeIsolated { $0.proposeBatch() } }
         }
+    }
+
+    /// The times of all members are looked through only for a change that goes by them.
+    private func dated(_ proposal: TrustStore.Proposal) -> TrustStore.Proposal? {
+        guard proposal.change is Revoke else { return proposal }
+        return clock.latestIssueSeconds(at: .now()).map(proposal.revoking)
     }
 
     private func proposeBatch() {

@@ -39,12 +39,13 @@ extension Node {
     func reportToPeers(now: MonotonicInstant) {
         tellSight(now: now)
         if isDue(.near, period: Self.reportPeriod, afterApplying: Self.reportPeriodAfterApply, now: now) {
-            report(to: connectedMembers.filter { distance(to: $0) == .near }, now: now)
+            report(to: nearMembers, now: now)
         }
         // What a voter has applied is no news for a replica.
         let afterApplying = isReplica ? Self.distantReportPeriodAfterApply : Self.distantReportPeriod
         if isSparse, isDue(.far, period: Self.distantReportPeriod, afterApplying: afterApplying, now: now) {
-            report(to: connectedMembers.filter { distance(to: $0) == .far }, now: now)
+            let near = nearMembers
+            report(to: connectedMembers.filter { !near.contains($0) }, now: now)
         }
     }
 
@@ -54,9 +55,7 @@ extension Node {
         reportTimes.isDue(distance, applied: appliedIndex, period: period, afterApplying: afterApplying, now: now)
     }
 
-    private func distance(to member: MemberID) -> ReportTimes.Distance {
-        !isSparse || (votes(identity.id) && votes(member)) ? .near : .far
-    }
+    private var nearMembers: [MemberID] { !isSparse ? connectedMembers : isReplica ? [] : otherVoters }
 
     func report(to member: MemberID, now: MonotonicInstant) { report(to: [member], now: now) }
 

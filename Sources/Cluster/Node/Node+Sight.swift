@@ -15,19 +15,16 @@ struct PeerSights {
 
 extension Node {
     func ownSight(now: MonotonicInstant) -> PeerSight {
-        let heard = reports.filter { now - $0.value.at < Self.offlineAfter && state.members[$0.key] != nil }
-        return PeerSight(hears: heard.keys.sorted(), judged: judged.totals)
+        PeerSight(hears: membersHeard(now: now).sorted(), judged: judged.totals)
     }
 
-    /// As often as reports come when nothing is applied. A replica tells voters, and asks one of them about the others.
+    /// As often as replicas report. A replica tells voters, and asks one of them about the others.
     func tellSight(now: MonotonicInstant) {
-        if let toldAt = sights.toldAt, now - toldAt < (isReplica ? Self.distantReportPeriod : Self.reportPeriod) {
-            return
-        }
+        if let toldAt = sights.toldAt, now - toldAt < Self.distantReportPeriod { return }
         sights.toldAt = now
-        sights.forget { state.members[$0] != nil }
+        sights.forget { state.members.keys.contains($0) }
         let sight = ownSight(now: now)
-        for peer in links.keys where !isSparse || votes(peer) { send(.sight(sight), to: peer) }
+        for peer in isSparse ? otherVoters : Array(links.keys) { send(.sight(sight), to: peer) }
     }
 }
 
