@@ -18,7 +18,7 @@ let strict: [SwiftSetting] = [
 /// that it leaves other builds alone.
 let optimised: [SwiftSetting] = Context.environment["CREDENCE_OPTIMISED"] == nil ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
-/// And each target of tests compiled in one go: file by file, the macros of Swift Testing are expanded again and again. With threads the
+/// And each target that computes little, the command and the tests, compiled in one go: file by file, the macros of Swift Testing are expanded again and again. With threads the
 /// compiler writes an object for each file, as the package manager expects.
 let inOneGo: [SwiftSetting] = optimised.isEmpty ? [] : [.unsafeFlags(["-whole-module-optimization", "-num-threads", "2"])]
 
@@ -72,7 +72,7 @@ let package = Package(
         .executableTarget(
             name: "credence",
             dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, arguments, yams],
-            swiftSettings: strict + optimised),
+            swiftSettings: strict + inOneGo),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", ["Crypto", subprocess]),
         tests("TLSTests", ["TLS", "Crypto", "EventLoop"]),
@@ -90,7 +90,7 @@ let package = Package(
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict + inOneGo),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
             name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections], path: "Benchmarks/Verification",
