@@ -887,7 +887,7 @@ paths:
                 "$ref": "#/components/schemas/Envelope"
   "/1.0/access":
     get:
-      summary: "All on record by which somebody gets in, and what he made: certificates, tokens that are named or administer, add and join tokens, authorities and imported keys; what works first, 1000 at most of count. Tokens that are on no record end with their subject"
+      summary: "All on record by which somebody gets in, and what he made: certificates, tokens that are named or administer, add and join tokens, authorities, issuers and imported keys; what works first, 1000 at most of count. Tokens that are on no record end with their subject"
       x-credence-scope: admin
       security:
         -

@@ -9,7 +9,7 @@ package struct AccessItem: Sendable, Equatable {
         case oauthClient = "client"
         case addToken = "add_token"
         case joinToken = "join_token"
-        case authority
+        case authority, issuer
         case importedKey = "imported_key"
     }
 
@@ -51,8 +51,9 @@ extension TokenView {
         while true {
             let made = rest.filter { item in makers[item.createdBy].map { $0 <= item.createdAt } ?? false }
             guard !made.isEmpty else { break }
-            let ids = Set(made.map(\.id))
-            rest.removeAll { ids.contains($0.id) }
+            // With their kinds: an issuer may be given the name that is another thing's id.
+            let ids = Set(made.map { [$0.kind.rawValue, $0.id] })
+            rest.removeAll { ids.contains([$0.kind.rawValue, $0.id]) }
             for var item in made {
                 item.isMade = true
                 found.append(item)
@@ -75,7 +76,7 @@ extension TokenView {
         case .token: return item.subject == holder
         case .addToken: return item.name == holder
         case .oauthClient: return item.id == holder || item.name == holder
-        case .joinToken, .authority, .importedKey: return false
+        case .joinToken, .authority, .issuer, .importedKey: return false
         }
     }
 
@@ -123,7 +124,12 @@ extension TokenView {
                 createdAt: record.createdAt,
                 createdBy: record.createdBy)
         }
-        return certificates + tokens + clients + invitations + joins + authorities + secrets
+        let issuers = state.issuers.values.map { record in
+            AccessItem(
+                kind: .issuer, id: record.name, name: record.name, standing: .works, createdAt: record.createdAt,
+                createdBy: record.createdBy)
+        }
+        return Array([certificates, tokens, clients, invitations, joins, authorities, issuers, secrets].joined())
     }
 
     private func standing(of record: TrustedCertificateRecord, at now: Int64) -> AccessItem.Standing {
@@ -139,7 +145,7 @@ extension AccessItem {
         switch kind {
         case .certificate, .oauthClient: id
         case .token: ScopeSet(scopes ?? []).permits(ScopeSet.administration) ? subject : nil
-        case .addToken, .joinToken, .authority, .importedKey: nil
+        case .addToken, .joinToken, .authority, .issuer, .importedKey: nil
         }
     }
 }

@@ -50,7 +50,7 @@ struct Descendants {
         let others = items.filter { !Self.takenKinds.contains($0.kind) }
         if !others.isEmpty {
             Terminal.error(
-                "authorities and imported keys serve others; look at them yourself: credence authority remove, credence key delete"
+                "authorities, issuers and imported keys serve others; look at them yourself: credence authority remove, credence issuer remove, credence key delete"
             )
         }
         if advice, others.count < items.count { Terminal.error("--with-descendants takes it along") }

@@ -58,6 +58,16 @@ struct AccessItemTests {
         #expect(world.view.access(of: "alice", at: World.now + 9_000).first { $0.name == "own" }?.standing == .expired)
     }
 
+    @Test("an issuer is found by whoever added it")
+    func issuer() {
+        var world = AuthorityWorld(now: World.now)
+        world.apply(RaiseFeatureLevel(2))
+        world.apply(
+            NewIssuer(name: "own", issuer: "https://own.example", audiences: ["a"], source: .discovery), by: "alice")
+        #expect(world.view.access(of: "alice", at: world.now).map(\.kind) == [.issuer])
+        #expect(world.view.access(of: "own", at: world.now).isEmpty)
+    }
+
     @Test("whoever came by an invitation counts as let in by whoever wrote it")
     func invited() throws {
         let founded = AuthorityWorld(now: World.now)

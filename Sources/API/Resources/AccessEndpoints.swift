@@ -30,7 +30,7 @@ enum AccessEndpoints {
 
     private static let document = EndpointDocument(
         summary:
-            "All on record by which somebody gets in, and what he made: certificates, tokens that are named or administer, add and join tokens, authorities and imported keys; what works first, "
+            "All on record by which somebody gets in, and what he made: certificates, tokens that are named or administer, add and join tokens, authorities, issuers and imported keys; what works first, "
             + "\(countMax) at most of count. Tokens that are on no record end with their subject",
         query: [
             EndpointDocument.Parameter(
