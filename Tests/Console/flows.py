@@ -72,8 +72,10 @@ def identity_provider(desk, cluster, seconds):
         first.command("issuer", "add", "corp", "--issuer", issuer, "--audience", "credence", "--client-id", "credence")
         first.command("issuer", "rule", "add", "corp", "--match", "groups=admins", "--scope", "admin")
         desk.providers.append(issuer)
-        yield lambda path: json.load(urllib.request.urlopen(issuer + path))
-        first.command("issuer", "remove", "corp")
+        try:
+            yield lambda path: json.load(urllib.request.urlopen(issuer + path))
+        finally:
+            first.command("issuer", "remove", "corp")
     finally:
         process.terminate()
         process.wait()
@@ -142,12 +144,69 @@ def lost_laptop(desk, cluster):
     token = mint(cluster, subject="laptop", name="laptop's own")
     page = desk.admin("trusted?about=laptop")
     page.press("laptop")
+    page.sees("May\tadmin")
     page.open_dialog("Take away all access of laptop…")
     page.fill("Why", "left in a train")
     page.press("Take it away")
     turned(page)
     assert not any(one["own"] and one["state"] == "works" for one in cluster.members[2].get("/1.0/access?of=laptop")["items"])
     assert cluster.members[2].post("/1.0/tokens/verify", {"token": token})["valid"] is False
+
+
+@flow("what was made with a lost laptop stays, until somebody says that it ends too")
+def made_for_others(desk, cluster):
+    first = cluster.members[0]
+    own = mint(cluster, subject="ivan", scopes=["admin"])
+    left = subprocess.run(
+        ["curl", "--silent", "--fail", "--insecure", "--header", "@-", "--json", '{"subject":"spare","scopes":["admin"]}', f"https://127.0.0.1:{first.port}/1.0/tokens"],
+        input=f"Authorization: Bearer {own}", capture_output=True, text=True, check=True)
+    page = desk.admin()
+    for ends in (False, True):
+        page.open_dialog("Take away access…")
+        page.fill("Name of a person", "ivan")
+        page.press("Next")
+        page.sees("What ivan made for others")
+        if ends:
+            page.press("End that too")
+            page.sees("--with-descendants")
+        page.press("Take it away")
+        turned(page)
+        assert first.post("/1.0/tokens/verify", {"token": json.loads(left.stdout)["metadata"]["token"]})["valid"] is not ends
+        page.press("Done")
+
+
+@flow("a token that one service refuses: it is explained as it is entered, and the page says for whom it is good")
+def refused_by_a_service(desk, cluster):
+    page = desk.admin("explain")
+    page.fill("Token", mint(cluster, audience=["billing"]))
+    page.sees("It is meant for billing", 20)
+
+
+@flow("a token of another issuer that is revoked here is refused")
+def foreign_token(desk, cluster):
+    with identity_provider(desk, cluster, seconds=600) as ask:
+        token = ask("/tokens")["id_token"]
+        page = desk.admin("explain")
+        page.fill("Token", token)
+        page.key("Tab")
+        page.open_dialog("Revoke it…")
+        assert token.split(".")[2] not in page.run("document.documentElement.outerHTML"), "the signature is on the page"
+        page.press("Revoke it")
+        turned(page)
+        assert cluster.members[2].post("/1.0/tokens/verify", {"token": token})["valid"] is False, "it is still accepted"
+
+
+@flow("another issuer is among the trusted, with whom it lets in, and its token is explained as members take it")
+def issuers(desk, cluster):
+    with identity_provider(desk, cluster, seconds=600) as ask:
+        page = desk.admin("trusted")
+        page.sees("groups is admins: admin", 20)
+        looks.check(page, "trusted, with an issuer")
+        page.press("corp")
+        page.sees("Issuer corp")
+        desk.go(page, "explain")
+        page.fill("Token", ask("/tokens")["id_token"])
+        page.sees("It speaks for corp:248289761001, may")
 
 
 @flow("a new token is shown once, and its QR code is the token")
@@ -216,11 +275,17 @@ def majority_lost(desk, cluster):
 
 @flow("all files are below 60 KB and the first page below 40, as they are sent")
 def small_and_fast(desk, cluster):
-    times, sizes = [], []
+    times, bare = [], []
+    paint = "performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
     for _ in range(5):
+        # What a new tab and a handshake take, whatever the page.
+        word = desk.browser.page(context=desk.browser.context())
+        word.open(f"{desk.base}../readyz")
+        bare.append(word.until("the first paint", paint))
+        word.close()
         page = desk.page()
         page.sees("You have none?")
-        times.append(page.until("the first paint", "performance.getEntriesByName('first-contentful-paint')[0]?.startTime"))
+        times.append(page.until("the first paint", paint))
         desk.close()
     page = desk.admin()
     page.sees("Latest changes")
@@ -232,7 +297,7 @@ def small_and_fast(desk, cluster):
     whole = page.run(measure)
     if not page.run("performance.getEntriesByType('resource').some(one => one.encodedBodySize < one.decodedBodySize)"):
         return print("        not measured: files from a folder are not compressed")
-    print(f"        first page {first} bytes, all {whole} bytes, first paint after {sorted(times)[2]:.0f} ms (median of 5)")
+    print(f"        first page {first} bytes, all {whole} bytes, first paint after {sorted(times)[2]:.0f} ms, of /readyz after {sorted(bare)[2]:.0f} (medians of 5)")
     assert first < 40_000 and whole < 60_000, "too much"
 
 
@@ -334,6 +399,7 @@ def replace_member(desk, cluster):
     lost = next(one for one in cluster.members[1:] if one is not cluster.leader)
     lost.stop()
     page.sees(f"{lost.name} has been silent")
+    page.sees(f"127.0.0.1:{lost.port}")
     page.open_dialog(f"Remove {lost.name}…")
     page.fill("Type", lost.name)
     page.press(f"Remove {lost.name}")

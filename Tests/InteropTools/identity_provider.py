@@ -2,6 +2,7 @@
 
     identity_provider.py PORT CLIENT_ID [SECRET]
 
+GET /tokens gives some without a sign-in.
 GET /steer?NAME=VALUE changes how it behaves from then on, GET /counts tells how often it was asked for what:
 
 state, nonce, aud, iss      in the place of the right one
@@ -129,6 +130,8 @@ class Provider(BaseHTTPRequestHandler):
                 return self.answer(200, document)
             if place.path == "/keys":
                 return self.answer(200, {"keys": [public]})
+            if place.path == "/tokens":
+                return self.answer(200, tokens())
             if place.path == "/counts":
                 return self.answer(200, counts)
             if place.path == "/steer":

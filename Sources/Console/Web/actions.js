@@ -80,7 +80,7 @@ function follow({ id }) {
 }
 
 const targets = {
-  token_id: ['One token, by its id', 'token', { unseen: true }], subject: ['All tokens of a subject until now', 'subject'],
+  token_id: ["One of the cluster's own tokens, by its id", 'token', { unseen: true }], subject: ['All tokens of a subject until now', 'subject'],
   certificate: ['A client certificate', 'certificate'], key_id: ['A signing key, and all that it signed', 'key'], everything: ['Every token until now', 'everything'],
 };
 
@@ -99,11 +99,26 @@ export const revoke = ({ kind = 'token_id', value = '' }) => ask({
   done: follow,
 });
 
-export const revokeToken = ({ id, subject, expires_at }) => ask({
+/** By the token itself where that is at hand: only of the cluster's own is the id what `jti` says. */
+export const revokeToken = ({ token, id, subject }) => ask({
   heading: 'Revoke this token?', says: `Every member refuses it from then on, for good. Other tokens${subject ? ` of ${subject}` : ''} go on working.`, fields: [reason],
-  line: one => shell('credence revoke token', { unseen: true, reason: one.reason }, id), button: 'Revoke it',
-  act: (one, key) => post('/revocations', { token_id: id, ...(expires_at && { expires_at }), ...(one.reason && { reason: one.reason }) }, { key }), done: follow,
+  line: one => shell('credence revoke token', { unseen: id != null, reason: one.reason }, id ?? 'TOKEN'), button: 'Revoke it',
+  act: (one, key) => post('/revocations', { ...(token ? { token } : { token_id: id }), ...(one.reason && { reason: one.reason }) }, { key }), done: follow,
 });
+
+// An authority, an issuer or an imported key serves people who did nothing wrong.
+const servesOthers = item => ['authority', 'issuer', 'imported_key'].includes(item.kind);
+const revokedBy = { certificate: 'certificate', token: 'token_id' };
+/** What is made meanwhile is found in another round. */
+const roundsMax = 10;
+
+/** @returns the last revocation, if there was one. Those come last: a member that has it has all before it. */
+async function end(items, because, key) {
+  let last = null;
+  for (const { kind, id } of items.filter(one => !revokedBy[one.kind])) await request(`/${removals[kind][0]}/${path(id)}`, { method: 'DELETE' });
+  for (const { kind, id } of items.filter(one => revokedBy[one.kind])) last = await post('/revocations', { [revokedBy[kind]]: id, ...because }, { key: key + id });
+  return last;
+}
 
 /** A laptop is lost, or somebody leaves: all that they get in with, in one go. */
 export async function revokeAccess({ holder }) {
@@ -123,16 +138,22 @@ export async function revokeAccess({ holder }) {
     says: [
       !access.items.length && `Nothing is on record for ${holder}. ${alike.length ? `Did you mean ${list(alike).replace(' and ', ' or ')}?` : 'Is the name right?'}`,
       `What ends: ${list([...own.map(text), `every token of ${holder} that was issued until now`])}.`,
-      made.length > 0 && `What ${holder} made for others stays: ${list(made.map(text))}. The option --with-descendants takes it along.`],
-    fields: [reason], line: one => shell('credence access revoke', { reason: one.reason }, holder), button: 'Take it away',
+      made.length > 0 && `What ${holder} made for others goes on working: ${list(made.map(text))}. A thief may have made it, or have a copy.`,
+      made.some(servesOthers) && 'Authorities, issuers and imported keys stay in any case: look at them under Trusted.'],
+    fields: [...(made.every(servesOthers) ? [] : [{ name: 'descendants', label: 'End that too', type: 'checkbox' }]), reason],
+    line: one => shell('credence access revoke', { 'with-descendants': one.descendants === true, reason: one.reason }, holder), button: 'Take it away',
     act: async (one, key) => {
       const because = one.reason && { reason: one.reason };
-      for (const item of own.filter(each => each.kind !== 'token')) {
-        if (item.kind === 'certificate') await post('/revocations', { certificate: item.id, ...because }, { key: key + item.id });
-        else await request(`/${item.kind === 'client' ? 'clients' : 'operations'}/${path(item.id)}`, { method: 'DELETE' });
+      const working = async () => (await get('/access', { of: holder })).items.filter(item => item.state === 'works' && !servesOthers(item));
+      await end((await working()).filter(item => item.own && item.kind !== 'token'), because, key);
+      // Also what is on no list.
+      let last = await post('/revocations', { subject: holder, ...because }, { key });
+      for (let round = 0; round < roundsMax; round++) {
+        const left = one.descendants ? (await working()).filter(item => !item.own) : [];
+        if (!left.length) return last;
+        last = await end(left, because, key) ?? last;
       }
-      // Also what is on no list. It comes last: a member that refuses this refuses all before it.
-      return post('/revocations', { subject: holder, ...because }, { key });
+      throw new Error('More is made for others as fast as it is revoked. Try again.');
     },
     done: follow,
   });
@@ -140,6 +161,7 @@ export async function revokeAccess({ holder }) {
 
 const removals = {
   authority: ['authorities', 'credence authority remove', 'Who shows a certificate of this authority is refused from then on.'],
+  issuer: ['issuers', 'credence issuer remove', 'Its tokens are refused from then on, and what was made from them.'],
   client: ['clients', 'credence client remove', 'The tokens that it got are refused from then on.'],
   add_token: ['operations', 'credence trust revoke-token', 'The invitation opens nothing any more.'],
   join_token: ['operations', 'credence cluster revoke-token', 'No member can join with it any more.'],

@@ -10,6 +10,8 @@ export const every = 5000;
 // With a signature of 32 bytes at least. A mail or a terminal may have broken it into lines, which are joined where that finds none.
 const whole = /eyJ[\w-]+\.[\w-]+\.[\w-]{43,}/;
 const find = text => (whole.exec(text) ?? whole.exec(text.replace(/\s+/g, '')))?.[0] ?? text.trim();
+/** Pasted, dropped, or filled in by a phone's keyboard or a password manager: anything but a single key. */
+const isInserted = ({ inputType = '', data }) => data?.length !== 1 && !inputType.startsWith('delete');
 const hidden = '.(signature hidden)';
 const checks = {
   size: 'Size', form: 'Shape', header: 'Header', algorithm: 'Algorithm', key: 'Key known', signature: 'Signature', claims: 'What it claims', issuer: 'Issuer',
@@ -38,7 +40,8 @@ function form(view) {
   };
   return h('form.paste', { onsubmit: event => event.preventDefault() },
     h('label', { for: 'token' }, 'Token'),
-    h('textarea', { id: 'token', rows: 2, spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'token-note', onchange: paste, onpaste: event => setTimeout(paste, 0, event) }),
+    h('textarea', { id: 'token', rows: 2, spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'token-note', onchange: paste,
+      onpaste: ({ target }) => target.select(), oninput: event => isInserted(event) && paste(event) }),
     h('p.small.muted', { id: 'token-note' }, 'Paste a token, or whatever has one in it. Its signature is checked, but never shown.'),
     h('details', h('summary', 'Ask as a service would'), h('div.pair',
       ...[['scope', 'Scope that it needs'], ['audience', 'Its name for itself (audience)']].map(([name, label]) =>
@@ -50,19 +53,21 @@ async function explain({ token, scope, audience }) {
   const [found, status] = await Promise.all([post('/tokens/explain', asked), get('/cluster/status')]);
   const claims = claimsOf(token), failed = found.steps.find(one => one.outcome === 'fail');
   const entry = /revoked by entry (\S+) at/.exec(failed?.detail)?.[1];
-  const revocation = entry && (await get('/revocations', { about: claims.jti, before: '' }).catch(() => [])).find(one => one.id === entry);
+  const revocation = entry && await get(`/revocations/${encodeURIComponent(entry)}`).then(one => one.kind && one, () => null);
+  // Of a token that somebody else has signed, the member says whose it is, what it may do and what its id is: not its claims.
+  const taken = found.valid ? await post('/tokens/verify', { token }) : {};
   const verdict = found.valid ? 'Accepted' : `Refused: ${reason(found.reason)}`;
-  const because = says(found, failed, claims, revocation);
+  const because = taken.valid ? permits(taken, claims, audience) : says(found, failed, claims, revocation);
   const members = status.members.map(one => [one, opinion(one, found, status, revocation)]);
-  const like = { subject: claims.sub, scopes: scopesOf(claims), audience: [claims.aud ?? []].flat(), seconds: claims.exp - (claims.iat ?? claims.nbf) };
-  const ticket = [`Token ${claims.jti ?? ''} of ${claims.sub ?? 'nobody'}: ${verdict}.`, h('p', because).textContent, members.map(([one, [, text]]) => `${one.name} ${text}`).join(', ') + '.',
+  const like = { subject: taken.subject ?? claims.sub, scopes: taken.scopes ?? scopesOf(claims), audience: [claims.aud ?? []].flat(), seconds: claims.exp - (claims.iat ?? claims.nbf) };
+  const ticket = [`Token ${claims.jti ?? ''} of ${like.subject ?? 'nobody'}: ${verdict}.`, h('p', because).textContent, members.map(([one, [, text]]) => `${one.name} ${text}`).join(', ') + '.',
     `Asked ${member.name} at ${exact(now())}.`].join('\n');
   const counts = Object.entries(outcomes).map(([name, [, word]]) => [found.steps.filter(one => one.outcome === name).length, word]).filter(([count]) => count);
   return [
     h(found.valid ? 'section.card.verdict' : 'section.card.refused.verdict', { role: 'status' },
       h(found.valid ? 'h2' : 'h2.bad', mark(found.valid ? 'yes' : 'no'), ' ', verdict), h('p', because),
       h('div.actions', claims.sub && change('Make one like it…', 'newToken', like, found.valid ? '' : 'primary'),
-        found.valid && change('Revoke it…', 'revokeToken', { id: claims.jti, subject: claims.sub, expires_at: claims.exp }), copyButton(ticket, 'Copy as text for a ticket'))),
+        found.valid && change('Revoke it…', 'revokeToken', { token, id: taken.token_id, subject: taken.subject }), copyButton(ticket, 'Copy as text for a ticket'))),
     h('div.stack.facts',
       claims.exp && h('section', title('Its time', h('span.small.muted', span((claims.exp - (claims.iat ?? claims.nbf)) * 1000))), life(claims, revocation)),
       h('section', title('What each member says'), h('ul.members', members.map(([one, [shape, text]]) =>
@@ -97,10 +102,15 @@ function says(found, failed, claims, revocation) {
       revocation.reason && `: “${revocation.reason}”`, '. ', revocation.kind === 'token' && 'Only this token is revoked: a new one works.'];
   }
   if (failed) return [sentence(readable(failed.detail)), failed.hint && ` ${sentence(failed.hint)}`];
-  if (!found.valid) return `${member.name} cannot tell now. Ask another member.`;
-  const scopes = scopesOf(claims);
-  return ['It speaks for ', h('strong', claims.sub ?? 'nobody'), scopes.length > 0 && `, may ${list(scopes)}`,
-    claims.exp ? ` and ends at ${when(claims.exp * 1000, true)}, in ${span(claims.exp * 1000 - now())}.` : ' and has no end.'];
+  return found.valid ? 'It has passed every check that was asked for.' : `${member.name} cannot tell now. Ask another member.`;
+}
+
+/** Whoever looks at a good token was mostly refused somewhere, so it says where it is no good. */
+function permits({ subject, scopes, expires_at: end }, claims, audience) {
+  const services = [claims.aud ?? []].flat();
+  return ['It speaks for ', h('strong', subject), scopes.length > 0 && `, may ${list(scopes)}`,
+    end ? ` and ends at ${when(end, true)}, in ${span(Date.parse(end) - now())}.` : ' and has no end.',
+    !audience && services.length > 0 && ` It is meant for ${list(services)}: a service that asks under another name refuses it.`];
 }
 
 /** Members that hold the same entries say the same; who is silent or behind is not spoken for. */

@@ -35,7 +35,7 @@ function all(members, status) {
 
 function clock(one) {
   const error = one.clock_error_ms ?? one.clock_skew_ms;
-  return error == null ? 'not known' : Math.abs(error) < 500 ? 'right' : `${span(error)} ${error < 0 ? 'behind' : 'ahead'}`;
+  return error == null || isSilent(one) ? 'not known' : Math.abs(error) < 500 ? 'right' : `${span(error)} ${error < 0 ? 'behind' : 'ahead'}`;
 }
 
 function one(found, name) {

@@ -5,7 +5,7 @@ import { isRoutine, told } from './change-text.js';
 import { areNeighbours, clusterMap, isSilent } from './cluster-map.js';
 import { change } from './dialog.js';
 import { command, h, link, mark, title } from './dom.js';
-import { about, kinds, list, many, needsSomebody, now, placeOf, renewal, short, span, when } from './text.js';
+import { about, kinds, list, many, needsSomebody, now, placeOf, renewal, shell, short, span, when } from './text.js';
 
 export const every = 2000;
 const soon = 7 * 864e5, line = 30 * 864e5, patience = 30000;
@@ -88,7 +88,7 @@ function alarms(findings, status, { covers, isLost }) {
     const away = one.outcome === 'failure' && status.members?.find(other => isSilent(other) && one.check === `member ${other.name}`);
     if (!away) return card(`${one.check[0].toUpperCase()}${one.check.slice(1)}: ${one.detail}`, one.advice);
     const since = away.last_contact_ms == null ? `${away.name} has not been heard yet` : `${away.name} has been silent for ${span(away.last_contact_ms)}`;
-    return card(since, `If its machine is up, start Credence there and ${away.name} catches up by itself. ${isLost ? '' : `If the machine is lost, remove ${away.name} and add a new member.`}`,
+    return card(since, `If its machine${away.addresses[0] ? ` (${away.addresses[0]})` : ''} is up, start Credence there and ${away.name} catches up by itself. ${isLost ? '' : `If the machine is lost, remove ${away.name} and add a new member.`}`,
       command('systemctl start credence'), !isLost && change(`Remove ${away.name}…`, 'removeMember', away));
   });
 }
@@ -98,7 +98,7 @@ const endings = ({ items = [] }) => items
   .map(one => {
     const left = Date.parse(one.ends_at) - now(), name = one.name ?? short(one.id);
     return card(`The ${one.kind} of ${name} ${left > 0 ? `ends in ${about(left)}` : 'has ended'}`, `Nobody renews it. From ${when(one.ends_at)} on, ${one.kind === 'authority' ? 'its clients are' : `${name} is`} refused.`,
-      one.kind === 'certificate' && command(`credence trust issue --name ${name} --out ${name}`), h('a.button', { href: placeOf(one) }, 'Look at it'));
+      one.kind === 'certificate' && command(shell('credence trust issue', { name, out: name })), h('a.button', { href: placeOf(one) }, 'Look at it'));
   });
 
 // Every sign-in to a console is a token of this name, and invitations are made to end.

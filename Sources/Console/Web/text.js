@@ -31,10 +31,13 @@ export function span(milliseconds) {
   if (seconds < 60) return `${seconds} s`;
   if (seconds < 3600) return pair(seconds, 60, 'min', 's');
   if (seconds < 172800) return pair(Math.floor(seconds / 60), 60, 'h', 'min');
-  return `${Math.floor(seconds / 86400)} days`;
+  return `${Math.round(seconds / 86400)} days`;
 }
-/** Its greatest part, for what is far. */
-export const about = milliseconds => span(milliseconds).split(' ').slice(0, 2).join(' ');
+/** Rounded to its greatest part, for what is far. */
+export function about(milliseconds) {
+  const unit = [36e5, 6e4].find(one => Math.abs(milliseconds) >= one) ?? 1;
+  return span(Math.round(milliseconds / unit) * unit);
+}
 const pair = (count, size, great, small) => `${Math.floor(count / size)} ${great}${count % size ? ` ${count % size} ${small}` : ''}`;
 
 export const number = value => (value == null ? '–' : value.toLocaleString('en'));
