@@ -86,23 +86,29 @@ etcd_member() { # leader|follower
     done
 }
 
+# Not counted, on either side: hundreds of handshakes take seconds where the system's OpenSSL allows only slow curves.
+warm_up_seconds() { # clients
+    printf '%s' "$((1 + $1 / 64))"
+}
+
 # Prints the median in milliseconds, and how many a second.
 revoke_for_a_while() { # role clients
-    local name report
+    local name report warm_up
+    warm_up="$(warm_up_seconds "$2")"
     name="$(cluster_status "[.members[] | select(.leader == $([ "$1" = leader ] && echo true || echo false) and .role == \"voter\")][0].name")"
-    report="$(SEED="$1$2$RANDOM" wrk --threads 1 --connections "$2" --duration "${seconds}s" --latency --script Benchmarks/revoke.lua \
+    report="$(SEED="$1$2$RANDOM" WARM_UP="$warm_up" wrk --threads 1 --connections "$2" --duration "$((warm_up + seconds))s" --timeout 10s --latency --script Benchmarks/revoke.lua \
         -H "Authorization: Bearer $(cat "$work/m1.token")" -H 'Content-Type: application/json' "https://127.0.0.1:$(bench_member_port "${name#m}")/1.0/revocations")"
     if grep -q -E 'Non-2xx|Socket errors' <<<"$report"; then
         say "$report" >&2
         fail "some revocations failed; the report of wrk is above"
     fi
     awk '$1 == "50%" { unit = $2; sub(/[0-9.]+/, "", unit); median = $2 * (unit == "us" ? 0.001 : unit == "s" ? 1000 : 1) }
-        $1 == "Requests/sec:" { rate = $2 } END { printf "%.3f %.0f\n", median, rate }' <<<"$report"
+        $1 == "Warm/sec:" { rate = $2 } END { printf "%.3f %.0f\n", median, rate }' <<<"$report"
 }
 
 put_for_a_while() { # role clients
     rm -f "$work/puts"
-    h2load --threads 1 --clients "$2" --max-concurrent-streams 1 --duration "$seconds" --data "$work/put" --log-file "$work/puts" \
+    h2load --threads 1 --clients "$2" --max-concurrent-streams 1 --warm-up-time "$(warm_up_seconds "$2")" --duration "$seconds" --data "$work/put" --log-file "$work/puts" \
         -H 'content-type: application/grpc' -H 'te: trailers' "https://127.0.0.1:$(etcd_port "$(etcd_member "$1")" 1)/etcdserverpb.KV/Put" >"$work/h2load.log"
     printf '%s %s\n' "$(cut -f 3 "$work/puts" | median | awk '{ printf "%.3f", $1 / 1000 }')" "$(($(wc -l <"$work/puts") / seconds))"
 }
