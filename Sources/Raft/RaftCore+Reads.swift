@@ -12,8 +12,17 @@ extension RaftCore {
     mutating func receiveReadRequest(token: UInt64, from member: MemberID) {
         guard isLeader else { return send(to: member, .readIndexReply(token: token, index: nil)) }
         // A learner that asks is there, and has little else to say. Of voters only their answers count.
-        if let slot = reign.slot(of: member), !reign.peers[slot].isVoter { reign.peers[slot].heard(at: clock.now) }
+        if let slot = reign.slot(of: member), !reign.peers[slot].isVoter {
+            reign.peers[slot].heard(at: clock.now)
+            if reign.peers.count > settings.maxPeersAnsweredAtOnce { return gatherRead(.peer(member, token: token)) }
+        }
         startRead(.peer(member, token: token))
+    }
+
+    private mutating func gatherRead(_ origin: ReadRounds.Origin) {
+        guard reign.reads.count < settings.maxPendingReads, transfer == nil else { return refuse(origin) }
+        reign.reads.add(origin)
+        reign.heartbeatDueAt = min(reign.heartbeatDueAt, clock.now + RaftSettings.gatheringTicks)
     }
 
     mutating func receiveReadReply(token: UInt64, index: LogIndex?, from member: MemberID) {

@@ -10,6 +10,10 @@ package struct RaftSettings: Equatable, Sendable {
     package var heartbeatTicks = 5
     /// Between two heartbeats of a learner that holds all that is committed: its questions tell that it is there.
     package var learnerHeartbeatTicks = 200
+    /// With more peers than these, learners' questions gather for `gatheringTicks` and share a round: each round costs
+    /// more messages than a question does.
+    package var maxPeersAnsweredAtOnce = 32
+    static let gatheringTicks: UInt64 = 2
     /// Bounds of one append message.
     package var maxBatchEntries = 512
     package var maxBatchBytes = 1 << 20

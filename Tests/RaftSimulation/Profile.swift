@@ -99,6 +99,7 @@ struct Profile {
         settings.electionTicks = settings.heartbeatTicks * draw.int(in: 5...8)
         settings.learnerHeartbeatTicks = settings.heartbeatTicks * learnerDraw.int(in: 1...40)
         settings.maxLearnerInflight = learnerDraw.int(in: 1...3)
+        if learners > 0, learnerDraw.chance(500) { settings.maxPeersAnsweredAtOnce = 0 }
         settings.maxBatchEntries = draw.chance(500) ? 1 : draw.int(in: 2...64)
         settings.maxInflight = draw.chance(300) ? 1 : draw.int(in: 2...16)
         settings.windowEntries = draw.chance(400) ? draw.int(in: 1...8) : 1024

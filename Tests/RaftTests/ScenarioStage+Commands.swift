@@ -45,6 +45,7 @@ extension ScenarioStage {
         case "trailing":
             settings.trailingEntries = Int(words.first ?? "") ?? 0
             settings.compactionStepEntries = 1
+        case "crowd": settings.maxPeersAnsweredAtOnce = Int(words.first ?? "") ?? 0
         case "chunk": settings.snapshotChunkBytes = Int(words.first ?? "") ?? 1
         case "durable":
             let member = try actor(words.popFirst() ?? "")

@@ -10,7 +10,7 @@ import Testing
         "vote-survives-restart", "vote-waits-for-disk", "leadership-transfer", "leadership-transfer-aborts",
         "leadership-transfer-is-refused", "transfer-gives-no-second-vote", "snapshot-for-a-member-behind", "snapshot-resumes",
         "no-campaign-during-an-installation", "recovering-after-loss", "healing-by-snapshot", "snapshot-has-committed-voters", "reads-after-a-transfer-that-failed",
-        "full-disks", "leader-with-a-full-disk", "stuck-disk-helps-nobody", "learners-get-what-is-committed",
+        "full-disks", "leader-with-a-full-disk", "stuck-disk-helps-nobody", "learners-get-what-is-committed", "many-learners-share-a-round",
     ]
 
     @Test("a scenario comes out as written", arguments: names)
