@@ -14,13 +14,16 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
 
-/// `cluster/test` has the layers optimised: its tests and members then take a third of the processor's time. In a folder of its own, so
-/// that it leaves other builds alone.
-let optimised: [SwiftSetting] = Context.environment["CREDENCE_OPTIMISED"] == nil ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
+/// `cluster/test` builds in a way of its own, and so in a folder of its own.
+let isForTests = Context.environment["CREDENCE_OPTIMISED"] != nil
 
-/// And each target that computes little, the command and the tests, compiled in one go: file by file, the macros of Swift Testing are expanded again and again. With threads the
-/// compiler writes an object for each file, as the package manager expects.
-let inOneGo: [SwiftSetting] = optimised.isEmpty ? [] : [.unsafeFlags(["-whole-module-optimization", "-num-threads", "2"])]
+/// Each target in one go: file by file, or with its interface apart, macros are expanded and generic code is specialised again and again. With
+/// threads the compiler writes an object for each file, as the package manager expects.
+let inOneGo: [SwiftSetting] = isForTests ? [.unsafeFlags(["-whole-module-optimization", "-no-emit-module-separately-wmo", "-num-threads", "2"])] : []
+
+/// For what goes over bytes or millions of records. Optimising takes six times as long as compiling, which the other layers do not earn back.
+let optimised: [SwiftSetting] = isForTests ? inOneGo + [.unsafeFlags(["-O"], .when(configuration: .debug))] : []
+let computing: Set = ["Crypto", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens"]
 
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
@@ -32,7 +35,7 @@ let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 
 func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + optimised)
+    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : inOneGo))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
@@ -94,7 +97,7 @@ let package = Package(
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
             name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections], path: "Benchmarks/Verification",
-            swiftSettings: strict),
+            swiftSettings: strict + inOneGo),
     ]
 )
 

@@ -47,7 +47,7 @@ need_swift() {
 build_release() { # product...
     local product
     drop_copied_build
-    for product in "$@"; do swift build -c release --static-swift-stdlib --product "$product"; done
+    for product in "$@"; do swift_build -c release --static-swift-stdlib --product "$product"; done
 }
 
 # What the compiler keeps names the folder that it was made in: copied along with a folder, it only gets in the way.
@@ -164,4 +164,10 @@ running_members() {
     for number in "${member_numbers[@]}"; do
         if running_pid "$number" >/dev/null; then printf '%s\n' "$number"; fi
     done
+}
+
+# The compiler spends a seventh less time with huge pages and a larger cache of freed memory.
+swift_build() { # option...
+    GLIBC_TUNABLES="${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=33554432}" \
+        swift build "$@"
 }
