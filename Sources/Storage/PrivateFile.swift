@@ -9,7 +9,7 @@ enum PrivateFile {
         var isMissing: Bool { code == ENOENT }
         var exists: Bool { code == EEXIST }
         var isDiskFull: Bool { code == ENOSPC || code == EDQUOT }
-        var description: String { "\(call): errno \(code)" }
+        var description: String { "\(call): \(unsafe String(cString: strerror(code))) (errno \(code))" }
     }
 
     static func exists(path: String) -> Bool {

@@ -62,7 +62,7 @@ package final class StateStore {
 
     static func load(_ db: Database, file path: String) throws -> TrustState {
         try checkLevel(db, file: path)
-        var loader = TrustStateLoader()
+        let loader = StateLoading()
         do {
             try StateSchema.rows(db, file: path) { try loader.add($0, key: $1, value: $2) }
             return try loader.finish()

@@ -66,6 +66,38 @@ struct StateStoreTests {
         #expect(try reopened.loadState() == Self.history.last?.state)
     }
 
+    /// Rows of three megabytes, which are read on a second thread.
+    private func storeManyRevocations() throws -> (StateStore, TrustState) {
+        let store = try StateStore.create(path: path, clusterID: cluster)
+        try replay(into: store, batch: 100)
+        var state = try #require(Self.history.last).state
+        for entry in 0..<20 {
+            let tokens = (0..<RevokeTokens.countMax).map { RevokeTokens.Token(id: "many-0000000000-\(10_000 + entry * 800 + $0)A", expiresAt: nil) }
+            let proposal = TrustStore.Proposal(
+                requestID: RequestID(high: 1, low: UInt64(entry)), proposedAfter: state.lastCommandIndex,
+                actor: Actor(id: "root", method: "unix", address: nil), change: RevokeTokens(tokens, reason: String(repeating: "leak", count: 16)))
+            let transition = state.apply(Command(proposal, stampedAtMilliseconds: 1_700_000_000_000), at: state.lastCommandIndex.next)
+            try store.apply(transition.changes, through: state.lastCommandIndex, term: Term(2))
+        }
+        try #require(state.revokedTokens.count > 16_000)
+        return (store, state)
+    }
+
+    @Test("a state of many batches comes back whole")
+    func manyBatches() throws {
+        let (store, state) = try storeManyRevocations()
+        let isSame = try store.loadState() == state
+        #expect(isSame)
+    }
+
+    @Test("a row that is no record is an error in whichever batch it lies", arguments: ["a", "many-0000000000-22000", "z"])
+    func malformedInBatch(key: String) throws {
+        let (store, state) = try storeManyRevocations()
+        try store.apply([StateChange(collection: .revokedTokens, key: key, value: Array("{}".utf8))], through: state.lastCommandIndex.next, term: Term(2))
+        let error = try #require(throws: StorageError.self) { _ = try store.loadState() }
+        #expect(error.description.contains("\"\(key)\""))
+    }
+
     @Test("entries that change nothing move the index")
     func noChanges() throws {
         let store = try StateStore.create(path: path, clusterID: cluster)

@@ -1,0 +1,34 @@
+import Glibc
+
+/// One piece of work beside the caller's own.
+final class SideThread {
+    private let work: () -> Void
+    /// Nil once the work is known to be done.
+    private var thread: pthread_t?
+
+    /// - Parameter work: the caller leaves what it touches alone until `join`, which must be called. Where the machine
+    ///   gives no further thread, it is done before this returns.
+    init(_ work: @escaping () -> Void) {
+        self.work = work
+        var thread = pthread_t()
+        let owned = unsafe Unmanaged.passRetained(self)
+        let code = unsafe pthread_create(
+            &thread, nil,
+            { pointer in
+                guard let pointer = unsafe pointer else { return nil }
+                unsafe Unmanaged<SideThread>.fromOpaque(pointer).takeRetainedValue().work()
+                return nil
+            }, owned.toOpaque())
+        if code == 0 {
+            self.thread = thread
+        } else {
+            unsafe owned.release()
+            work()
+        }
+    }
+
+    func join() {
+        guard let thread = thread.take() else { return }
+        pthread_join(thread, nil)
+    }
+}

@@ -1,0 +1,65 @@
+import TrustStore
+
+/// Makes a state of checked rows. One batch is read into it on a second thread while the caller fetches and checks the
+/// next; the bytes that are read are those that were checked. A state of less than one batch needs no thread.
+final class StateLoading {
+    static let batchBytes = 1 << 20
+
+    private struct Batch {
+        var bytes: [UInt8] = []
+        var rows: [(collection: StateCollection, key: Range<Int>, value: Range<Int>)] = []
+
+        mutating func append(_ more: Span<UInt8>) -> Range<Int> {
+            unsafe more.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
+            return bytes.count - more.count..<bytes.count
+        }
+    }
+
+    /// Belongs to the thread while there is one.
+    private final class Reader {
+        var loader = TrustStateLoader()
+        /// The first.
+        var failure: StateLoadError?
+
+        func read(_ batch: Batch) {
+            let bytes = batch.bytes
+            do throws(StateLoadError) {
+                for (collection, key, value) in batch.rows {
+                    try loader.add(collection, key: bytes.span.extracting(key), value: bytes.span.extracting(value))
+                }
+            } catch {
+                failure = error
+            }
+        }
+    }
+
+    private let reader = Reader()
+    private var batch = Batch()
+    private var thread: SideThread?
+
+    deinit { thread?.join() }
+
+    /// - Throws: what was wrong with an earlier row.
+    func add(_ collection: StateCollection, key: Span<UInt8>, value: Span<UInt8>) throws(StateLoadError) {
+        let row = (collection, batch.append(key), batch.append(value))
+        batch.rows.append(row)
+        guard batch.bytes.count >= Self.batchBytes else { return }
+        try awaitReader()
+        let full = exchange(&batch, with: Batch())
+        batch.bytes.reserveCapacity(full.bytes.capacity)
+        batch.rows.reserveCapacity(full.rows.capacity)
+        thread = SideThread { [reader] in reader.read(full) }
+    }
+
+    func finish() throws(StateLoadError) -> TrustState {
+        try awaitReader()
+        reader.read(batch)
+        try awaitReader()
+        return try exchange(&reader.loader, with: TrustStateLoader()).finish()
+    }
+
+    private func awaitReader() throws(StateLoadError) {
+        thread?.join()
+        if let failure = reader.failure { throw failure }
+    }
+}
