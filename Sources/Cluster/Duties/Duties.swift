@@ -14,7 +14,7 @@ struct Duties {
     /// Since the last round.
     var changed: Set<StateCollection> = []
     private(set) var proposals = ProposalTimes()
-    private var lastRoundAt: MonotonicInstant?
+    private var rounds = Throttle(period)
     private var duties: [any Duty] = [
         ActivateSigningKeys(), RotateSigningKeys(), SettleSigningKeys(),
         SweepTokens(), ForgetEndedRevocations(), SweepRevocationLists(), FetchRevocationLists(), FetchIssuerKeys(),
@@ -27,11 +27,7 @@ struct Duties {
         self.term = term
     }
 
-    mutating func isDue(now: MonotonicInstant) -> Bool {
-        if let lastRoundAt, now - lastRoundAt < Self.period { return false }
-        lastRoundAt = now
-        return true
-    }
+    mutating func isDue(now: MonotonicInstant) -> Bool { rounds.admits(now) }
 
     mutating func perform(_ round: inout Round) {
         changed = []

@@ -9,15 +9,12 @@ import TrustStore
 /// By this leader's steady clock, and only from when it first saw the member: neither a wall clock's jump nor a
 /// cluster that was switched off makes anybody seem to have been away.
 struct ForgetReplicas: Duty {
-    private static let period: Duration = .seconds(1)
-
-    private var lookedAt: MonotonicInstant?
+    private var looks = Throttle(.seconds(1))
     private var awaySince: [MemberID: MonotonicInstant] = [:]
 
     mutating func perform(_ round: inout Round) {
         let limit = round.state.settings.forgetAfterSeconds
-        guard limit > 0, lookedAt.map({ round.now - $0 >= Self.period }) ?? true else { return }
-        lookedAt = round.now
+        guard limit > 0, looks.admits(round.now) else { return }
         let before = awaySince
         awaySince = [:]
         for member in round.state.members.values

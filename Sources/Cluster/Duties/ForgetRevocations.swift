@@ -8,7 +8,7 @@ struct ForgetEndedRevocations: Duty {
     /// Found at a time; what is beyond that is found the next time.
     static let foundMax = 100_000
 
-    private var searchedAt: MonotonicInstant?
+    private var searches = Throttle(period)
     /// Ids of revoked tokens that are over, found and not yet forgotten.
     var found: [String] = []
 
@@ -20,10 +20,7 @@ struct ForgetEndedRevocations: Duty {
             found.removeFirst(some.count)
             return round.propose(ForgetRevocations(tokenIDs: some))
         }
-        guard !round.state.revokedTokens.isEmpty, searchedAt.map({ round.now - $0 >= Self.period }) ?? true else {
-            return
-        }
-        searchedAt = round.now
+        guard !round.state.revokedTokens.isEmpty, searches.admits(round.now) else { return }
         let revoked = round.state.revokedTokens
         let limit = round.state.appliedAtMilliseconds / 1_000 - TrustState.endedSecondsMin
         round.send("find ended revocations") { node in

@@ -10,19 +10,17 @@ import TrustStore
 /// Nothing here depends on a certificate that holds: members know each other by their keys, so a cluster that was off for
 /// a year elects a leader, and that renews what has expired meanwhile.
 struct RenewCertificates: Duty {
-    private static let period: Duration = .seconds(60)
     /// So that a large cluster's renewal does not hold up heartbeats; the rest at the next look.
     private static let renewedAtOnceMax = 32
 
-    private var lookedAt: MonotonicInstant?
+    private var looks = Throttle(.seconds(60))
     /// Unix seconds.
     private var operatorsCertificateSaidAt: Int64 = 0
 
     mutating func perform(_ round: inout Round) {
         // A new CA issues for everybody, at once.
-        if let lookedAt, round.now - lookedAt < Self.period, !round.changed.contains(.cluster) { return }
-        guard let cluster = round.state.cluster else { return }
-        lookedAt = round.now
+        if round.changed.contains(.cluster) { looks.reset() }
+        guard let cluster = round.state.cluster, looks.admits(round.now) else { return }
         let time = round.time
         let members = round.state.members.values.filter { isDue($0, cluster, round) }.sorted { $0.id < $1.id }
         let server = cluster.serverCertificate.first.flatMap { try? Certificate(der: $0) }

@@ -35,13 +35,10 @@ struct SweepRevocationLists: Duty {
 
 /// The records of issued certificates that are over.
 struct SweepIssuedCertificates: Duty {
-    private static let period: Duration = .seconds(60)
-
-    private var sweptAt: MonotonicInstant?
+    private var sweeps = Throttle(.seconds(60))
 
     mutating func perform(_ round: inout Round) {
-        guard round.mayForget, sweptAt.map({ round.now - $0 >= Self.period }) ?? true else { return }
-        sweptAt = round.now
+        guard round.mayForget, sweeps.admits(round.now) else { return }
         let time = round.logTime
         if round.state.issuedCertificates.values.contains(where: { $0.isForgettable(at: time) }) {
             round.propose(ForgetIssuedCertificates())

@@ -17,7 +17,7 @@ struct AccountTable {
     private(set) var told: [MemberID: ReceivedReport] = [:]
     private(set) var sights: [MemberID: PeerSight] = [:]
     private var toldAt: MonotonicInstant?
-    private var askedAt: MonotonicInstant?
+    private var questions = Throttle(period)
     private var waiters: [(until: MonotonicInstant, waiter: Waiter)] = []
 
     func isFresh(now: MonotonicInstant) -> Bool { toldAt.map { now - $0 < Self.freshFor } ?? false }
@@ -29,11 +29,7 @@ struct AccountTable {
     }
 
     /// Whether to ask again now.
-    mutating func takeQuestion(now: MonotonicInstant) -> Bool {
-        if let askedAt, now - askedAt < Self.period { return false }
-        askedAt = now
-        return true
-    }
+    mutating func takeQuestion(now: MonotonicInstant) -> Bool { questions.admits(now) }
 
     mutating func heard(_ accounts: [PeerAccount], at now: MonotonicInstant, wallClock: Int64) {
         for account in accounts {

@@ -12,17 +12,34 @@ struct AppliedTimes {
         let time: Int64?
     }
 
+    /// Of each member in a small cluster, and of all together in a large one; up to twice as many are held.
     static let keptMax = 4_096
+    static let keptOfAllMax = 65_536
+
+    var count: Int { marks.values.reduce(0) { $0 + $1.count } }
 
     private var marks: [MemberID: [Mark]] = [:]
     /// Of each batch that this member applied: its last entry, and the time that the leader gave it.
     private var stamps: [(index: LogIndex, milliseconds: Int64)] = []
-    let begunAt = MonotonicInstant.now()
+    private let own: MemberID
+
+    /// - Parameter index: what the member has applied when it starts.
+    init(of own: MemberID, applied index: LogIndex, at start: MonotonicInstant) {
+        self.own = own
+        marks[own] = [Mark(index: index, at: start, time: nil)]
+    }
+
+    /// No earlier than this member applied the entry. Of one that is not kept, the oldest that is says so.
+    func latestApplying(of index: LogIndex) -> MonotonicInstant? {
+        guard let marks = marks[own] else { return nil }
+        return Self.place(of: index, in: marks, by: \.index).map { marks[$0].at }
+    }
 
     mutating func applied(_ index: LogIndex, by member: MemberID, at instant: MonotonicInstant, time: Int64?) {
         guard marks[member]?.last.map({ $0.index < index }) ?? true else { return }
         marks[member, default: []].append(Mark(index: index, at: instant, time: time))
-        if marks[member]?.count ?? 0 >= 2 * Self.keptMax { marks[member]?.removeFirst(Self.keptMax) }
+        let kept = member == own ? Self.keptMax : min(Self.keptMax, Self.keptOfAllMax / marks.count)
+        if let all = marks[member], all.count >= 2 * kept { marks[member] = Array(all.suffix(kept)) }
     }
 
     mutating func keep(where isKnown: (MemberID) -> Bool) { marks = marks.filter { isKnown($0.key) } }
@@ -76,10 +93,9 @@ extension Node {
     func effectsByNow(of index: LogIndex) -> [EffectByNow] {
         let now = MonotonicInstant.now()
         let bound = state.settings.maxStalenessMilliseconds
-        // A change of before this member's start was acknowledged before that.
         let isOver =
-            now - (appliedTimes.first(index, by: identity.id)?.at ?? appliedTimes.begunAt)
-            > .milliseconds(bound + bound / 100 + 50)
+            now - (appliedTimes.latestApplying(of: index) ?? now)
+            > Self.certainlyStale(after: bound)
         let stamp = appliedTimes.stamp(of: index)
         return effectProgress(now: now).map { member in
             let isApplied = member.index >= index

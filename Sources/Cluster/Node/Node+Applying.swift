@@ -52,8 +52,7 @@ extension Node {
             }
             let transition = state.apply(command, at: entry.index)
             if command.change is SetTime, case .done = transition.outcome {
-                lastStampMilliseconds = stampsSince?.milliseconds ?? 0
-                stampsSince = nil
+                stamps.appliedSetting()
                 logger.notice("the log's time is set right; all tokens of before have ended")
             }
             changes = transition.changes

@@ -67,8 +67,7 @@ extension Node {
 
     private func sayClock(of member: MemberID, _ error: Int64, now: MonotonicInstant, _ message: Logger.Message) {
         guard error.magnitude >= UInt64(Self.clockErrorSaidMilliseconds) else { return }
-        if let said = clocksSaidAt[member], now - said < Self.clockSaidPeriod { return }
-        clocksSaidAt[member] = now
+        guard clockWarnings[member, default: Throttle(Self.clockSaidPeriod)].admits(now) else { return }
         logger.warning(message, metadata: ["member": "\(name(of: member))", "milliseconds": "\(error)"])
     }
 }

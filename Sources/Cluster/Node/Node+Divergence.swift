@@ -23,10 +23,7 @@ extension Node {
     /// Looks through the file of the applied state, so that damage is found while others can still heal it. The start
     /// has read all of it, so the first look comes a period later.
     func scrub(now: MonotonicInstant) {
-        guard let scrubbedAt else { return scrubbedAt = now }
-        guard now - scrubbedAt >= scrubPeriod else { return }
-        self.scrubbedAt = now
-        storage.scrub()
+        if scrubs.admits(now) { storage.scrub() }
     }
 
     /// What is in memory was read while the file was sound, but it could not be read again. A member that others can
@@ -54,14 +51,10 @@ extension Node {
     /// over. And when a majority of the voters agree on what the state is, it takes theirs by itself. Without such a majority it is
     /// not known who is right, and an operator says (`credence member heal`).
     func repair(now: MonotonicInstant) {
-        guard quarantine != nil else { return }
-        if let repairTriedAt, now - repairTriedAt < Self.repairPeriod { return }
-        repairTriedAt = now
+        guard quarantine != nil, repairs.admits(now) else { return }
         if isOutvoted(now: now) { return step(.heal) }
         if core.isLeader { step(.transferLeadership(id: 0, to: nil)) }
     }
-
-    private static let repairPeriod: Duration = .milliseconds(500)
 
     private func isOutvoted(now: MonotonicInstant) -> Bool {
         let voters = core.configuration.voters

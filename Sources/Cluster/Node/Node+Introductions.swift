@@ -6,13 +6,23 @@ import Raft
 import Synchronization
 import TrustStore
 
+/// What a member that finds no leader has asked and learnt so far.
+struct MemberSearch {
+    var rounds = Throttle(.milliseconds(500), waitsFirst: true)
+    var introductions = Introductions()
+    /// Whom a replica turns to, besides the voters that it knows.
+    var guides: Set<MemberID> = []
+    var choicesOfGuides = Throttle(.seconds(5))
+    /// Members that this one knows only by the word of others, until its own state has come as far as theirs.
+    var introduced: [MemberFile.Peer] = []
+    var introducedUntil = LogIndex.zero
+}
+
 /// How a member that finds no leader finds the present members, and where they are: through those that it reaches.
 extension Node {
-    private static let seekPeriod: Duration = .milliseconds(500)
-
     /// The peer says it itself, so it is passed on.
     func told(where member: MemberID, isReached addresses: [String]) {
-        placesTold[member] = addresses
+        whereabouts.told[member] = addresses
         links[member]?.mayBe(at: addresses)
     }
 
@@ -23,12 +33,12 @@ extension Node {
             member == asker ? 0 : member == core.leader ? 1 : core.configuration.isVoter(member) ? 2 : 3
         }
         let own = MemberFile.Peer(
-            id: identity.id, name: name(of: identity.id), addresses: likelyAddresses,
+            id: identity.id, name: name(of: identity.id), addresses: whereabouts.own,
             publicKey: identity.key.publicKey.spki)
         let others = ownPeers.filter { !isSparse || rank($0.id) < 3 }.sorted {
             (rank($0.id), $0.id) < (rank($1.id), $1.id)
         }.map { peer in
-            let told = placesTold[peer.id] ?? []
+            let told = whereabouts.told[peer.id] ?? []
             return MemberFile.Peer(
                 id: peer.id, name: peer.name, addresses: told + peer.addresses.filter { !told.contains($0) },
                 publicKey: peer.publicKey)
@@ -39,26 +49,21 @@ extension Node {
 
     /// Asks while there is no leader, and takes from the answers where members are, and who is one that this member does not know.
     func seekMembers(now: MonotonicInstant) {
-        if !introduced.isEmpty, appliedIndex >= introducedUntil { introduce([], until: .zero) }
+        if !search.introduced.isEmpty, appliedIndex >= search.introducedUntil { introduce([], until: .zero) }
         guard core.leader == nil else {
-            soughtAt = nil
+            search.rounds.reset()
             // Until its own state says who votes now.
-            if !guides.isEmpty, box.view.freshness(now: now).isFresh { follow(guides: []) }
+            if !search.guides.isEmpty, box.view.freshness(now: now).isFresh { follow(guides: []) }
             return
         }
-        guard let last = soughtAt else {
-            soughtAt = now
-            return
-        }
-        guard now - last >= Self.seekPeriod else { return }
-        soughtAt = now
+        guard search.rounds.admits(now) else { return }
         concludeIntroductions()
         let heard = ownPeers.map(\.id).filter { member in
             !isVerifier(member) && reports[member].map { now - $0.at < Self.offlineAfter } ?? false
         }
         if isReplica { seekGuides(hearsSomebody: !heard.isEmpty, now: now) }
         let tellers = Array(heard.shuffled().prefix(Introductions.tellersMax))
-        introductions.ask(tellers)
+        search.introductions.ask(tellers)
         for teller in tellers { send(.rosterAsked, to: teller) }
     }
 
@@ -66,36 +71,33 @@ extension Node {
     /// others, and after a while others again.
     private func seekGuides(hearsSomebody: Bool, now: MonotonicInstant) {
         let known = Set(ownPeers.map(\.id))
-        let named = Set(introductions.rosters.values.flatMap { $0.members.map(\.id) }).intersection(known)
-        if hearsSomebody { return follow(guides: guides.union(named)) }
-        if let guidesChosenAt, now - guidesChosenAt < Self.guidesPeriod { return }
-        guidesChosenAt = now
+        let named = Set(search.introductions.rosters.values.flatMap { $0.members.map(\.id) }).intersection(known)
+        if hearsSomebody { return follow(guides: search.guides.union(named)) }
+        guard search.choicesOfGuides.admits(now) else { return }
         follow(guides: Set(known.filter { !votes($0) && !isVerifier($0) }.shuffled().prefix(Introductions.tellersMax)))
     }
 
-    private static let guidesPeriod: Duration = .seconds(5)
-
     private func concludeIntroductions() {
-        for member in introductions.rosters.values.flatMap(\.members) where member.id != identity.id {
+        for member in search.introductions.rosters.values.flatMap(\.members) where member.id != identity.id {
             links[member.id]?.mayBe(at: member.addresses)
         }
         let listener = Introductions.Listener(
             id: identity.id, publicKey: identity.key.publicKey.spki, appliedIndex: appliedIndex,
             voters: core.configuration.voters, peers: ownPeers)
-        let newcomers = introductions.newcomers(to: listener).filter {
+        let newcomers = search.introductions.newcomers(to: listener).filter {
             state.removedMembers[$0.id] == nil && state.removedMember(publicKey: $0.publicKey) == nil
         }
-        guard !newcomers.isEmpty, newcomers != introduced else { return }
+        guard !newcomers.isEmpty, newcomers != search.introduced else { return }
         logger.notice(
             "members that joined while this one was away were introduced by others",
             metadata: ["members": "\(newcomers.map(\.name).joined(separator: ","))"])
-        introduce(newcomers, until: introductions.rosters.values.map(\.index).max() ?? .zero)
+        introduce(newcomers, until: search.introductions.rosters.values.map(\.index).max() ?? .zero)
     }
 
     /// - Parameter index: from there on this member's own state says who is one.
     private func introduce(_ members: [MemberFile.Peer], until index: LogIndex) {
-        introduced = members
-        introducedUntil = index
+        search.introduced = members
+        search.introducedUntil = index
         introducedKeys.withLock { $0 = Set(members.map(\.publicKey)) }
         updateLinks()
     }

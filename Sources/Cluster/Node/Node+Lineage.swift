@@ -14,9 +14,7 @@ extension Node {
 
     /// So that a copy that is a minute old is told from this run.
     func growLineage(now: MonotonicInstant) {
-        guard now - (lineageGrownAt ?? now) >= Self.lineagePeriod || lineageGrownAt == nil else { return }
-        defer { lineageGrownAt = now }
-        guard lineageGrownAt != nil else { return }
+        guard lineageGrowth.admits(now) else { return }
         lineageFile.grow()
         saveLineage()
     }

@@ -92,17 +92,13 @@ extension Node {
 
     // MARK: - Addresses
 
-    private static let announcePeriod: Duration = .seconds(2)
-
     /// A member that was started with other addresses than the cluster knows tells it, so that the others find it again.
     ///
     /// Whom nobody reaches hears of no leader. Its own connections work, and one of those whom it tells leads.
     func announceAddresses(now: MonotonicInstant) {
-        guard let announced = announcedAddresses, let own = state.members[identity.id], own.addresses != announced, quarantine == nil else { return }
-        // A leader that has just been found is told at once: the next machine may move any moment.
-        let isNewLeader = core.leader != nil && core.leader != addressesAnnouncedTo
-        guard isNewLeader || now - (addressesAnnouncedAt ?? MonotonicInstant(nanoseconds: 0)) >= Self.announcePeriod else { return }
-        (addressesAnnouncedAt, addressesAnnouncedTo) = (now, core.leader)
+        guard let own = state.members[identity.id], quarantine == nil,
+            let announced = whereabouts.announcement(onRecord: own.addresses, leader: core.leader, now: now)
+        else { return }
         let proposal = TrustStore.Proposal(
             requestID: .random(), proposedAfter: appliedIndex, actor: Self.system,
             change: ChangeMemberAddresses(member: identity.id, addresses: announced))

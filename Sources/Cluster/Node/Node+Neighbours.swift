@@ -29,8 +29,8 @@ extension Node {
     /// Whom this member dials. One that is looking for the cluster dials those as well who may know where it is.
     var neighbours: [MemberFile.Peer] {
         guard isReplica else { return knownPeers }
-        let others = guides.union(peersOfJoin(beyond: state).map(\.id))
-        return ownPeers.filter { votes($0.id) || $0.id == core.leader || others.contains($0.id) } + introduced
+        let others = search.guides.union(peersOfJoin(beyond: state).map(\.id))
+        return ownPeers.filter { votes($0.id) || $0.id == core.leader || others.contains($0.id) } + search.introduced
     }
 
     /// Whom a member that joins is told of until it has the state: it begins as a replica.
@@ -38,8 +38,8 @@ extension Node {
 
     /// - Parameter members: those that may lead this one back to a leader; none once it is there.
     func follow(guides members: Set<MemberID>) {
-        guard members != guides else { return }
-        guides = members
+        guard members != search.guides else { return }
+        search.guides = members
         updateLinks()
     }
 

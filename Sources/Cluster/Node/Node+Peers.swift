@@ -10,7 +10,7 @@ import TrustStore
 extension Node {
     /// Everybody else in the cluster, with the key each is known by: from the replicated membership, or,
     /// until that has arrived, from the answer to the join; and those whom these have introduced.
-    var knownPeers: [MemberFile.Peer] { ownPeers + introduced }
+    var knownPeers: [MemberFile.Peer] { ownPeers + search.introduced }
 
     /// Those whom this member knows by itself.
     var ownPeers: [MemberFile.Peer] {
@@ -63,8 +63,8 @@ extension Node {
         accounts.keep { known.contains($0) }
         clock.keep { known.contains($0) }
         appliedTimes.keep { known.contains($0) || $0 == identity.id }
-        clocksSaidAt = clocksSaidAt.filter { known.contains($0.key) || $0.key == identity.id }
-        placesTold = placesTold.filter { known.contains($0.key) }
+        clockWarnings = clockWarnings.filter { known.contains($0.key) || $0.key == identity.id }
+        whereabouts.told = whereabouts.told.filter { known.contains($0.key) }
     }
 
     /// Handshakes that one turn of the loop may begin: a voter that starts has hundreds to make.
@@ -102,7 +102,7 @@ extension Node {
 
     private func makeLink(to peer: MemberFile.Peer) -> PeerLink {
         PeerLink(
-            to: peer, hints: peerHints, dial: PeerDialer(loop: loop, identity: identity),
+            to: peer, hints: whereabouts.hints, dial: PeerDialer(loop: loop, identity: identity),
             connect: { [unowned self] transport, peerProtocol, onEnd in
                 makeConnection(transport, with: peer, speaking: peerProtocol, isDialled: true, onEnd: onEnd)
             },
@@ -142,7 +142,7 @@ extension Node {
                 clusterID: identity.clusterID, member: identity.id, featureLevel: UInt32(clamping: announcedFeatureLevel),
                 lineage: ownLineage, known: lineageFile.peers[peer]))
         guard peerProtocol == .bothWays, !identity.isVerifier else { return [hello] }
-        return [hello, .reached(at: likelyAddresses)]
+        return [hello, .reached(at: whereabouts.own)]
     }
 
     /// Over this member's own connection, or while there is none over the peer's. What is enqueued leaves at the end of the turn.
@@ -243,7 +243,7 @@ extension Node {
         case .sight(let sight): sights.heard(sight, from: member)
         case .accountsAsked: send(.accounts(ownAccounts(now: .now())), to: member)
         case .accounts(let told): heard(told, from: member)
-        case .roster(let roster): introductions.heard(roster, from: member)
+        case .roster(let roster): search.introductions.heard(roster, from: member)
         // Only the answer to this member's own hello may say so (`PeerConnection`); unasked it is nobody's to say.
         case .fenced(let reason):
             logger.warning("a member wants this one out, unasked; ignored", metadata: ["member": "\(name(of: member))", "reason": "\(reason)"])

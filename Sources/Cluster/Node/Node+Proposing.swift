@@ -102,7 +102,7 @@ extension Node {
         guard let stamp = stamp(), let dated = dated(proposal) else {
             return reject(proposal.requestID, origin, .notLeader)
         }
-        if let new = proposal.change as? SetTime { stampsSince = (core.term, new.seconds * 1_000) }
+        if let new = proposal.change as? SetTime { stamps.proposedSetting(to: new.seconds * 1_000, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
         if offer.isFirst {
@@ -122,21 +122,10 @@ extension Node {
         step(.proposeBatch(batch))
     }
 
-    /// Never behind an earlier stamp: expiry is judged by these, and time must not run backwards in the log. Nil: not now.
-    ///
-    /// After `setTime` the log's time is that of this entry, also before it is applied; a new leader, which may have one in its
-    /// log, waits until it has applied all that it found there.
+    /// Nil: not now.
     private func stamp() -> Int64? {
         guard let now = clock.now(at: .now()) else { return nil }
-        if let since = stampsSince, since.term == core.term {
-            let stamp = max(now, since.milliseconds)
-            stampsSince?.milliseconds = stamp
-            return stamp
-        }
-        let isAhead = state.appliedAtMilliseconds > now + ClusterClock.farMilliseconds
-        guard !isAhead || applied.position.term == core.term else { return nil }
-        lastStampMilliseconds = max(now, lastStampMilliseconds, state.appliedAtMilliseconds)
-        return lastStampMilliseconds
+        return stamps.next(now: now, term: core.term, applied: (state.appliedAtMilliseconds, applied.position.term))
     }
 
     func received(_ result: ProposalResult) {

@@ -36,7 +36,7 @@ extension Node {
     func untilEverywhere(_ index: LogIndex) async throws(ProposeError) -> [MemberEffect] {
         try checkRunning()
         let bound = state.settings.maxStalenessMilliseconds
-        let until = MonotonicInstant.now() + .milliseconds(bound + bound / 100 + 50)
+        let until = MonotonicInstant.now() + Self.certainlyStale(after: bound)
         let key = reads.makeKey()
         return try await cancellable { waiter in
             effects.add(index, key: key, until: until, waiter)
@@ -44,6 +44,9 @@ extension Node {
             askForAccounts(now: .now())
         } onCancel: { $0.effects.cancel(key) }
     }
+
+    /// How long by this member's clock until a bound, in milliseconds, has passed by everybody's: clocks' rates differ, and answers take time.
+    static func certainlyStale(after bound: Int64) -> Duration { .milliseconds(bound + bound / 100 + 50) }
 
     /// A removed member may go on vouching from what it knew, until it is stale: that it was told does not prove that it
     /// heard. One that may go by an older bound or policy counts for as long as any bound; under the policy `serve` an
@@ -58,7 +61,7 @@ extension Node {
             }
             let goesByThis = seen.appliedIndex >= since
             let bound = goesByThis ? state.settings.maxStalenessMilliseconds : ClusterSettings.maxStalenessRange.upperBound
-            guard now - seen.at <= .milliseconds(bound + bound / 100 + 50) else { return nil }
+            guard now - seen.at <= Self.certainlyStale(after: bound) else { return nil }
             return EffectWaiters.Progress(member: removed.name, index: .zero, refusesWhenStale: goesByThis)
         }
     }

@@ -6,7 +6,7 @@ import TrustStore
 /// What other members told of what they see, and when this one last told them.
 struct PeerSights {
     private(set) var told: [MemberID: PeerSight] = [:]
-    fileprivate var toldAt: MonotonicInstant?
+    fileprivate var telling = Throttle(Node.distantReportPeriod)
 
     mutating func heard(_ sight: PeerSight, from member: MemberID) { told[member] = sight }
 
@@ -20,8 +20,7 @@ extension Node {
 
     /// As often as replicas report. A replica tells voters, and asks one of them about the others.
     func tellSight(now: MonotonicInstant) {
-        if let toldAt = sights.toldAt, now - toldAt < Self.distantReportPeriod { return }
-        sights.toldAt = now
+        guard sights.telling.admits(now) else { return }
         sights.forget { state.members.keys.contains($0) }
         let sight = ownSight(now: now)
         for peer in isSparse ? otherVoters : Array(links.keys) { send(.sight(sight), to: peer) }

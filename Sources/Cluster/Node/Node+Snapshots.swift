@@ -17,6 +17,7 @@ extension Node {
         state = snapshot.state
         applied = snapshot.point
         trail.begin(at: applied)
+        appliedTimes.applied(appliedIndex, by: identity.id, at: .now(), time: nil)
         healed()
         guard state.featureLevel <= TrustState.featureLevel else { return halt("\(CommandError.featureLevel(state.featureLevel))") }
         followDataKey()

@@ -39,7 +39,8 @@ actor Node {
     var isFlushDue = false
     /// All that one tick has to say leaves together.
     private(set) var isTicking = false
-    private var lookedAroundAt: MonotonicInstant?
+    /// A little less than one turn of a replica's loop, since a timer may fire early.
+    private var looksAround = Throttle(.milliseconds(180))
 
     var pending: [RequestID: PendingProposal] = [:]
     var offers = OfferTable()
@@ -50,16 +51,11 @@ actor Node {
     var trail = AppliedTrail()
     /// Why this member is out of service; read by any request loop that is asked for readiness.
     nonisolated let quarantineNote = Mutex<String?>(nil)
-    var repairTriedAt: MonotonicInstant?
+    var repairs = Throttle(.milliseconds(500))
     var lineageFile: LineageFile
     let lineageNonce: UInt64
-    var lineageGrownAt: MonotonicInstant?
-    /// Where this member was told to say that it is reached; nil when it was told nothing.
-    let announcedAddresses: [String]?
-    /// The same, or what follows from where it listens: for peers that look for it, and not on record.
-    let likelyAddresses: [String]
-    var addressesAnnouncedAt: MonotonicInstant?
-    var addressesAnnouncedTo: MemberID?
+    var lineageGrowth = Throttle(lineagePeriod, waitsFirst: true)
+    var whereabouts: Whereabouts
     let holdsFeatureLevel: Bool
     /// Of the newest membership that was looked at.
     var membersSeen: Set<MemberID> = []
@@ -67,11 +63,10 @@ actor Node {
     nonisolated let listBook = Mutex(RevocationListBook())
     /// Under way, by issuer: any request loop joins or begins one.
     nonisolated let keyQuestions = Mutex<[String: KeyQuestion]>([:])
-    let scrubPeriod: Duration
-    var scrubbedAt: MonotonicInstant?
-    private var snapshotSaidAt: MonotonicInstant?
+    var scrubs: Throttle
+    private var snapshotNotices = Throttle(.seconds(1))
     /// Nil once this run has caught up.
-    private var catchUpSaidAt: MonotonicInstant? = MonotonicInstant(nanoseconds: 0)
+    private var catchUpNotices: Throttle? = Throttle(.seconds(1))
     var effects = EffectWaiters()
     /// Of each removal that this member knows of.
     var removedSeen: [MemberID: RemovalSeen] = [:]
@@ -80,27 +75,15 @@ actor Node {
     var links: [MemberID: PeerLink] = [:]
     /// Connections that other members dialled.
     var inbound: [MemberID: PeerConnection] = [:]
-    /// Where members said that they are reached, on a connection of theirs.
-    var placesTold: [MemberID: [String]] = [:]
-    /// Where members may be, as the operator says.
-    let peerHints: [String]
-    var introductions = Introductions()
-    /// Whom a replica that finds no leader turns to, besides the voters that it knows.
-    var guides: Set<MemberID> = []
-    var guidesChosenAt: MonotonicInstant?
-    /// When members were last asked for others; nil while there is a leader.
-    var soughtAt: MonotonicInstant?
-    /// Members that this one knows only by the word of others, until its own state has come as far as theirs.
-    var introduced: [MemberFile.Peer] = []
-    var introducedUntil = LogIndex.zero
-    /// Written with `introduced`, read by any request loop that accepts a connection.
+    var search = MemberSearch()
+    /// Written with `search.introduced`, read by any request loop that accepts a connection.
     nonisolated let introducedKeys = Mutex<Set<[UInt8]>>([])
     /// Of members that this one hears itself.
     var reports: [MemberID: ReceivedReport] = [:]
     /// On a replica: of the others, as a voter has them.
     var accounts = AccountTable()
     var sights = PeerSights()
-    var appliedTimes = AppliedTimes()
+    var appliedTimes: AppliedTimes
     /// See `MemberDurations`.
     nonisolated let commits = DurationCounts(), staleness = DurationCounts()
     /// How many tokens this member judged; asked on the cluster loop.
@@ -123,15 +106,12 @@ actor Node {
     private var clocks = ClockWatch()
     var clock: ClusterClock
     nonisolated let time = ClusterTime()
-    /// When each member's clock was last complained of.
-    var clocksSaidAt: [MemberID: MonotonicInstant] = [:]
+    var clockWarnings: [MemberID: Throttle] = [:]
     private var ticker: LoopTimer?
     /// Of the core, each time that the timer fires.
     var ticksPerTurn = 1
     private var progress: ProgressReport?
-    var lastStampMilliseconds: Int64 = 0
-    /// The newest stamp since this leader put a `setTime` into the log; nil when there is none that is not applied yet.
-    var stampsSince: (term: Term, milliseconds: Int64)?
+    var stamps = LogStamps()
     var reportTimes = ReportTimes()
 
     enum RunState: Equatable {
@@ -154,14 +134,13 @@ actor Node {
         applied = parts.applied
         lineageFile = parts.lineage
         lineageNonce = parts.lineageNonce
-        scrubPeriod = parts.scrubPeriod
-        announcedAddresses = parts.announcedAddresses
-        likelyAddresses = parts.likelyAddresses
+        scrubs = Throttle(parts.scrubPeriod, waitsFirst: true)
+        whereabouts = parts.whereabouts
         clock = ClusterClock(of: parts.identity.id, at: .now())
         holdsFeatureLevel = parts.holdsFeatureLevel
+        appliedTimes = AppliedTimes(of: parts.identity.id, applied: parts.applied.position.index, at: .now())
         trail.begin(at: parts.applied)
         bootstrapPeers = parts.bootstrapPeers
-        peerHints = parts.peerHints
         self.onHalt = onHalt
     }
 
@@ -236,14 +215,10 @@ actor Node {
 
     /// What takes longer the more members there are, and need not be known at every tick.
     private func lookAround(now: MonotonicInstant) {
-        if let lookedAroundAt, now - lookedAroundAt < Self.lookAroundPeriod { return }
-        lookedAroundAt = now
+        guard looksAround.admits(now) else { return }
         watchCluster(now: now)
         resetSilentLinks(now: now)
     }
-
-    /// A little less than one turn of a replica's loop, since a timer may fire early.
-    private static let lookAroundPeriod: Duration = .milliseconds(180)
 
     /// What waits for a leader, or for a way to it. Called whenever either may be new, so that the next tick is no part of how
     /// long it takes.
@@ -261,9 +236,8 @@ actor Node {
 
     /// A long transfer shows on the terminal that it goes on.
     private func saySnapshotProgress(now: MonotonicInstant) {
-        guard let progress = core.incomingSnapshot, progress.bytesTotal > 0 else { return snapshotSaidAt = nil }
-        if let snapshotSaidAt, now - snapshotSaidAt < .seconds(1) { return }
-        snapshotSaidAt = now
+        guard let progress = core.incomingSnapshot, progress.bytesTotal > 0 else { return snapshotNotices.reset() }
+        guard snapshotNotices.admits(now) else { return }
         let percent = progress.bytesDone * 100 / progress.bytesTotal
         logger.notice(
             "receiving a snapshot: \(percent) %",
@@ -272,19 +246,18 @@ actor Node {
 
     /// From the start until this member vouches for the first time: how far it is, once a second.
     private func sayCatchUp(now: MonotonicInstant) {
-        guard let said = catchUpSaidAt, core.leader != nil else { return }
+        guard isCatchingUp, core.leader != nil else { return }
         if box.view.freshness(now: now).isFresh {
-            catchUpSaidAt = nil
+            catchUpNotices = nil
             sayIfSecretsStayClosed()
             return logger.notice("caught up; this member verifies tokens", metadata: ["index": "\(appliedIndex)"])
         }
-        guard now - said >= .seconds(1), core.incomingSnapshot == nil else { return }
-        catchUpSaidAt = now
+        guard core.incomingSnapshot == nil, catchUpNotices?.admits(now) == true else { return }
         let known = max(core.commitIndex.rawValue, reports.values.map(\.report.commitIndex.rawValue).max() ?? 0)
         logger.notice("catching up", metadata: ["applied": "\(appliedIndex)", "committed": "\(known)"])
     }
 
-    var isCatchingUp: Bool { catchUpSaidAt != nil }
+    var isCatchingUp: Bool { catchUpNotices != nil }
 
     /// An age measured over a jump may be too small, and so may that of a question asked before it:
     /// both are dropped, and the next answer proves this member current again.
@@ -429,7 +402,7 @@ actor Node {
     }
 
     func name(of member: MemberID) -> String {
-        state.members[member]?.name ?? (bootstrapPeers + introduced).first { $0.id == member }?.name ?? member.description
+        state.members[member]?.name ?? (bootstrapPeers + search.introduced).first { $0.id == member }?.name ?? member.description
     }
 
     func names(of members: [MemberID]) -> String {
@@ -467,8 +440,6 @@ struct NodeParts {
     let lineage: LineageFile
     let lineageNonce: UInt64
     let scrubPeriod: Duration
-    let announcedAddresses: [String]?
-    let likelyAddresses: [String]
-    let peerHints: [String]
+    let whereabouts: Whereabouts
     let holdsFeatureLevel: Bool
 }

@@ -14,7 +14,7 @@ package struct FrameAssembler: Sendable {
             buffer.removeSubrange(0..<start)
             start = 0
         }
-        for index in bytes.indices { buffer.append(bytes[index]) }
+        unsafe bytes.withUnsafeBufferPointer { unsafe buffer.append(contentsOf: $0) }
     }
 
     /// The next whole frame, or nil when more bytes are needed. After an error the stream is useless.

@@ -261,7 +261,8 @@ struct MemberStart {
             loop: loop, identity: identity, box: ViewBox(view), storage: storage,
             timing: options.timing, logger: logger, core: core, state: state, applied: applied, keys: keys,
             bootstrapPeers: peers, lineage: lineage, lineageNonce: RequestID.random().low, scrubPeriod: options.scrubPeriod,
-            announcedAddresses: options.announcesAddresses && !identity.isVerifier ? options.advertise : nil, likelyAddresses: options.advertise, peerHints: options.peers, holdsFeatureLevel: options.holdsFeatureLevel)
+            whereabouts: Whereabouts(own: options.advertise, announces: options.announcesAddresses && !identity.isVerifier, hints: options.peers),
+            holdsFeatureLevel: options.holdsFeatureLevel)
         return (Node(parts, onHalt: onHalt), storage)
     }
 
