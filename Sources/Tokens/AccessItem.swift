@@ -44,7 +44,7 @@ extension TokenView {
         // Since when what was made under these names counts.
         var makers: [String: Int64] = [holder: 0]
         for item in own where item.kind == .certificate || item.kind == .oauthClient {
-            for name in [item.id] + (state.certificates[item.id]?.renewal?.former ?? []) { makers[name] = 0 }
+            for name in [item.id] + formerFingerprints(of: item) { makers[name] = 0 }
         }
         var found = own
         var rest = all.filter { !isOwn($0, of: holder) }
@@ -58,10 +58,17 @@ extension TokenView {
                 item.isMade = true
                 found.append(item)
                 guard let maker = item.maker else { continue }
-                makers[maker] = min(makers[maker] ?? .max, item.createdAt)
+                for name in [maker] + formerFingerprints(of: item) {
+                    makers[name] = min(makers[name] ?? .max, item.createdAt)
+                }
             }
         }
         return found.sorted { ($0.isMade ? 1 : 0, $0.createdAt, $0.id) < ($1.isMade ? 1 : 0, $1.createdAt, $1.id) }
+    }
+
+    /// What a certificate made before it was renewed is on record under these.
+    private func formerFingerprints(of item: AccessItem) -> [String] {
+        item.kind == .certificate ? state.certificates[item.id]?.renewal?.former ?? [] : []
     }
 
     /// So many digits of a fingerprint are no word.

@@ -49,6 +49,13 @@ struct AccessItemTests {
         #expect(found("nobody").isEmpty)
         #expect(Set(found("backup")) == ["backup", "+friend", "+late"])
 
+        let renewed = try World.Client(.es256).certificate
+        let replacement = ChangeCertificate.Replacement(
+            fingerprint: renewed.fingerprint, certificate: renewed.der, allowance: .spanning(seconds: 1 << 30))
+        world.apply(ChangeCertificate(fingerprint: friend, replacement: replacement), by: friend)
+        #expect(world.state.certificates[friend] == nil)
+        #expect(found("alice").contains("+late"), "a renewal hides nothing that was made before it")
+
         world.apply(Revoke(.certificate(fingerprint: laptop), reason: nil))
         world.apply(RevokeToken(tokenID: "late", expiresAt: nil, reason: nil))
         let standings = Dictionary(world.view.access(of: "alice", at: world.now).map { ($0.name, $0.standing) }) {
