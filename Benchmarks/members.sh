@@ -11,6 +11,7 @@ row_memory() {
     sleep 5 # what starting needed and no longer does may be given back
     idle="$(resident_kibibytes "$pid")"
     limit "memory of an idle member" "$(divide "$idle" 1024 1)" MiB at-most 40
+    limit "of that its own, and not the files of the program" "$(divide "$(awk '/^RssAnon/ { print $2 }' "/proc/$pid/status")" 1024 1)" MiB
     if install_missing python3; then connections_row "$pid"; else cannot "memory of idle TLS connections: no python3 to hold them"; fi
     stop_server idle
     limit "memory of each of 1,000,000 revocations" "$("$verification" memory 1000000)" bytes at-most 100
@@ -37,11 +38,12 @@ row_restart() {
     # 22 digits with two bits used of the last one: ids as the cluster makes them.
     openssl rand $((count * 21 / 4 * 3)) | base64 -w 21 | tr '+/' '-_' | sed 's/$/A/' >"$work/ids"
     start_member large "$(bench_port 7)"
+    begun=$SECONDS
     ask_member large revoke tokens "$work/ids" --reason "a benchmark" 2>"$work/revoke.out" || {
         cannot "restart: the revocations were not taken: $(tail -n 1 "$work/revoke.out")"
         return 0
     }
-    say "$(tail -n 1 "$work/revoke.out")"
+    limit "revoking $count tokens from a file" "$((SECONDS - begun))" s
     stop_server large
     begun="${EPOCHREALTIME/[.,]/}"
     start_member large "$(bench_port 7)"

@@ -48,9 +48,9 @@ extension AccessCommand {
             let own = access.items.filter { $0.isOwn && $0.works }
             let removal = Removal(remote: remote, options: options)
             for item in own where item.kind != "token" { try await removal.revoke(item) }
-            // Also those that are on no list. The last one waits for all: entries take effect in their order.
-            try await options.revoke(["subject": .string(holder)])
-            try await Descendants(of: holder).settle(isWanted: withDescendants, removal)
+            // Also those that are on no list.
+            try await removal.revoke(
+                ["subject": .string(holder)], then: Descendants(of: holder), areWanted: withDescendants)
             Terminal.error(
                 "nothing that is on record for \(Table.printable(holder)) works any more; `credence access list` shows it"
             )
@@ -92,10 +92,29 @@ struct Access {
     }
 }
 
-/// Takes single things away, each as its own command would.
-struct Removal {
+/// Takes several things away, each as its own command would. A member that is not known to refuse one of them must keep
+/// no other one working, so that is judged last.
+final class Removal {
     let remote: Remote
-    let options: RevocationOptions
+    private let options: RevocationOptions
+    /// Of the revocations that were not waited for. Entries take effect in their order, so it stands for all.
+    private var newest: (index: Int64, body: JSONObject)?
+
+    init(remote: Remote, options: RevocationOptions) {
+        self.remote = remote
+        self.options = options
+    }
+
+    func revoke(_ holder: JSONObject, then descendants: Descendants, areWanted: Bool) async throws(CommandFailure) {
+        let answer = try await options.revokeAndShow(holder)
+        try await descendants.settle(isWanted: areWanted, self)
+        try options.checkEffect(of: answer)
+        guard options.wait == "everywhere", var last = newest, last.index > answer["index"]?.integerValue ?? 0 else {
+            return
+        }
+        last.body["wait"] = "everywhere"
+        try options.checkEffect(of: await remote.post("/1.0/revocations", last.body))
+    }
 
     func revoke(_ item: Access.Item) async throws(CommandFailure) {
         var body = JSONObject()
@@ -110,11 +129,8 @@ struct Removal {
             _ = try await remote.delete("/1.0/operations/\(PercentEncoding.encode(item.id))")
             return Terminal.error("withdrawn: \(item.text)")
         }
-        body["wait"] = options.wait.map(JSON.string)
-        let answer = try await remote.post("/1.0/revocations", body)
+        let index = try await remote.post("/1.0/revocations", body)["index"]?.integerValue ?? .max
+        if index >= newest?.index ?? 0 { newest = (index, body) }
         Terminal.error("revoked: \(item.text)")
-        guard options.wait == "everywhere", answer["effective_everywhere"]?.boolValue != true else { return }
-        throw .refused(
-            "not every member is known to refuse it yet; look at `credence cluster status`, and run this again")
     }
 }

@@ -1,7 +1,6 @@
 import ArgumentParser
 import EventLoop
 import HTTP
-import HTTPTypes
 import Intake
 import JOSE
 
@@ -18,79 +17,6 @@ struct RevokeCommand: Noun {
         }
     }
 
-    struct Tokens: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Revoke many tokens by their ids, one a line.",
-            discussion: "Safe to run again when it was interrupted: what is revoked stays revoked.")
-        @Argument(help: "A file with an id on each line.", completion: .file()) var file: String
-        @Option(help: "When all of them are over, as a time, a day or how long from now: the revocations are forgotten then. Default: kept for good.")
-        var expiresAt: String?
-        @OptionGroup var options: RevocationOptions
-
-        private static let fileBytesMax = 256 << 20
-        /// In one request: what its body and its list may hold.
-        private static let batchBytesMax = 8_000_000
-        private static let batchCountMax = 100_000
-
-        func perform() async throws(CommandFailure) {
-            let ids = Self.ids(in: try TextFile.read(file, bytesMax: Self.fileBytesMax))
-            guard !ids.isEmpty else { throw .usage("\(file) holds no token ids") }
-            let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in try Moment.end(of: text, option: "--expires-at", .future) }
-            let remote = try options.connection.remote()
-            let progress = Progress("revoking", of: ids.count)
-            var done = 0
-            while done < ids.count {
-                let batch = Self.batch(ids[done...])
-                var body: JSONObject = ["token_ids": .strings(batch)]
-                body["expires_at"] = expiresAt.map(JSON.integer)
-                body["reason"] = options.reason.map(JSON.string)
-                // The last one waits for all: entries take effect in their order.
-                if done + batch.count == ids.count { body["wait"] = options.wait.map(JSON.string) }
-                let watch = Task { [done] in await Self.watch(remote, progress, from: done, to: done + batch.count) }
-                defer { watch.cancel() }
-                _ = try await remote.postLong("/1.0/revocations", body)
-                done += batch.count
-                progress.show(done)
-            }
-            progress.end()
-            Terminal.error("\(ids.count) tokens are revoked")
-        }
-
-        /// While one request revokes many, the member's count of them shows how far it has come: roughly, as others revoke too.
-        private static func watch(_ remote: Remote, _ progress: Progress, from done: Int, to end: Int) async {
-            guard progress.isShown, let before = await revokedCount(remote) else { return }
-            while !Task.isCancelled {
-                try? await Task.sleep(for: .milliseconds(500))
-                guard let now = await revokedCount(remote), !Task.isCancelled else { return }
-                progress.show(min(done + max(0, now - before), end))
-            }
-        }
-
-        private static func revokedCount(_ remote: Remote) async -> Int? {
-            let name = #"credence_stored{kind="revoked_tokens"} "#
-            let answer = try? await remote.send(ClientRequest(method: .get, target: "/1.0/metrics"))
-            let lines = answer.map { String(decoding: $0.body, as: UTF8.self).split(separator: "\n") } ?? []
-            return lines.first { $0.hasPrefix(name) }.flatMap { Int($0.dropFirst(name.count)) }
-        }
-
-        /// Without the quotes and blanks that spreadsheets and editors leave around them.
-        static func ids(in text: String) -> [String] {
-            text.split(whereSeparator: \.isNewline).map { line in
-                let id = PlainText.trimmed(PlainText.visible(String(line)))
-                return id.utf8.count > 2 && id.first == "\"" && id.last == "\"" ? String(id.dropFirst().dropLast()) : id
-            }.filter { !$0.isEmpty }
-        }
-
-        private static func batch(_ ids: ArraySlice<String>) -> [String] {
-            var bytes = 0
-            // Quotes and a comma around each.
-            return Array(ids.prefix(batchCountMax).prefix { id in
-                bytes += id.utf8.count + 3
-                return bytes <= batchBytesMax
-            })
-        }
-    }
-
     struct Subject: Verb {
         static let configuration = CommandConfiguration(abstract: "Revoke all tokens of a subject that were issued until now.")
         @Argument(help: "Whom the tokens speak for.") var subject: String
@@ -101,8 +27,8 @@ struct RevokeCommand: Noun {
         func perform() async throws(CommandFailure) {
             var body: JSONObject = ["subject": .string(subject)]
             if let before { body["before"] = .integer(try Moment.passed(before, option: "--before")) }
-            try await options.revoke(body)
-            try await Descendants(of: subject).settle(isWanted: withDescendants, Removal(remote: options.connection.remote(), options: options))
+            let removal = Removal(remote: try options.connection.remote(), options: options)
+            try await removal.revoke(body, then: Descendants(of: subject), areWanted: withDescendants)
         }
     }
 
@@ -140,8 +66,8 @@ struct RevokeCommand: Noun {
             let remote = try options.connection.remote()
             let isFile = certificate.contains("/") || certificate.contains(".") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
             let fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.fingerprint(certificate, remote)
-            try await options.revoke(["certificate": .string(fingerprint)])
-            try await Descendants(of: fingerprint, known: isFile ? nil : certificate).settle(isWanted: withDescendants, Removal(remote: remote, options: options))
+            try await Removal(remote: remote, options: options).revoke(
+                ["certificate": .string(fingerprint)], then: Descendants(of: fingerprint, known: isFile ? nil : certificate), areWanted: withDescendants)
         }
     }
 
@@ -198,6 +124,11 @@ struct RevocationOptions: ParsableArguments {
 
     /// - Parameter token: what is known of it: its subject, name and end.
     func revoke(_ what: JSONObject, of token: JSON? = nil) async throws(CommandFailure) {
+        try checkEffect(of: await revokeAndShow(what, of: token))
+    }
+
+    /// - Returns: the member's answer, for `checkEffect`.
+    func revokeAndShow(_ what: JSONObject, of token: JSON? = nil) async throws(CommandFailure) -> JSON {
         var body = what
         body["reason"] = reason.map(JSON.string)
         body["wait"] = wait.map(JSON.string)
@@ -212,9 +143,13 @@ struct RevocationOptions: ParsableArguments {
                 connection.format.show(members, columns: [.init("MEMBER", "name"), .init("REFUSES BECAUSE", "reason")])
             }
         }
+        return revocation
+    }
+
+    func checkEffect(of revocation: JSON) throws(CommandFailure) {
         guard wait == "everywhere", revocation["effective_everywhere"]?.boolValue != true else { return }
         throw .refused(
-            "revoked at index \(index), but not every member is known to refuse it yet; look at `credence cluster status`, and run this again")
+            "revoked at index \(Table.cell(revocation["index"])), but not every member is known to refuse it yet; look at `credence cluster status`, and run this again")
     }
 }
 

@@ -1,0 +1,116 @@
+import ArgumentParser
+import HTTP
+import HTTPTypes
+import Intake
+import JOSE
+
+extension RevokeCommand {
+    struct Tokens: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Revoke many tokens by their ids, one a line.",
+            discussion: "Safe to run again when it was interrupted: what is revoked stays revoked.")
+        @Argument(help: "A file with an id on each line.", completion: .file()) var file: String
+        @Option(
+            help:
+                "When all of them are over, as a time, a day or how long from now: the revocations are forgotten then. Default: kept for good."
+        )
+        var expiresAt: String?
+        @OptionGroup var options: RevocationOptions
+
+        private static let fileBytesMax = 256 << 20
+        /// In one request: what its body and its list may hold.
+        private static let batchBytesMax = 8_000_000
+        private static let batchCountMax = 100_000
+
+        func perform() async throws(CommandFailure) {
+            var ids = Self.ids(in: try TextFile.read(file, bytesMax: Self.fileBytesMax))
+            guard !ids.isEmpty else { throw .usage("\(file) holds no token ids") }
+            if let place = ids.firstIndex(where: Self.holdsMoreThanID) {
+                throw .usage(
+                    "entry \(place + 1) of \(file) has several columns or is a whole token, so nothing was revoked; give each line one id (jti) and nothing else"
+                )
+            }
+            // Members store them by id: in any other order nearly each one has them write a page of their file anew.
+            if ids.count > Self.batchCountMax { ids.sort() }
+            let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in
+                try Moment.end(of: text, option: "--expires-at", .future)
+            }
+            let remote = try options.connection.remote()
+            let progress = Progress("revoking", of: ids.count)
+            var done = 0
+            var answer = JSON.null
+            while done < ids.count {
+                let batch = Self.batch(ids[done...])
+                var body: JSONObject = ["token_ids": .strings(batch)]
+                body["expires_at"] = expiresAt.map(JSON.integer)
+                body["reason"] = options.reason.map(JSON.string)
+                // The last one waits for all: entries take effect in their order.
+                if done + batch.count == ids.count { body["wait"] = options.wait.map(JSON.string) }
+                let watch = Task { [done] in await Self.watch(remote, progress, from: done, to: done + batch.count) }
+                defer { watch.cancel() }
+                do throws(CommandFailure) {
+                    answer = try await remote.postLong("/1.0/revocations", body)
+                } catch {
+                    guard batch.count < ids.count else { throw error }
+                    throw CommandFailure(
+                        status: error.status,
+                        message:
+                            "\(error.message) (of one request among several, not in the file's order: run this again with the whole file)"
+                    )
+                }
+                done += batch.count
+                progress.show(done)
+            }
+            progress.end()
+            try options.checkEffect(of: answer)
+            Terminal.error("\(ids.count) tokens are revoked")
+        }
+
+        /// While one request revokes many, the member's count of them shows how far it has come: roughly, as others revoke too.
+        private static func watch(_ remote: Remote, _ progress: Progress, from done: Int, to end: Int) async {
+            guard progress.isShown, let before = await revokedCount(remote) else { return }
+            while !Task.isCancelled {
+                try? await Task.sleep(for: .milliseconds(500))
+                guard let now = await revokedCount(remote), !Task.isCancelled else { return }
+                progress.show(min(done + max(0, now - before), end))
+            }
+        }
+
+        private static func revokedCount(_ remote: Remote) async -> Int? {
+            let name = #"credence_stored{kind="revoked_tokens"} "#
+            let answer = try? await remote.send(ClientRequest(method: .get, target: "/1.0/metrics"))
+            let lines = answer.map { String(decoding: $0.body, as: UTF8.self).split(separator: "\n") } ?? []
+            return lines.first { $0.hasPrefix(name) }.flatMap { Int($0.dropFirst(name.count)) }
+        }
+
+        /// Without the quotes and blanks that spreadsheets and editors leave around them.
+        static func ids(in text: String) -> [String] {
+            text.split(whereSeparator: \.isNewline).map { line in
+                let id = PlainText.trimmed(PlainText.visible(String(line)))
+                return id.utf8.count > 2 && id.first == "\"" && id.last == "\"" ? String(id.dropFirst().dropLast()) : id
+            }.filter { !$0.isEmpty }
+        }
+
+        /// Any text may be an id, and would be "revoked" while the token that was meant stays good.
+        static func holdsMoreThanID(_ line: String) -> Bool {
+            let cells = line.utf8.split(omittingEmptySubsequences: false) {
+                $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: ";")
+            }
+            return cells.count > 1 && cells.contains { $0.count >= idBytesUsual }
+                || line.hasPrefix("eyJ") && TokenArgument.looksLikeToken(line)
+        }
+
+        /// Of the cluster's own; UUIDs and hashes are longer.
+        private static let idBytesUsual = 22
+
+        private static func batch(_ ids: ArraySlice<String>) -> [String] {
+            var bytes = 0
+            // Quotes and a comma around each.
+            return Array(
+                ids.prefix(batchCountMax).prefix { id in
+                    bytes += id.utf8.count + 3
+                    return bytes <= batchBytesMax
+                })
+        }
+    }
+}
