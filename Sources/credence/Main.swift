@@ -66,3 +66,11 @@ protocol Noun: ParsableCommand {}
 protocol Verb: ParsableCommand {
     func perform() async throws(CommandFailure)
 }
+
+extension Verb {
+    /// As ArgumentParser makes it, `ListTokens` as `list-tokens`. It asks every verb at every start, and its own way through reflection
+    /// takes a quarter of a command's time.
+    static var _commandName: String {
+        configuration.commandName ?? String("\(Self.self as any Any.Type)".flatMap { $0.isUppercase ? "-\($0.lowercased())" : "\($0)" }.dropFirst())
+    }
+}
