@@ -25,7 +25,7 @@ struct SigningKeyImportTests {
 
     @Test("an issuer's key under its own kid verifies what it signed, and signs once it is active", arguments: [JWSAlgorithm.edDSA, .es384])
     func pem(algorithm: JWSAlgorithm) async throws {
-        let key = try JWSSigningKey.generate(algorithm)
+        let key = try JWSSigningKey.generate(algorithm, rsaBits: 2_048)
         try await ServedMember.with { served async throws in
             let body: JSON = ["kind": "pem", "pem": .string(Self.pem(key)), "kid": "2024-05", "activate_in": 0]
             let made = try await served.send("POST", "/1.0/keys/import", body, over: ServedMember.root)

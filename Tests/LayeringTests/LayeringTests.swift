@@ -60,10 +60,12 @@ struct LayeringTests {
     func actorErrorsAreValues() throws {
         let files = try sources.files(of: "Cluster")
         // Those of the actor's functions that are its caller's to run, and ask it for values themselves.
-        let nonisolated = Set(files.flatMap(\.lines).compactMap { $0.firstMatch(of: /nonisolated func (\w+)/).map { String($0.1) } })
+        let declaration = /nonisolated func (\w+)/
+        let nonisolated = Set(files.flatMap(\.lines).compactMap { $0.firstMatch(of: declaration).map { String($0.1) } })
+        let call = /try\?? await node\.(\w+)[ (]/
         for file in files {
             for (before, line) in zip([""] + file.lines, file.lines) {
-                guard let asked = line.firstMatch(of: /try\?? await node\.(\w+)[ (]/).map({ String($0.1) }), asked != "outcome", !nonisolated.contains(asked)
+                guard let asked = line.firstMatch(of: call).map({ String($0.1) }), asked != "outcome", !nonisolated.contains(asked)
                 else { continue }
                 #expect(line.contains("isolated Node)") || before.contains("isolated Node)"), "\(file.name): \(line)")
             }

@@ -59,7 +59,7 @@ struct IssuerTokenTests {
         var world = try world()
         let token = try world.issuers[0].token(header: ["kid": nil])
         try expect(token, world, nil)
-        world.issuers[0].keys.append(.init(signing: try .generate(.rs256), keyID: "for-others", algorithm: .rs256))
+        world.issuers[0].keys.append(.init(signing: try TestKeys.make(.rs256), keyID: "for-others", algorithm: .rs256))
         try expect(token, world, nil)
         world.issuers[0].keys.append(.init(signing: try .generate(.es256), keyID: "key-2", algorithm: .es256))
         try expect(token, world, .unknownKey, says: "several keys")

@@ -25,7 +25,7 @@ extension World {
         init(_ name: String, _ algorithm: JWSAlgorithm = .rs256) throws {
             self.name = name
             iss = "https://\(name).example"
-            keys = [Key(signing: try .generate(algorithm), keyID: "key-1", algorithm: algorithm)]
+            keys = [Key(signing: try .generate(algorithm, rsaBits: 2_048), keyID: "key-1", algorithm: algorithm)]
         }
 
         var row: JSON {
