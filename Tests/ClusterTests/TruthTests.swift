@@ -86,5 +86,24 @@ extension ClusterTests {
                 #expect(answers.count == 120 && answers.allSatisfy { $0.hasPrefix("2") }, "\(answers)")
             }
         }
+
+        @Test("every scope that is asked for counts, and a certificate is revoked by a name with a dot")
+        func argumentsAsTyped() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let token = try await member.mint("alice", scopes: ["read", "deploy"], by: cluster.adminToken)
+                for verb in ["verify", "explain"] {
+                    let more = try await member.operate("token", verb, token, "--scope", "admin", "--scope", "read")
+                    let held = try await member.operate("token", verb, token, "--scope", "deploy", "--scope", "read")
+                    #expect(more.exitCode == 4 && held.exitCode == 0)
+                }
+                let name = "ci.example.org"
+                let issued = try await member.operate(
+                    "trust", "issue", "--name", name, "--out", "\(cluster.directory)/ci")
+                try #require(issued.exitCode == 0, "\(issued.transcript)")
+                let revoked = try await member.operate("revoke", "certificate", name)
+                #expect(revoked.exitCode == 0, "\(revoked.transcript)")
+            }
+        }
     }
 }

@@ -64,7 +64,9 @@ struct RevokeCommand: Noun {
 
         func perform() async throws(CommandFailure) {
             let remote = try options.connection.remote()
-            let isFile = certificate.contains("/") || certificate.contains(".") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
+            var isFile = certificate.contains("/") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
+            // A name may have a dot, as a file that is not there has.
+            if !isFile, certificate.contains(".") { isFile = (try? await TrustArgument.fingerprint(certificate, remote)) == nil }
             let fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.fingerprint(certificate, remote)
             try await Removal(remote: remote, options: options).revoke(
                 ["certificate": .string(fingerprint)], then: Descendants(of: fingerprint, known: isFile ? nil : certificate), areWanted: withDescendants)

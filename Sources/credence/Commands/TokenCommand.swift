@@ -62,13 +62,13 @@ extension TokenCommand {
         static let configuration = CommandConfiguration(abstract: "Check a token. Exits with 4 when it is not valid.")
 
         @Argument(help: "The token, or - to read it from standard input.") var token: String
-        @Option(help: "Scopes it must permit.") var scope: String?
+        @Option(help: "Scopes it must permit.") var scope: [String] = []
         @Option(help: "Whom it must be meant for.") var audience: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             var body: JSONObject = ["token": .string(try TokenArgument.read(token))]
-            body["scope"] = scope.map(JSON.string)
+            if !scope.isEmpty { body["scope"] = .string(scope.joined(separator: " ")) }
             body["audience"] = audience.map(JSON.string)
             let verdict = try await connection.remote().post("/1.0/tokens/verify", body)
             connection.format.show(verdict)
@@ -84,13 +84,13 @@ extension TokenCommand {
             abstract: "Each check of a token in order, and the likely mistake. Exits with 4 when it is refused.")
 
         @Argument(help: "The token, or - to read it from standard input.") var token: String
-        @Option(help: "Scopes it must permit.") var scope: String?
+        @Option(help: "Scopes it must permit.") var scope: [String] = []
         @Option(help: "Whom it must be meant for.") var audience: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             var body: JSONObject = ["token": .string(try TokenArgument.readAsGiven(token))]
-            body["scope"] = scope.map(JSON.string)
+            if !scope.isEmpty { body["scope"] = .string(scope.joined(separator: " ")) }
             body["audience"] = audience.map(JSON.string)
             let explanation = try await connection.remote().post("/1.0/tokens/explain", body)
             ExplanationText.show(explanation, connection.format)
