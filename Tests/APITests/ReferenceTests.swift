@@ -35,7 +35,7 @@ struct ReferenceTests {
                 }
             }
         }
-        #expect(CommandReference.text.contains("credence token verify [--scope SCOPE] [--audience AUDIENCE] TOKEN\n"))
+        #expect(CommandReference.text.contains("credence token verify [--scope SCOPE ...] [--audience AUDIENCE] TOKEN\n"))
         #expect(pages.count == CommandDescription.root.subcommands.count + 1)
         #expect(!CommandReference.text.contains("credence manual"), "it is for packages")
     }
