@@ -13,11 +13,9 @@ func eventually<Found>(
     _ what: String, within limit: Duration = .seconds(180), _ probe: () async throws -> Found?
 ) async throws -> Found {
     let deadline = ContinuousClock.now + limit
-    var pause = 50
     while ContinuousClock.now < deadline {
         if let found = try await probe() { return found }
-        try await Task.sleep(for: .milliseconds(pause))  // between two questions, each of which is a process, so as not to starve the one who is asked
-        pause = min(pause + 15, 200)
+        try await Task.sleep(for: .milliseconds(50))  // between two questions, each of which is a process, so as not to starve the one who is asked
     }
     throw TestFailure("\(what): not within \(limit)")
 }
