@@ -4,7 +4,8 @@
 /// value is released there as well.
 package final class LoopBound<Value>: @unchecked Sendable {
     package let loop: EventLoop
-    private var stored: Value
+    /// Nil only once `deinit` has handed it to the loop.
+    private var stored: Value?
 
     /// May be made on any thread: `sending` proves that nothing else still reaches the value.
     package init(_ value: sending Value, on loop: EventLoop) {
@@ -28,6 +29,7 @@ package final class LoopBound<Value>: @unchecked Sendable {
     package var value: Value {
         get {
             loop.preconditionOnLoop()
+            guard let stored else { preconditionFailure("read after its end") }
             return stored
         }
         set {
@@ -39,13 +41,14 @@ package final class LoopBound<Value>: @unchecked Sendable {
     deinit {
         if loop.isCurrent { return }
         // The last reference may die on any thread; what it guards must not.
-        let released = Released(stored)
-        loop.execute { _ = released }
+        let released = Released()
+        // Moved, not copied: the loop may be done before this thread is.
+        swap(&released.value, &stored)
+        loop.execute { released.value = nil }
     }
 
     /// Safe to send: nothing reads `value`; it exists to be dropped on the loop.
     private final class Released: @unchecked Sendable {
-        private let value: Value
-        init(_ value: Value) { self.value = value }
+        var value: Value?
     }
 }
