@@ -30,6 +30,8 @@ secret = sys.argv[3] if len(sys.argv) > 3 else None
 issuer = f"http://127.0.0.1:{port}"
 key = ec.generate_private_key(ec.SECP256R1())
 public = json.loads(jwt.algorithms.ECAlgorithm.to_jwk(key.public_key())) | {"kid": "one", "use": "sig", "alg": "ES256"}
+# Older versions of PyJWT drop a coordinate's leading zeros.
+public |= {axis: jwt.utils.base64url_encode(getattr(key.public_key().public_numbers(), axis).to_bytes(32, "big")).decode() for axis in "xy"}
 
 lock = threading.Lock()
 steered, counts, codes, refreshing, devices = {}, {}, {}, {}, set()

@@ -41,7 +41,9 @@ def key(kid):
 
 
 def public(kid):
-    return json.loads(jwt.algorithms.ECAlgorithm.to_jwk(key(kid).public_key())) | {"kid": kid, "use": "sig", "alg": "ES256"}
+    # Not by PyJWT, whose older versions drop a coordinate's leading zeros.
+    point = key(kid).public_key().public_numbers()
+    return {"kty": "EC", "crv": "P-256", "x": part(point.x.to_bytes(32, "big")), "y": part(point.y.to_bytes(32, "big")), "kid": kid, "use": "sig", "alg": "ES256"}
 
 
 def part(value):
