@@ -729,7 +729,7 @@ paths:
                   type:
                     - integer
                     - "null"
-                  description: "Unix seconds, with token_id or token_ids: when they are over. Revocations by id that do not say so stay for good, unless the cluster knows the token."
+                  description: "Unix seconds, with token_id or token_ids: when they are over, which must not have passed. Revocations by id that do not say so stay for good, unless the cluster knows the token."
                 reason:
                   type:
                     - string

@@ -22,6 +22,24 @@ struct ManyRevocationsTests {
         #expect(log.apply(WithdrawRevocation(id: "3.2")).refusal == .revocationUnknown)
     }
 
+    @Test("a token that is revoked again stays so until the latest end; at level 1, as released, until the first", arguments: [1, 2] as [Int64])
+    func prolonged(level: Int64) throws {
+        var log = Log.founded()
+        if level > 1 { log.apply(RaiseFeatureLevel(level)) }
+        try #require(log.state.featureLevel == level)
+        let soon = Fixtures.startSeconds + 10, ids = ["later", "for-good", "named", "sooner"]
+        log.apply(Fixtures.named("named"))
+        log.apply(tokens(ids, expiresAt: soon))
+        let first = log.state.revokedTokens["later"]?.id
+        #expect(log.apply(RevokeToken(tokenID: "later", expiresAt: soon + 1_000, reason: nil)).result?.id == first)
+        #expect(log.apply(tokens(["for-good"])).result?.id == "0")
+        log.apply(tokens(["sooner", "for-good"], expiresAt: soon - 5))
+        #expect(log.state.revokedTokens["sooner"]?.expiresAt == soon)
+        log.apply(ForgetRevocations(tokenIDs: ids), after: 100_000)
+        #expect(log.state.revokedTokens.sorted().map(\.tokenID) == (level > 1 ? ["later", "for-good", "named"] : []))
+        #expect(try log.reloaded() == log.state)
+    }
+
     @Test("an entry holds so many of the longest ids and no more")
     func bound() throws {
         func many(_ count: Int) -> RevokeTokens {

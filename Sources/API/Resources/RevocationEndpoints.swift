@@ -62,7 +62,7 @@ enum RevocationEndpoints {
             .optional("key_id", .string, "All tokens of this signing key, at once and for good. The fingerprint of a client certificate counts as certificate."),
             .optional("certificate", .string, "A client certificate, as its fingerprint or in PEM: its connections, its tokens, and tokens bound to it."),
             .optional("before", .integer, "Unix seconds; what was issued in that second or earlier. Without a subject: every token. At most 600 s in the future."),
-            .optional("expires_at", .integer, "Unix seconds, with token_id or token_ids: when they are over. Revocations by id that do not say so stay for good, unless the cluster knows the token."),
+            .optional("expires_at", .integer, "Unix seconds, with token_id or token_ids: when they are over, which must not have passed. Revocations by id that do not say so stay for good, unless the cluster knows the token."),
             .optional("reason", .string, "For people, kept in the log."),
             .optional(
                 "wait", .string,
@@ -138,7 +138,7 @@ struct RevocationRequest: Sendable {
     let reason: String?
     let waitsEverywhere: Bool
     /// When what is revoked by id is over anyway: the revocation is forgotten then, and stays for good where nobody says it.
-    let expiresAt: Int64?
+    var expiresAt: Int64?
 
     init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
         let token = try reader.optionalString("token", min: 1, max: JWSCompact.bytesMax)
@@ -223,8 +223,17 @@ extension Exchange {
     private static let inlineBytesMax = 64 << 10
 
     fileprivate func revocationRequest() async throws(Problem) -> RevocationRequest {
-        guard request.body.count > Self.inlineBytesMax else { return try decodeBody(.refused, RevocationRequest.init) }
-        return try await offLoop { try decodeBody(.refused, RevocationRequest.init) }
+        var revocation =
+            if request.body.count > Self.inlineBytesMax {
+                try await offLoop { try decodeBody(.refused, RevocationRequest.init) }
+            } else {
+                try decodeBody(.refused, RevocationRequest.init)
+            }
+        if let end = revocation.expiresAt, end <= member.time.roughSeconds {
+            throw .field("expires_at", "is \(RFC3339.text(end)), which has passed, so nothing was revoked; give the time when the tokens end, or leave it out")
+        }
+        if !state.correctsTokenEnds { revocation.expiresAt = nil }
+        return revocation
     }
 
     /// A bounded stream of entries, one after the other: heartbeats and the changes of others go between them. What was

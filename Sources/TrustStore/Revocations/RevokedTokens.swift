@@ -67,6 +67,7 @@ package struct RevokeToken: AppliedChange {
     /// A second revocation of the same token is answered with the first one: the promise stands since then.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         if let earlier = step.state.revokedTokens[tokenID] {
+            step.prolong(earlier, until: expiresAt)
             return CommandResult(id: earlier.id, index: earlier.index)
         }
         try step.revoke(tokenID, expiresAt, reason)
@@ -130,7 +131,11 @@ package struct RevokeTokens: AppliedChange {
     /// All of them or, when there is no room, none. Tokens revoked before keep their first revocation.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var ordinal: UInt16 = 0
-        for token in tokens where !step.state.revokedTokens.contains(token.id) {
+        for token in tokens {
+            if step.state.revokedTokens.contains(token.id), let earlier = step.state.revokedTokens[token.id] {
+                step.prolong(earlier, until: token.expiresAt)
+                continue
+            }
             try step.revoke(token.id, token.expiresAt, reason, ordinal)
             ordinal += 1
         }
@@ -186,8 +191,26 @@ extension Step {
         try checkRoom(state.revokedTokens.count, below: StateLimits.revocationsMax, "revocations")
         put(
             RevocationRecord(
-                tokenID: tokenID, reason: reason, expiresAt: expiresAt ?? state.namedTokens[tokenID]?.expiresAt,
+                tokenID: tokenID, reason: reason, expiresAt: end(of: tokenID, said: expiresAt),
                 createdAt: now, createdBy: author,
                 index: index, ordinal: ordinal))
     }
+
+    /// Whoever revoked it first may have been wrong about its end, and then it would come back to life.
+    fileprivate mutating func prolong(_ earlier: RevocationRecord, until expiresAt: Int64?) {
+        var record = earlier
+        record.expiresAt = end(of: earlier.tokenID, said: expiresAt)
+        if state.correctsTokenEnds, record.expiresAt ?? .max > earlier.expiresAt ?? .max { put(record) }
+    }
+
+    private func end(of tokenID: String, said: Int64?) -> Int64? {
+        guard let known = state.namedTokens[tokenID]?.expiresAt else { return said }
+        return state.correctsTokenEnds ? max(said ?? known, known) : said ?? known
+    }
+}
+
+extension TrustState {
+    /// Whether a revocation lasts until the latest end that is said or on record of its token. Below that level the first
+    /// word stands, so it must not be a caller's guess.
+    package var correctsTokenEnds: Bool { featureLevel >= 2 }
 }
