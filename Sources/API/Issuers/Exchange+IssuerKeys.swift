@@ -1,6 +1,20 @@
 import Cluster
+import EventLoop
+import Tokens
 
 extension Exchange {
+    /// As it goes on once a token's issuer has been asked for the key that signed it, where nobody here knows that.
+    func knowingKey(of token: [UInt8]) async throws(Problem) -> Exchange {
+        let verdict = member.authenticate(
+            token.span, in: view, expecting: Expectation(), cache: workspace.value.signatures)
+        guard verdict.reason == .unknownKey, let issuer = TokenVerifier.issuerOfUnknownKey(token.span, in: view.tokens)
+        else { return self }
+        try await refreshKeys(of: issuer)
+        var later = self
+        later.view = member.view
+        return later
+    }
+
     /// For a token with a key that is not known here. Afterwards `member.view` has what the issuer said.
     func refreshKeys(of issuer: String) async throws(Problem) {
         do throws(ProposeError) { try await member.refreshedKeys(of: issuer) } catch {

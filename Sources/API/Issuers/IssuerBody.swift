@@ -56,11 +56,11 @@ struct IssuerSettingsBody {
         guard keys == nil || keysURL == nil else { throw reader.error("keys", "and keys_url exclude each other") }
     }
 
-    /// With the client as which people sign in: their tokens are meant for it.
+    /// With the client as which people sign in, since their tokens are meant for it, and without one that it replaces.
     func allAudiences(beside former: IssuerRecord? = nil) -> [String]? {
-        guard let clientID = clientID ?? former?.clientID, !clientID.isEmpty else { return audiences }
-        let named = audiences ?? former?.audiences ?? []
-        return named.contains(clientID) ? named : named + [clientID]
+        guard let clientID = clientID ?? former?.clientID else { return audiences }
+        let named = audiences ?? former?.audiences.filter { $0 == clientID || $0 != former?.clientID } ?? []
+        return clientID.isEmpty || named.contains(clientID) ? named : named + [clientID]
     }
 }
 

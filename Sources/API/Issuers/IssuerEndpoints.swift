@@ -152,6 +152,9 @@ extension Exchange {
         var change = ChangeIssuer(
             name: issuer.name, audiences: body.allAudiences(beside: issuer), clientID: body.clientID,
             authorities: body.authorities, refreshSeconds: body.refreshSeconds)
+        guard change.audiences != [] else {
+            throw .field("audiences", "would be empty; name what its tokens are made for, or remove the issuer")
+        }
         if let file = body.keys {
             change.source = .file
             change.keys = file.keys.map(IssuerKey.init)

@@ -81,6 +81,8 @@ enum OAuthEndpoints {
     private static func revoke(_ exchange: Exchange, token: String) async throws(Problem) -> Answer {
         try exchange.limitStrangers()
         let bytes = Array(token.utf8)
+        // One that is no good for want of its key would be good as soon as that is fetched.
+        let exchange = try await exchange.knowingKey(of: bytes)
         let verdict = exchange.member.authenticate(
             bytes.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
         let known: VerifiedToken?

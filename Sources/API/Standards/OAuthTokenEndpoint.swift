@@ -286,16 +286,9 @@ extension Exchange {
         }
     }
 
-    /// As it goes on once the issuer of the subject token has been asked for the key that signed it, where nobody here knows that.
     fileprivate func knowingKeys(for request: OAuthTokenRequest) async throws(OAuthError) -> Exchange {
-        guard case .exchange(let text) = request.grant, judge(subjectToken: text).reason == .unknownKey,
-            let issuer = TokenVerifier.issuerOfUnknownKey(Array(text.utf8).span, in: view.tokens)
-        else { return self }
-        do throws(Problem) { try await refreshKeys(of: issuer) } catch { throw OAuthError(error) }
-        return Exchange(
-            member: member, view: member.view, caller: caller, access: access, request: self.request,
-            parameters: parameters, query: query, conditions: conditions,
-            workspace: workspace, settings: settings)
+        guard case .exchange(let text) = request.grant else { return self }
+        do throws(Problem) { return try await knowingKey(of: Array(text.utf8)) } catch { throw OAuthError(error) }
     }
 
     private func judge(subjectToken text: String) -> Verdict {

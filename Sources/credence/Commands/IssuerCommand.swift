@@ -170,6 +170,9 @@ extension IssuerCommand {
                 ]
                 body["name"] = name.map(JSON.string)
                 if !projects.isEmpty { body["projects"] = ClientCommand.names(projects) }
+                guard body["projects"] != .array([]) else {
+                    throw .usage("--project is empty; name one, or leave it out for a rule that holds everywhere")
+                }
                 let rule = try await connection.remote().post(IssuerCommand.target(issuer) + "/rules", body)
                 Terminal.out(connection.format.text(of: rule) ?? Table.cell(rule["name"]))
             }

@@ -100,6 +100,40 @@ extension ClusterTests {
             }
         }
 
+        @Test("a token that is revoked before its key is known here stays revoked")
+        func revokedBeforeKey() async throws {
+            try await Self.withIssuer(refresh: "1h") { cluster, issuer in
+                let member = await cluster[0]
+                try await issuer.publish("one", "two")
+                let token = try await issuer.token(kid: "two")
+                let answer = try await member.callLocally(
+                    "POST", "/oauth2/revoke", options: ["--data", "token=\(token)"])
+                #expect(answer.status == 200, "\(answer.summary)")
+                let verdict = try await eventually("the member knows the key") {
+                    let verdict = try await member.verdict(on: token)
+                    return verdict["reason"] == "unknown_key" ? nil : verdict
+                }
+                #expect(verdict["reason"] == "token_revoked")
+            }
+        }
+
+        @Test("a client id that is replaced or taken away is no audience any more, and an empty project makes no rule")
+        func narrowing() async throws {
+            try await Self.withIssuer(options: ["--client-id", "old"]) { cluster, issuer in
+                let member = await cluster[0]
+                for (former, next) in [("old", "new"), ("new", "")] {
+                    let token = try await issuer.token(["aud": .string(former)])
+                    #expect(try await Self.status(member, token) == 200)
+                    try await Self.operate(member, "issuer", "set", "github", "--client-id", next)
+                    #expect(try await Self.status(member, token) != 200)
+                }
+                #expect(try await Self.status(member, issuer.token()) == 200)
+                let rule = try await member.operate(
+                    "issuer", "rule", "add", "github", "--match", "sub=**", "--scope", "admin", "--project", "")
+                #expect(rule.exitCode == 2, "\(rule.transcript)")
+            }
+        }
+
         @Test("a new key that only a verifier has met is fetched")
         func metByVerifier() async throws {
             try await Self.withIssuer(refresh: "1h") { cluster, issuer in
