@@ -1,4 +1,5 @@
 import Raft
+import TrustStore
 
 /// The times that a leader gives to entries, in Unix milliseconds. Expiry is judged by them, so they never run
 /// backwards in the log, but behind an entry that sets the time. A pure value.
@@ -20,8 +21,12 @@ struct LogStamps {
         return newest
     }
 
-    /// From this entry on the log's time is the new one, also before it is applied.
-    mutating func proposedSetting(to time: Int64, in term: Term) { sinceSetting = (term, time) }
+    /// From this entry on the log's time is the new one, also before it is applied. One that would not set it back
+    /// will be refused, and must date nothing.
+    mutating func proposed(_ setting: SetTime, in term: Term) {
+        guard setting.seconds >= 0, setting.seconds <= newest / 1_000 - SetTime.aheadSecondsMin else { return }
+        sinceSetting = (term, setting.seconds * 1_000)
+    }
 
     mutating func appliedSetting() {
         newest = sinceSetting?.newest ?? 0

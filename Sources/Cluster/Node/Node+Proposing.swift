@@ -102,7 +102,7 @@ extension Node {
         guard let stamp = stamp(), let dated = dated(proposal) else {
             return reject(proposal.requestID, origin, .notLeader)
         }
-        if let new = proposal.change as? SetTime { stamps.proposedSetting(to: new.seconds * 1_000, in: core.term) }
+        if let new = proposal.change as? SetTime { stamps.proposed(new, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
         if offer.isFirst {

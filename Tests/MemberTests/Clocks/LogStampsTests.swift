@@ -1,5 +1,6 @@
 import Raft
 import Testing
+import TrustStore
 
 @testable import Cluster
 
@@ -21,11 +22,21 @@ struct LogStampsTests {
         #expect(stamps.next(now: 5, term: Term(2), applied: (ahead, Term(2))) == ahead)
     }
 
+    @Test(
+        "an entry that would set the time ahead, or to no time, dates nothing",
+        arguments: [1_000_000, .max, .min] as [Int64])
+    func refusedSetting(seconds: Int64) {
+        var stamps = LogStamps()
+        _ = stamps.next(now: ahead, term: Term(2), applied: (ahead, Term(2)))
+        stamps.proposed(SetTime(seconds: seconds, keyIDs: ["k"]), in: Term(2))
+        #expect(stamps.next(now: ahead + 1, term: Term(2), applied: (ahead, Term(2))) == ahead + 1)
+    }
+
     @Test("behind an entry that sets the time they go by it, unless that entry may be lost with its term")
     func setting() {
         var stamps = LogStamps()
         _ = stamps.next(now: 5, term: Term(2), applied: (ahead, Term(2)))
-        stamps.proposedSetting(to: 5, in: Term(2))
+        stamps.proposed(SetTime(seconds: 0, keyIDs: ["k"]), in: Term(2))
         #expect(stamps.next(now: 8, term: Term(2), applied: (ahead, Term(2))) == 8)
         var later = stamps
         #expect(later.next(now: 9, term: Term(4), applied: (ahead, Term(4))) == ahead)
