@@ -1,5 +1,5 @@
 import Raft
-import Storage
+@testable import Storage
 import Testing
 import TrustStore
 
@@ -46,6 +46,14 @@ struct StateStoreTests {
             let end = min(next + batch, Self.history.count)
             try store.apply(Self.history[next..<end].flatMap(\.changes), through: LogIndex(UInt64(end)), term: Term(2))
             next = end
+        }
+    }
+
+    @Test("empty rows do not pile up before they are refused")
+    func emptyRows() {
+        let loading = StateLoading(), nothing: [UInt8] = []
+        #expect(throws: StateLoadError.self) {
+            for _ in 0..<2 * StateLoading.batchRows { try loading.add(.revokedTokens, key: nothing.span, value: nothing.span) }
         }
     }
 

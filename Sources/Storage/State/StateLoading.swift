@@ -4,6 +4,8 @@ import TrustStore
 /// next; the bytes that are read are those that were checked. A state of less than one batch needs no thread.
 final class StateLoading {
     static let batchBytes = 1 << 20
+    /// Rows may be empty.
+    static let batchRows = 16_384
 
     private struct Batch {
         var bytes: [UInt8] = []
@@ -43,7 +45,7 @@ final class StateLoading {
     func add(_ collection: StateCollection, key: Span<UInt8>, value: Span<UInt8>) throws(StateLoadError) {
         let row = (collection, batch.append(key), batch.append(value))
         batch.rows.append(row)
-        guard batch.bytes.count >= Self.batchBytes else { return }
+        guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         try awaitReader()
         let full = exchange(&batch, with: Batch())
         batch.bytes.reserveCapacity(full.bytes.capacity)
