@@ -139,8 +139,8 @@ extension ClusterTests {
                 try await Self.flipBit(in: "\(victim.data)/state.db", after: #""token_id":""#)
 
                 _ = try await eventually("the member says that its file is damaged") {
-                    let ready = try await victim.callLocally("GET", "/readyz")
-                    return ready.status == 503 && ready.body.contains("is damaged") ? true : nil
+                    // In its log, since it may have healed itself before anybody asks.
+                    Files.text(victim.log).split(separator: "\n").first { $0.contains("out of service") && $0.contains("is damaged") }
                 }
                 #expect(try await victim.verdict(on: tokens[0])["valid"] == false)
                 let healed = try await victim.operate("member", "heal")
