@@ -60,6 +60,16 @@ struct AuditCommandTests {
         #expect(check.stretches.map(\.after) == [0, 40] && check.stretches.map(\.end) == [20, 45] && check.entryCount == 25)
     }
 
+    @Test("each stretch that is missing is named, and a place that no log has is damage")
+    func gaps() throws {
+        var check = AuditCheck()
+        for text in [10, 20, 30].flatMap({ Self.texts(2, after: $0) }) { try text.take(into: &check) }
+        for words in ["begins at entry 11", "13 to 20 are not held", "23 to 30 are not held"] {
+            #expect(check.lines.contains { $0.contains(words) }, "\(check.lines)")
+        }
+        #expect(throws: AuditFault.self) { try check.begin(at: .max, chain: SHA256.hash([1])) }
+    }
+
     @Test("a changed bit anywhere is found, and in an entry's line its index is named", arguments: [0, 3, 7])
     func everyByte(bit: Int) throws {
         let (path, _) = try Self.export(Self.texts(4))

@@ -17,6 +17,9 @@ struct AuditCheck: Equatable {
     private var stateIndex: Int64?
     private var walk: AuditWalk?
 
+    /// Leaves room to count on.
+    private static let indexMax: Int64 = 1 << 62
+
     init() {}
 
     init(_ report: AuditFiles.Report) {
@@ -31,6 +34,7 @@ struct AuditCheck: Equatable {
 
     /// Where a page or an export says that what follows goes on from.
     mutating func begin(at index: Int64, chain: [UInt8]) throws(AuditFault) {
+        guard index <= Self.indexMax else { throw .unreadable("the record is damaged: no log has an entry \(index)") }
         if let walk, Int64(clamping: walk.index) == index {
             guard walk.chain == chain else { throw .entry(index: walk.index, what: "its hash is not the one that the entry behind it follows") }
             return
@@ -60,9 +64,10 @@ struct AuditCheck: Equatable {
             stretch.after == stretch.end
                 ? "nothing behind entry \(stretch.after) yet" : "entries \(stretch.after + 1) to \(stretch.end) are whole"
         }
-        if let gap = gaps.first {
+        for gap in gaps {
             lines.append("entries \(gap.after + 1) to \(gap.end) are not held here: the member was given a snapshot in their place")
-        } else if let first = stretches.first, first.after > 0 {
+        }
+        if let first = stretches.first, first.after > 0 {
             lines.append("the record begins at entry \(first.after + 1) here: earlier ones are with members that are older, or were given up by --audit-keep")
         }
         if setAsideCount > 0 { lines.append("\(setAsideCount) entries are set aside: they are not of the cluster's history, or were damaged") }
