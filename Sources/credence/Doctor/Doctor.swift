@@ -62,6 +62,7 @@ struct Doctor: Verb {
 
     private static let tokenSeconds: Int64 = 60
     private static let askTimeout: Duration = .seconds(5)
+    private static let askedTogetherMax = 16
 
     /// Each member at its own address, by a token of a minute that only reads.
     private func askAll(
@@ -70,20 +71,29 @@ struct Doctor: Verb {
         guard let fingerprint = server["environment"]?["certificate_fingerprint"]?.stringValue, !fingerprint.isEmpty else {
             throw .refused("the member does not tell its certificate to this caller")
         }
-        let minted = try await remote.post(
-            "/1.0/tokens", ["subject": "doctor", "scopes": ["read"], "expires_in": .integer(Self.tokenSeconds)])
-        guard let token = minted["token"]?.stringValue else { throw .refused("no token could be made") }
+        let members = (status["members"]?.arrayValue ?? []).compactMap { member in
+            member["addresses"]?.arrayValue?.first?.stringValue.map { (name: member["name"]?.stringValue ?? $0, address: $0) }
+        }
         var answers: [(name: String, status: Result<JSON, Diagnosis.NoAnswer>)] = []
-        for member in status["members"]?.arrayValue ?? [] {
-            guard let name = member["name"]?.stringValue, let address = member["addresses"]?.arrayValue?.first?.stringValue else { continue }
-            do throws(CommandFailure) {
-                let endpoint = try RemoteEndpoint.of(address, nil, .leafFingerprint(fingerprint))
-                let asked = Remote(name: address, endpoint: endpoint, token: token)
-                answers.append((name, .success(try await asked.call(.get, "/1.0/cluster/status", body: nil, timeout: Self.askTimeout))))
-            } catch {
-                answers.append((name, .failure(Diagnosis.NoAnswer(error.message))))
+        for start in stride(from: 0, to: members.count, by: Self.askedTogetherMax) {
+            // Anew for each group: waiting for silent members may have used the last one's minute up.
+            let minted = try await remote.post(
+                "/1.0/tokens", ["subject": "doctor", "scopes": ["read"], "expires_in": .integer(Self.tokenSeconds)])
+            guard let token = minted["token"]?.stringValue else { throw .refused("no token could be made") }
+            let questions = members[start...].prefix(Self.askedTogetherMax).map { member in
+                (member.name, Task { await Self.status(at: member.address, fingerprint, token) })
             }
+            for (name, question) in questions { answers.append((name, await question.value)) }
         }
         return answers
+    }
+
+    private static func status(at address: String, _ fingerprint: String, _ token: String) async -> Result<JSON, Diagnosis.NoAnswer> {
+        do throws(CommandFailure) {
+            let asked = Remote(name: address, endpoint: try RemoteEndpoint.of(address, nil, .leafFingerprint(fingerprint)), token: token)
+            return .success(try await asked.call(.get, "/1.0/cluster/status", body: nil, timeout: askTimeout))
+        } catch {
+            return .failure(Diagnosis.NoAnswer(error.message))
+        }
     }
 }
