@@ -48,6 +48,17 @@ extension Node {
     /// A replica has no election to keep time for: it looks five times a second for what is due.
     private static let ticksPerTurnOfReplica = 10
 
+    /// Replicas turn on a beat of the cluster's time, several to a period: a voter wakes once for the reports of many.
+    ///
+    /// - Parameter time: in milliseconds; nil while it is not known.
+    static func delay(near period: Duration, at time: Int64?) -> Duration {
+        let beat = max(1, Int64(period / .milliseconds(beatsPerTurn)))
+        guard let time else { return period }
+        return period - .milliseconds((time + beat / 2) % beat - beat / 2)
+    }
+
+    private static let beatsPerTurn = 4
+
     func followPace() {
         let ticks = isReplica ? Self.ticksPerTurnOfReplica : 1
         guard ticks != ticksPerTurn, run == .running else { return }

@@ -14,6 +14,21 @@ struct ReportTimes {
     }
 
     private var last: [Distance: Last] = [:]
+    /// Replicas that got a report with an answer since those far away were last told, and when.
+    private var answered: [MemberID: MonotonicInstant] = [:]
+
+    /// Whether a report goes with an answer that is written to a replica anyway.
+    mutating func accompaniesAnswer(to replica: MemberID, now: MonotonicInstant) -> Bool {
+        if let at = answered[replica], now - at < Node.reportPeriod { return false }
+        answered[replica] = now
+        return true
+    }
+
+    /// Those who need a write of their own in this period.
+    mutating func takeUnanswered(of members: [MemberID]) -> [MemberID] {
+        defer { answered.removeAll(keepingCapacity: true) }
+        return members.filter { answered[$0] == nil }
+    }
 
     mutating func isDue(
         _ distance: Distance, applied: LogIndex, period: Duration, afterApplying: Duration, now: MonotonicInstant
@@ -45,8 +60,19 @@ extension Node {
         let afterApplying = isReplica ? Self.distantReportPeriodAfterApply : Self.distantReportPeriod
         if isSparse, isDue(.far, period: Self.distantReportPeriod, afterApplying: afterApplying, now: now) {
             let near = nearMembers
-            report(to: connectedMembers.filter { !near.contains($0) }, now: now)
+            report(to: reportTimes.takeUnanswered(of: connectedMembers).filter { !near.contains($0) }, now: now)
         }
+    }
+
+    /// A write costs more than what is in it, and a leader answers each replica about as often as it reports.
+    func report(along messages: [Message]) {
+        guard isSparse, core.isLeader else { return }
+        let now = MonotonicInstant.now()
+        let answered = messages.filter { message in
+            guard case .readIndexReply = message.body, !votes(message.to) else { return false }
+            return reportTimes.accompaniesAnswer(to: message.to, now: now)
+        }
+        report(to: answered.map(\.to), now: now)
     }
 
     private func isDue(

@@ -161,7 +161,8 @@ actor Node {
 
     func beginTicking() {
         let period = timing.tick * ticksPerTurn
-        ticker?.schedule(after: period, repeating: period) { [weak self] in
+        let first = isReplica ? Self.delay(near: period, at: clock.now(at: .now())) : period
+        ticker?.schedule(after: first, repeating: period) { [weak self] in
             self?.assumeIsolated { $0.tick() }
         }
     }
@@ -195,6 +196,7 @@ actor Node {
         }
         distrustClocks(now: now)
         keepTime(now: now)
+        if isReplica { beginTicking() }
         for _ in 0..<ticksPerTurn where run == .running { step(.tick) }
         expireWaiters(now: now)
         lookAround(now: now)
@@ -294,6 +296,7 @@ actor Node {
         for load in output.loads { storage.load(load) }
         for work in output.snapshots { storage.perform(work) }
         for message in output.messages { send(.raft(message), to: message.to) }
+        report(along: output.messages)
         for event in output.events { received(event) }
         for result in output.proposals { received(result) }
         for result in output.transfers { received(result) }
