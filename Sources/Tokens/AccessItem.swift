@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
+internal import Intake
 internal import TrustStore
 
 /// One thing by which somebody gets in: himself, or others whom he let in.
@@ -40,14 +41,15 @@ extension TokenView {
     /// - Parameter holder: a subject, the name of a certificate, or its fingerprint or the beginning of it.
     package func access(of holder: String, at now: Int64) -> [AccessItem] {
         let all = accessItems(at: now)
-        let own = all.filter { isOwn($0, of: holder) }
+        let digits = FingerprintText.digits(holder) ?? ""
+        let own = all.filter { isOwn($0, of: holder, digits) }
         // Since when what was made under these names counts.
         var makers: [String: Int64] = [holder: 0]
         for item in own where item.kind == .certificate || item.kind == .oauthClient {
             for name in [item.id] + formerFingerprints(of: item) { makers[name] = 0 }
         }
         var found = own
-        var rest = all.filter { !isOwn($0, of: holder) }
+        var rest = all.filter { !isOwn($0, of: holder, digits) }
         while true {
             let made = rest.filter { item in makers[item.createdBy].map { $0 <= item.createdAt } ?? false }
             guard !made.isEmpty else { break }
@@ -74,12 +76,11 @@ extension TokenView {
     /// So many digits of a fingerprint are no word.
     private static let prefixCountMin = 12
 
-    private func isOwn(_ item: AccessItem, of holder: String) -> Bool {
+    /// - Parameter digits: the holder, read as a fingerprint in any of its forms.
+    private func isOwn(_ item: AccessItem, of holder: String, _ digits: String) -> Bool {
         switch item.kind {
         case .certificate:
-            if item.name == holder { return true }
-            let prefix = holder.lowercased()
-            return prefix.utf8.count >= Self.prefixCountMin && Fingerprint.isPrefix(prefix) && item.id.hasPrefix(prefix)
+            return item.name == holder || digits.utf8.count >= Self.prefixCountMin && item.id.hasPrefix(digits)
         case .token: return item.subject == holder
         case .addToken: return item.name == holder
         case .oauthClient: return item.id == holder || item.name == holder

@@ -19,7 +19,8 @@ struct AuthorityArgumentTests {
         #expect(try AuthorityArgument.chosen(text, among: Self.authorities) == fingerprint)
     }
 
-    @Test("is refused when two may be meant, or none is there", arguments: ["3f9", "cafe", "Office", "", "*"])
+    @Test(
+        "is refused when two may be meant, or none is there", arguments: ["3f9", "cafe", "Office", "", "*", "cafe-0"])
     func refused(text: String) {
         #expect(throws: CommandFailure.self) { try AuthorityArgument.chosen(text, among: Self.authorities) }
     }

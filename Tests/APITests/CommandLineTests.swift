@@ -81,7 +81,7 @@ struct CommandLineTests {
                 "2h",
                 "--claims", #"{"k":1}"#, "--name", "n", "--algorithm", "EdDSA", "--not-before", "5",
             ])
-        let body = try #require(command as? TokenCommand.Create).body()
+        let body = try #require(command as? TokenCommand.Create).body(now: 0)
         #expect(
             JSON.object(body)
                 == .object([

@@ -19,7 +19,12 @@ enum AccessEndpoints {
             let now = exchange.member.time.roughSeconds
             return try await exchange.list {
                 let items = view.access(of: holder, at: now)
-                let shown = items.filter { $0.standing == .works } + items.filter { $0.standing != .works }
+                var working = items.filter { $0.standing == .works }
+                // Where not all have room, tokens give way: one revocation of their subject ends any number of them.
+                if working.count > countMax {
+                    working = working.filter { $0.kind != .token } + working.filter { $0.kind == .token }
+                }
+                let shown = working + items.filter { $0.standing != .works }
                 return .object([
                     "of": .string(holder), "items": .array(shown.prefix(countMax).map { json($0, view.state) }),
                     "count": .integer(Int64(items.count)),

@@ -27,6 +27,8 @@ package struct Recovering {
         /// Its disk has lost entries that it had acknowledged.
         package let hasLostEntries: Bool
         package let damage: String?
+        /// Of the last entry, in Unix seconds.
+        package let changedAt: Int64
     }
 
     package var dataDirectory: String
@@ -146,7 +148,7 @@ package struct Recovering {
             name: member.name, clusterID: state.cluster?.id ?? "", appliedIndex: stores.state.applied.position.index.rawValue,
             lastIndex: stores.log.lastIndex.rawValue, others: others.map { Plan.Other(name: $0.name, addresses: $0.addresses) },
             isRemoved: state.members[member.id] == nil, isReplica: !voters.isVoter(member.id), hasLostEntries: stores.log.isRecovering,
-            damage: stores.log.damage)
+            damage: stores.log.damage, changedAt: state.appliedAtMilliseconds / 1_000)
     }
 
     private static func endsWithRebuilding(_ log: LogStore) throws(StorageError) -> Bool {

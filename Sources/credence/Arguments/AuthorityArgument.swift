@@ -20,7 +20,7 @@ enum AuthorityArgument {
     static func chosen(_ text: String, among authorities: [(name: String, fingerprint: String)]) throws(CommandFailure)
         -> String
     {
-        let digits = FingerprintText.digits(text)
+        let digits = TrustArgument.beginning(text)
         let meant = authorities.filter { $0.name == text || digits.map($0.fingerprint.hasPrefix) ?? false }.map(
             \.fingerprint)
         guard meant.count <= 1 else {

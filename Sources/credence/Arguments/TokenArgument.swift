@@ -1,4 +1,3 @@
-import EventLoop
 import Intake
 import JOSE
 
@@ -61,31 +60,4 @@ enum Lifetime {
 
     /// Whole days, begun ones counted.
     static func days(_ text: String, option: String) throws(CommandFailure) -> Int64 { (try seconds(text, option: option) + 86_399) / 86_400 }
-}
-
-/// Times, as `TimeText` reads them, in Unix seconds.
-enum Moment {
-    /// Of a day its first second.
-    static func start(of text: String, option: String, _ direction: TimeText.Direction, now: Int64 = WallClock.nowSeconds()) throws(CommandFailure) -> Int64 {
-        try range(text, option, direction, now).lowerBound
-    }
-
-    /// Up to when something was issued: of a day that is not over until now.
-    static func passed(_ text: String, option: String, now: Int64 = WallClock.nowSeconds()) throws(CommandFailure) -> Int64 {
-        let range = try range(text, option, .past, now)
-        return range.contains(now) ? now : range.upperBound
-    }
-
-    /// Of a day its last second.
-    static func end(of text: String, option: String, _ direction: TimeText.Direction, now: Int64 = WallClock.nowSeconds()) throws(CommandFailure) -> Int64 {
-        try range(text, option, direction, now).upperBound
-    }
-
-    private static func range(_ text: String, _ option: String, _ direction: TimeText.Direction, _ now: Int64) throws(CommandFailure) -> ClosedRange<Int64> {
-        do throws(TimeText.Flaw) {
-            return try TimeText.seconds(text, now: now, direction)
-        } catch {
-            throw .usage(error == .unreadable ? "\(option) \(error)" : "\(option): \(error)")
-        }
-    }
 }

@@ -7,21 +7,64 @@ enum TrustArgument {
     /// A fingerprint, or the beginning of one.
     static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
         if let whole = FingerprintText.whole(text) { return whole }
-        let filter = PercentEncoding.encode("name eq \(text)")
-        let named = try await remote.get("/1.0/certificates?recursion=1&filter=\(filter)").arrayValue ?? []
-        let fingerprints = named.filter { $0["type"] != "server" }.compactMap { $0["fingerprint"]?.stringValue }
+        // In a filter that word would begin another clause.
+        let clause = "name eq \(text)"
+        let filter = clause.contains(" and ") ? "" : "&filter=\(PercentEncoding.encode(clause))"
+        let listed = try await remote.get("/1.0/certificates?recursion=1\(filter)").arrayValue ?? []
+        let fingerprints = listed.filter { $0["type"] != "server" && $0["name"]?.stringValue == text }
+            .compactMap { $0["fingerprint"]?.stringValue }
         guard fingerprints.count <= 1 else {
             throw .refused(
                 "\(fingerprints.count) certificates have this name; give the fingerprint of one: \(fingerprints.map { String($0.prefix(12)) }.joined(separator: ", "))"
             )
         }
-        if let fingerprint = fingerprints.first { return fingerprint }
-        guard let digits = FingerprintText.digits(text) else {
+        if let fingerprint = fingerprints.first {
+            try await checkIsNoOthers(text, than: fingerprint, remote)
+            return fingerprint
+        }
+        guard let digits = beginning(text) else {
             throw .refused(
                 FingerprintText.hint(for: text)
                     ?? "no certificate is trusted under the name \"\(Table.printable(text))\"; see `credence trust list`"
             )
         }
+        if digits.count < certainDigitsMin {
+            let name = Table.cell(try await remote.get("/1.0/certificates/\(digits)")["name"])
+            let notice = "no certificate has the name \"\(digits)\"; the fingerprint of \"\(name)\" begins so"
+            if Terminal.isInteractive {
+                try Terminal.confirm("\(notice). Is that one meant?")
+            } else {
+                Terminal.error(notice)
+            }
+        }
         return digits
+    }
+
+    /// All of the fingerprint, also from the beginning that lists show.
+    static func whole(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        let digits = try await fingerprint(text, remote)
+        if let whole = FingerprintText.whole(digits) { return whole }
+        guard digits.count >= certainDigitsMin else {
+            throw .refused("give \(certainDigitsMin) digits of the fingerprint or more; see `credence trust list`")
+        }
+        return try await remote.get("/1.0/certificates/\(digits)")["fingerprint"]?.stringValue ?? digits
+    }
+
+    /// Fewer may be a name that is gone (`db`, `ada`), and begin another one's fingerprint by chance.
+    private static let certainDigitsMin = 6
+
+    /// The digits of what may begin a fingerprint: `db-1` does not.
+    static func beginning(_ text: String) -> String? {
+        FingerprintText.digits(text).flatMap { $0.count < certainDigitsMin && text.contains("-") ? nil : $0 }
+    }
+
+    /// A holder chooses his common name, also one that lists show as another one's fingerprint.
+    private static func checkIsNoOthers(_ name: String, than fingerprint: String, _ remote: Remote)
+        async throws(CommandFailure)
+    {
+        guard let digits = beginning(name), digits.count >= certainDigitsMin, !fingerprint.hasPrefix(digits),
+            let other = try? await remote.get("/1.0/certificates/\(digits)")["fingerprint"]?.stringValue
+        else { return }
+        throw .refused("this is the name of \(fingerprint), and the beginning of \(other); give one of these")
     }
 }

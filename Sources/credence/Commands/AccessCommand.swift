@@ -23,6 +23,9 @@ extension AccessCommand {
         func perform() async throws(CommandFailure) {
             let access = try await Access.of(holder, connection.remote())
             connection.format.show(.array(access.items.map(\.json)), columns: Access.columns)
+            if access.count > access.items.count {
+                Terminal.error("these are \(access.items.count) of \(access.count), those that work first")
+            }
             if access.items.isEmpty, connection.format == .table {
                 Terminal.error("nothing is on record for \(Table.printable(holder))")
             }
@@ -43,14 +46,19 @@ extension AccessCommand {
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
+            try options.checkWait()
             let remote = try options.connection.remote()
-            let access = try await Access.of(holder, remote)
-            let own = access.items.filter { $0.isOwn && $0.works }
             let removal = Removal(remote: remote, options: options)
-            for item in own where item.kind != "token" { try await removal.revoke(item) }
+            let isOnRecord = try await removal.revokeCredentials(of: holder)
             // Also those that are on no list.
             try await removal.revoke(
                 ["subject": .string(holder)], then: Descendants(of: holder), areWanted: withDescendants)
+            guard isOnRecord else {
+                return Terminal.error(
+                    "WARNING: nothing is on record for \(Table.printable(holder)), so only tokens with this very subject have ended. "
+                        + "Is it spelt right? A certificate that an authority issued ends by `credence revoke certificate FILE`"
+                )
+            }
             Terminal.error(
                 "nothing that is on record for \(Table.printable(holder)) works any more; `credence access list` shows it"
             )
@@ -76,10 +84,15 @@ struct Access {
     }
 
     let items: [Item]
+    /// Of all; the answer may have had no room for some.
+    let count: Int64
 
-    static func of(_ holder: String, _ remote: Remote) async throws(CommandFailure) -> Access {
-        let answer = try await remote.get("/1.0/access?of=\(PercentEncoding.encode(holder))")
-        return Access(items: (answer["items"]?.arrayValue ?? []).map(Item.init))
+    /// - Parameter isCurrent: with all that was made until now, through whichever member.
+    static func of(_ holder: String, _ remote: Remote, isCurrent: Bool = false) async throws(CommandFailure) -> Access {
+        let answer = try await remote.get(
+            "/1.0/access?of=\(PercentEncoding.encode(holder))\(isCurrent ? "&consistency=linearizable" : "")")
+        return Access(
+            items: (answer["items"]?.arrayValue ?? []).map(Item.init), count: answer["count"]?.integerValue ?? 0)
     }
 
     static var columns: [Table.Column] {
@@ -103,6 +116,22 @@ final class Removal {
     init(remote: Remote, options: RevocationOptions) {
         self.remote = remote
         self.options = options
+    }
+
+    /// Enough answers for as many certificates, clients and invitations as a cluster can have.
+    private static let answersMax = 128
+
+    /// All of his own but tokens, which end with their subject.
+    ///
+    /// - Returns: whether anything at all is on record for him.
+    func revokeCredentials(of holder: String) async throws(CommandFailure) -> Bool {
+        for round in 0..<Self.answersMax {
+            let access = try await Access.of(holder, remote, isCurrent: true)
+            let own = access.items.filter { $0.isOwn && $0.works && $0.kind != "token" }
+            if own.isEmpty { return round > 0 || access.count > 0 }
+            for item in own { try await revoke(item) }
+        }
+        throw .refused("more is made for \(Table.printable(holder)) as fast as it is revoked; run this again")
     }
 
     func revoke(_ holder: JSONObject, then descendants: Descendants, areWanted: Bool) async throws(CommandFailure) {

@@ -47,6 +47,7 @@ extension AuthorityCommand {
             body["description"] = description.map(JSON.string)
             try source.write(to: &body)
             conditions.write(to: &body)
+            conditions.warnIfUnrestricted()
             let answer = try await remote.post("/1.0/authorities", body)
             if let warning = answer["warning"]?.stringValue { Terminal.error("WARNING: \(Table.printable(warning))") }
         }
@@ -74,7 +75,9 @@ extension AuthorityCommand {
                     "nothing to change: give --name, --description, --restricted, --no-restricted, --projects, --crl-overdue, --crl-url or --crl-refresh")
             }
             let remote = try connection.remote()
-            _ = try await remote.patch(try await AuthorityArgument.target(fingerprint, remote), body)
+            let target = try await AuthorityArgument.target(fingerprint, remote)
+            if conditions.projects != nil { conditions.warnIfUnrestricted(try await remote.get(target)) }
+            _ = try await remote.patch(target, body)
         }
     }
 

@@ -50,7 +50,7 @@ extension ClientCommand {
 
         func perform() async throws(CommandFailure) {
             connection.format.show(
-                try await connection.remote().get(ClientCommand.path),
+                try await connection.remote().list(ClientCommand.path, id: "client_id"),
                 columns: [
                     .init("ID", "client_id"), .init("NAME", "name"), .init("SCOPES", "scopes"),
                     .init("SECRET SINCE", "secret_since"),

@@ -19,11 +19,18 @@ extension MemberCommand {
             try Terminal.requireConfirmable(yes: yes)
             let directory = DataDirectory.choose(data)
             try Offline.checkOwner(of: directory, "member recover")
-            try Offline.run { () throws(StartError) in
-                try Recovering(dataDirectory: directory, revokeBefore: before).run { plan in
-                    for line in Self.explanation(plan, before: before) { Terminal.error(line) }
-                    return yes || Terminal.ask("Recover?")
+            var slowClock: CommandFailure?
+            do throws(CommandFailure) {
+                try Offline.run { () throws(StartError) in
+                    try Recovering(dataDirectory: directory, revokeBefore: before).run { plan in
+                        slowClock = RevokeBefore.slowClock(for: revokeIssuedBefore, behind: plan.changedAt)
+                        guard slowClock == nil else { return false }
+                        for line in Self.explanation(plan, before: before) { Terminal.error(line) }
+                        return yes || Terminal.ask("Recover?")
+                    }
                 }
+            } catch {
+                throw slowClock ?? error
             }
             Terminal.error("recovered; start it: credence serve --data \(directory)")
         }

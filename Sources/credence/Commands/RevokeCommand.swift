@@ -26,7 +26,7 @@ struct RevokeCommand: Noun {
 
         func perform() async throws(CommandFailure) {
             var body: JSONObject = ["subject": .string(subject)]
-            if let before { body["before"] = .integer(try Moment.passed(before, option: "--before")) }
+            if let before { body["before"] = .integer(try await Moment.issuedUntil(before, at: options.connection)) }
             let removal = Removal(remote: try options.connection.remote(), options: options)
             try await removal.revoke(body, then: Descendants(of: subject), areWanted: withDescendants)
         }
@@ -40,7 +40,7 @@ struct RevokeCommand: Noun {
 
         func perform() async throws(CommandFailure) {
             var body: JSONObject = ["issuer": .string(name)]
-            if let before { body["before"] = .integer(try Moment.passed(before, option: "--before")) }
+            if let before { body["before"] = .integer(try await Moment.issuedUntil(before, at: options.connection)) }
             try await options.revoke(body)
         }
     }
@@ -67,7 +67,7 @@ struct RevokeCommand: Noun {
             var isFile = certificate.contains("/") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
             // A name may have a dot, as a file that is not there has.
             if !isFile, certificate.contains(".") { isFile = (try? await TrustArgument.fingerprint(certificate, remote)) == nil }
-            let fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.fingerprint(certificate, remote)
+            let fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.whole(certificate, remote)
             try await Removal(remote: remote, options: options).revoke(
                 ["certificate": .string(fingerprint)], then: Descendants(of: fingerprint, known: isFile ? nil : certificate), areWanted: withDescendants)
         }
@@ -79,7 +79,7 @@ struct RevokeCommand: Noun {
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
-            try await options.revoke(["before": .integer(try Moment.passed(before, option: "--before"))])
+            try await options.revoke(["before": .integer(try await Moment.issuedUntil(before, at: options.connection))])
         }
     }
 }
@@ -146,6 +146,11 @@ struct RevocationOptions: ParsableArguments {
             }
         }
         return revocation
+    }
+
+    /// For a command whose last request alone carries it: the member would object when the rest is done.
+    func checkWait() throws(CommandFailure) {
+        guard [nil, "committed", "everywhere"].contains(wait) else { throw .refused("--wait must be committed or everywhere; nothing was revoked") }
     }
 
     func checkEffect(of revocation: JSON) throws(CommandFailure) {

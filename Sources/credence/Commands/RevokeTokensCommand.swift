@@ -23,6 +23,7 @@ extension RevokeCommand {
         private static let batchCountMax = 100_000
 
         func perform() async throws(CommandFailure) {
+            try options.checkWait()
             var ids = Self.ids(in: try TextFile.read(file, bytesMax: Self.fileBytesMax))
             guard !ids.isEmpty else { throw .usage("\(file) holds no token ids") }
             if let place = ids.firstIndex(where: Self.holdsMoreThanID) {
@@ -32,8 +33,9 @@ extension RevokeCommand {
             }
             // Members store them by id: in any other order nearly each one has them write a page of their file anew.
             if ids.count > Self.batchCountMax { ids.sort() }
+            let now = try await Moment.now(for: expiresAt, at: options.connection)
             let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in
-                try Moment.end(of: text, option: "--expires-at", .future)
+                try Moment.end(of: text, option: "--expires-at", .future, now: now)
             }
             let remote = try options.connection.remote()
             let progress = Progress("revoking", of: ids.count)

@@ -123,6 +123,7 @@ extension SnapshotCommand {
             try Offline.checkOwner(of: DataDirectory.choose(data), "snapshot restore")
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
+            if let failure = RevokeBefore.slowClock(for: revokeIssuedBefore, behind: backup.madeAt) { throw failure }
             let encrypts = try encryptsKeystore()
             let directory = DataDirectory.choose(data)
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
@@ -177,5 +178,16 @@ enum RevokeBefore {
         let seconds = try Moment.passed(text, option: "--revoke-issued-before", now: now)
         guard seconds <= now + 600 else { throw .usage("--revoke-issued-before must be at most 10 minutes ahead") }
         return seconds
+    }
+
+    /// So far apart the clocks of a cluster may be.
+    private static let behindSecondsMax: Int64 = 60
+
+    /// No member can be asked for the time here, but the data tells of one that has passed.
+    static func slowClock(for text: String?, behind passed: Int64) -> CommandFailure? {
+        guard let text, Moment.needsClock(text), WallClock.nowSeconds() + behindSecondsMax < passed else { return nil }
+        return .refused(
+            "this machine's clock is behind the data, which is of \(RFC3339.text(passed)), so the newest tokens would stay good; "
+                + "set the clock, or give --revoke-issued-before a date and time")
     }
 }

@@ -30,7 +30,8 @@ extension TokenCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let token = try await connection.remote().post("/1.0/tokens", try body())
+            let now = try await Moment.now(for: notBefore, at: connection)
+            let token = try await connection.remote().post("/1.0/tokens", try body(now: now))
             if let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
             if let text = connection.format.text(of: token) { return Terminal.out(text) }
             Terminal.error(
@@ -38,14 +39,14 @@ extension TokenCommand {
             Terminal.out(token["token"]?.stringValue ?? "")
         }
 
-        func body() throws(CommandFailure) -> JSONObject {
+        func body(now: Int64) throws(CommandFailure) -> JSONObject {
             var body: JSONObject = [
                 "subject": .string(subject),
                 "scopes": .strings(scopes.flatMap { $0.split(whereSeparator: { $0 == "," || $0 == " " }).map(String.init) }),
             ]
             if !audience.isEmpty { body["audience"] = .strings(audience) }
             if let expiresIn { body["expires_in"] = .integer(try Lifetime.seconds(expiresIn, option: "--expires-in")) }
-            if let notBefore { body["not_before"] = .integer(try Moment.start(of: notBefore, option: "--not-before", .future)) }
+            if let notBefore { body["not_before"] = .integer(try Moment.start(of: notBefore, option: "--not-before", .future, now: now)) }
             body["algorithm"] = algorithm.map(JSON.string)
             body["type"] = type.map(JSON.string)
             body["name"] = name.map(JSON.string)

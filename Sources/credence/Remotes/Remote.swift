@@ -22,7 +22,7 @@ struct Remote {
     }
 
     /// All of a list that comes in pages.
-    func list(_ target: String) async throws(CommandFailure) -> JSON {
+    func list(_ target: String, id: String = "id") async throws(CommandFailure) -> JSON {
         var all: [JSON] = []
         var query = "?limit=\(Self.pageLimit)"
         var beginningsLeft = Self.beginningsMax
@@ -38,7 +38,7 @@ struct Remote {
                 continue
             }
             all += page
-            guard page.count == Self.pageLimit, let last = page.last?["id"]?.stringValue else { return .array(all) }
+            guard page.count == Self.pageLimit, let last = page.last?[id]?.stringValue else { return .array(all) }
             query = "?limit=\(Self.pageLimit)&after=\(PercentEncoding.encode(last))"
         }
     }

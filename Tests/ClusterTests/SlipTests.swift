@@ -1,0 +1,86 @@
+import JOSE
+import Testing
+
+extension ClusterTests {
+    @Suite("Slips on the command line")
+    struct SlipTests {
+        private func issue(_ name: String, on member: Member, _ options: String...) async throws -> Command {
+            try await member.operate(
+                ["trust", "issue", "--name", name, "--out", "\(member.directory)/\(name)", "--format", "json"] + options
+            )
+        }
+
+        private func fingerprint(_ issued: Command) throws -> String {
+            try #require(try JSON(parsing: issued.output)["fingerprint"]?.stringValue, "\(issued.transcript)")
+        }
+
+        @Test("an end that has passed, or a mistyped --wait, revokes nothing and says so")
+        func nothingRevoked() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let file = "\(cluster.directory)/ids"
+                try Files.write("one\n", to: file)
+                _ = try fingerprint(await issue("alice", on: member))
+                for arguments in [
+                    ["revoke", "tokens", file, "--expires-at", "86400"],
+                    ["access", "revoke", "alice", "--wait", "all"],
+                ] {
+                    let command = try await member.operate(arguments)
+                    #expect(
+                        command.exitCode == 1 && command.errorOutput.contains("nothing was revoked"),
+                        "\(command.transcript)")
+                }
+                #expect(try await member.callLocally("GET", "/1.0/revocations").metadata == [])
+            }
+        }
+
+        @Test("access ends by a fingerprint as openssl shows it, and a name that nobody has is warned of")
+        func holder() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let whole = try fingerprint(await issue("alice", on: member))
+                #expect(try await member.operate("access", "revoke", "alcie").errorOutput.contains("WARNING"))
+                let shown = try await Command.run(
+                    "openssl", ["x509", "-in", "\(member.directory)/alice.crt", "-noout", "-fingerprint", "-sha256"])
+                #expect(try await !member.operate("access", "revoke", shown.line).errorOutput.contains("WARNING"))
+                #expect(try await member.callLocally("GET", "/1.0/certificates/\(whole)").metadata["revoked"] == true)
+            }
+        }
+
+        @Test("projects without a restriction are warned of")
+        func projects() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let commands = [
+                    try await member.operate("trust", "add", "eve", "--projects", "shop"),
+                    try await issue("alice", on: member, "--projects", "shop"),
+                    try await member.operate("trust", "edit", "alice", "--projects", "lab"),
+                    try await issue("bob", on: member, "--projects", "shop", "--restricted"),
+                    try await member.operate("trust", "edit", "bob", "--projects", "lab"),
+                ]
+                #expect(commands.allSatisfy { $0.exitCode == 0 })
+                #expect(commands.map { $0.errorOutput.contains("WARNING") } == [true, true, true, false, false])
+            }
+        }
+
+        @Test("a name is not taken for another one's fingerprint unsaid, nor a fingerprint for another one's name")
+        func names() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let name = "Research and Development"
+                let whole = try fingerprint(await issue(name, on: member))
+                #expect(try await member.operate("trust", "show", name).output.contains(whole))
+                let short = try await member.operate("trust", "show", String(whole.prefix(5)))
+                #expect(short.exitCode == 0 && short.errorOutput.contains(name), "\(short.transcript)")
+                let listed = String(whole.prefix(12))
+                _ = try fingerprint(await issue(listed, on: member))
+                for text in [listed, "\(whole.prefix(2))-\(whole.dropFirst(2).prefix(2))"] {
+                    #expect(try await member.operate("trust", "remove", text).exitCode == 1, "\(text)")
+                }
+                #expect(try await member.operate("revoke", "certificate", String(whole.prefix(5))).exitCode == 1)
+                #expect(try await member.operate("revoke", "certificate", String(whole.prefix(13))).exitCode == 0)
+                #expect(try await member.callLocally("GET", "/1.0/certificates/\(whole)").metadata["revoked"] == true)
+            }
+        }
+    }
+}
