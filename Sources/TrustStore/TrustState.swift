@@ -77,7 +77,7 @@ package struct TrustState: Sendable, Equatable {
     /// The members that have the data key, by id.
     package var keyHolders: [MemberRecord] { members.values.filter { !$0.isVerifier }.sorted { $0.id < $1.id } }
 
-    /// For join tokens, which may lack room for all: replicas come and go, so they are last.
+    /// For join tokens, add tokens and the certificate, which may lack room for all: replicas come and go, so they are last.
     package var joinAddresses: [String] {
         members.values.sorted { ($0.role == .replica ? 1 : 0, $0.name) < ($1.role == .replica ? 1 : 0, $1.name) }.flatMap(\.addresses)
     }

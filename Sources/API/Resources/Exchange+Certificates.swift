@@ -56,7 +56,7 @@ extension Exchange {
         } catch {
             throw Problem(error)
         }
-        let operation = TokenOperation(grant, addresses: membersByName.flatMap(\.addresses), in: state, location: member.name)
+        let operation = TokenOperation(grant, addresses: JoinToken.fitting(state.joinAddresses), in: state, location: member.name)
         return .operation(operation.json, at: operation.url)
     }
 

@@ -44,9 +44,9 @@ enum OperationEndpoints {
 extension Exchange {
     fileprivate var tokenOperations: [TokenOperation] {
         let now = member.time.roughSeconds
-        let addresses = membersByName.flatMap(\.addresses)
+        let addresses = JoinToken.fitting(state.joinAddresses)
         let joins = state.joinTokens.values.filter { $0.expiresAt > now }
-            .map { TokenOperation($0, secret: member.secret(of: $0), addresses: JoinToken.fitting(state.joinAddresses), in: state, location: member.name) }
+            .map { TokenOperation($0, secret: member.secret(of: $0), addresses: addresses, in: state, location: member.name) }
         let adds = state.addTokens.values.filter { !$0.isExpired(at: now) }
             .map { TokenOperation($0, secret: member.secret(of: $0), addresses: addresses, in: state, location: member.name) }
         return (joins + adds).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }

@@ -32,7 +32,7 @@ extension Member {
             let authority = try Certificate(der: cluster.caCertificate)
             let authorityKey = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
             let key = try PrivateKey.generate(.p256)
-            let addresses = view.state.members.values.sorted { $0.name < $1.name }.flatMap(\.addresses)
+            let addresses = view.state.joinAddresses
             let leaf = try Founding.makeServerCertificate(
                 key.publicKey, named: Founding.ServerNames(advertise: addresses), authority: authority, authorityKey, now: time.roughSeconds)
             new = SetServerCertificate(

@@ -124,7 +124,7 @@ struct Founding {
 
         /// Of the certificate after this one. Former members' names come last: where there is no room for all, those are left out.
         init(following certificate: Certificate, in state: TrustState) {
-            self.init(advertise: state.members.values.sorted { $0.name < $1.name }.flatMap(\.addresses))
+            self.init(advertise: state.joinAddresses)
             add(ServerNames(of: certificate))
         }
 

@@ -124,8 +124,9 @@ struct RemoteStore {
 extension RemoteStore.Entry {
     init(json: JSON) throws(JSONFieldError) {
         var reader = try JSONObjectReader(json)
+        // As many as an add token of any version may have brought.
         self.init(
-            name: try reader.string("name"), addresses: try reader.strings("addresses", max: 64), fingerprint: try reader.string("fingerprint"),
+            name: try reader.string("name"), addresses: try reader.strings("addresses"), fingerprint: try reader.string("fingerprint"),
             authority: try reader.optionalString("authority"), token: try reader.optionalString("token", max: 64 << 10))
         try reader.finish()
     }
