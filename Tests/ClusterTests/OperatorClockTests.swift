@@ -1,5 +1,6 @@
 import FoundationEssentials
 import JOSE
+import Subprocess
 import Testing
 
 extension ClusterTests {
