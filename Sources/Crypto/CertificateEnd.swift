@@ -2,14 +2,8 @@
 package enum CertificateEnd {
     /// Unix seconds; nil for what has not the form of a certificate (RFC 5280 §4.1).
     package static func seconds(ofDER der: [UInt8]) -> Int64? {
-        var outer = DERReader(der[...])
-        guard let certificate = outer.next(.sequence) else { return nil }
-        var parts = DERReader(certificate.content)
-        guard let signed = parts.next(.sequence) else { return nil }
-        var fields = DERReader(signed.content)
-        // The version, which certificates of the first one lack.
-        if fields.begins(with: .version), fields.next(.version) == nil { return nil }
-        guard fields.next(.integer) != nil, fields.next(.sequence) != nil, fields.next(.sequence) != nil,
+        guard var fields = DERReader(fieldsOfCertificate: der), fields.next(.integer) != nil,
+            fields.next(.sequence) != nil, fields.next(.sequence) != nil,
             let validity = fields.next(.sequence)
         else { return nil }
         var times = DERReader(validity.content)

@@ -24,6 +24,17 @@ struct DERReader {
 
     init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
 
+    /// Of what is signed in a certificate, from the serial number on (RFC 5280 §4.1).
+    init?(fieldsOfCertificate der: [UInt8]) {
+        rest = der[...]
+        guard let certificate = next(.sequence) else { return nil }
+        rest = certificate.content
+        guard let signed = next(.sequence) else { return nil }
+        rest = signed.content
+        // Certificates of the first version have none.
+        if begins(with: .version), next(.version) == nil { return nil }
+    }
+
     var isAtEnd: Bool { rest.isEmpty }
 
     func begins(with tag: Tag) -> Bool { rest.first == tag.rawValue }

@@ -5,6 +5,12 @@ package enum SerialNumber {
     /// RFC 5280 allows no more.
     package static let octetsMax = 20
 
+    /// Read without decoding the rest, for who goes over hundreds. Nil for what has not the form of a certificate.
+    package static func octets(ofCertificate der: [UInt8]) -> [UInt8]? {
+        var fields = DERReader(fieldsOfCertificate: der)
+        return fields?.next(.integer).map { Array($0.content) }
+    }
+
     /// Empty when there is none.
     static func octets(_ number: UnsafePointer<ASN1_INTEGER>?) -> [UInt8] {
         guard let number = unsafe number else { return [] }

@@ -139,6 +139,25 @@ struct DutyTests {
         #expect(try leader.names(after: Self.day + .seconds(1)).contains("end_authority_overlap"))
     }
 
+    @Test("the certificates of many members are renewed a few in each round, until all are")
+    func manyRenewals() throws {
+        var leader = try Leader()
+        let most = RenewCertificates.readAtOnceMax
+        for number in 2...2 * most + 1 { try leader.join(MemberID(high: 1, low: UInt64(number))) }
+        let counts = try [Self.day * 300, Duties.period, Duties.period, .seconds(61)].map { duration in
+            try leader.names(after: duration).count { $0 == "renew_member_certificate" }
+        }
+        #expect(counts == [most, most, 1, 0])
+    }
+
+    @Test("a member's revoked certificate is in the CRL under the serial number that OpenSSL reads")
+    func memberSerial() throws {
+        var leader = try Leader()
+        let certificate = leader.founding.identity.certificate
+        try leader.apply(Revoke(.certificate(fingerprint: certificate.fingerprint), reason: nil))
+        #expect(ClusterList.entries(of: leader.state).map(\.serial) == [certificate.serial])
+    }
+
     @Test("what was proposed and did not take effect is proposed again after two seconds, and not before")
     func patience() throws {
         var leader = try Leader()
@@ -189,7 +208,9 @@ struct DutyTests {
 extension Leader {
     mutating func join(_ member: MemberID) throws {
         let secret = Array(repeating: UInt8(1), count: 32)
-        try apply(AddJoinToken(id: "join", memberName: "m2", secretHash: SHA256.hash(secret), expiresAt: time + 100))
+        try apply(
+            AddJoinToken(
+                id: "join", memberName: "m\(member.low)", secretHash: SHA256.hash(secret), expiresAt: time + 100))
         let key = try PrivateKey.generate(.p256)
         let cluster = try #require(state.cluster)
         let authority = try Certificate(der: cluster.caCertificate)
@@ -201,7 +222,7 @@ extension Leader {
             JoinMember(
                 tokenID: "join", secretHash: SHA256.hash(secret),
                 member: NewMember(
-                    id: member, name: "m2", addresses: ["10.0.0.2:8443"], publicKey: key.publicKey.spki,
+                    id: member, name: "m\(member.low)", addresses: ["10.0.0.2:8443"], publicKey: key.publicKey.spki,
                     certificate: certificate.der, featureLevel: TrustState.featureLevel)))
     }
 

@@ -15,6 +15,7 @@ final class StorageThread: Sendable {
     private let troubleEvent = Mutex<StorageEvent?>(nil)
     private let snapshots = Mutex<SnapshotThread?>(nil)
     private let scrubs = Mutex<ScrubThread?>(nil)
+    private let newestWork = Atomic(0)
     private let statePath: String
     private let settings: StorageSettings
     /// See `MemberDurations`. Only the storage thread adds there.
@@ -110,8 +111,11 @@ final class StorageThread: Sendable {
         return await snapshots.withLock { $0 }?.makeBackup()
     }
 
-    /// Small file work that must not hold up the cluster loop.
-    func run(_ work: @escaping @Sendable () -> Void) { loop.execute(work) }
+    /// Small file work that must not hold up the cluster loop. Of what waits for the disk only the newest is done.
+    func runUnlessSuperseded(_ work: @escaping @Sendable () -> Void) {
+        let number = newestWork.add(1, ordering: .relaxed).newValue
+        loop.execute { [self] in if newestWork.load(ordering: .relaxed) == number { work() } }
+    }
 
     func scrub() {
         scrubs.withLock { $0 }?.scrub(state: statePath, archive: settings.archivePath)

@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HashTreeCollections
 import Logging
+import Raft
 import TrustStore
 
 /// The certificates of members and of the cluster, renewed when a third of their time is left. The keys stay, so nothing else
@@ -10,20 +11,27 @@ import TrustStore
 /// Nothing here depends on a certificate that holds: members know each other by their keys, so a cluster that was off for
 /// a year elects a leader, and that renews what has expired meanwhile.
 struct RenewCertificates: Duty {
-    /// So that a large cluster's renewal does not hold up heartbeats; the rest at the next look.
-    private static let renewedAtOnceMax = 32
+    /// In one round. Reading a certificate is slow enough that those of hundreds of members would hold up heartbeats.
+    static let readAtOnceMax = 8
 
     private var looks = Throttle(.seconds(60))
+    /// Whom the present look has not come to.
+    private var unread: ArraySlice<MemberID> = []
     /// Unix seconds.
     private var operatorsCertificateSaidAt: Int64 = 0
 
     mutating func perform(_ round: inout Round) {
         // A new CA issues for everybody, at once.
         if round.changed.contains(.cluster) { looks.reset() }
-        guard let cluster = round.state.cluster, looks.admits(round.now) else { return }
+        guard let cluster = round.state.cluster else { return }
+        let begins = unread.isEmpty && looks.admits(round.now)
+        if begins { unread = round.state.members.keys.sorted()[...] }
         let time = round.time
-        let members = round.state.members.values.filter { isDue($0, cluster, round) }.sorted { $0.id < $1.id }
-        let server = cluster.serverCertificate.first.flatMap { try? Certificate(der: $0) }
+        let members = unread.prefix(Self.readAtOnceMax).compactMap { round.state.members[$0] }.filter {
+            isDue($0, cluster, round)
+        }
+        unread = unread.dropFirst(Self.readAtOnceMax)
+        let server = begins ? cluster.serverCertificate.first.flatMap { try? Certificate(der: $0) } : nil
         sayOperatorsCertificate(server, cluster, round)
         let dueServer = server.flatMap { server in
             !cluster.isServerCertificateOperators && cluster.formerAuthority == nil
@@ -33,7 +41,7 @@ struct RenewCertificates: Duty {
         do {
             let authority = try Certificate(der: cluster.caCertificate)
             let key = try PrivateKey(pkcs8: round.identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
-            for member in members.prefix(Self.renewedAtOnceMax) { try renew(member, authority, key, &round) }
+            for member in members { try renew(member, authority, key, &round) }
             if let dueServer { try renew(dueServer, cluster, authority, key, &round) }
         } catch {
             round.logger.error("certificates could not be renewed", metadata: ["reason": "\(error)"])

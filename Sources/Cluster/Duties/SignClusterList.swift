@@ -79,9 +79,10 @@ enum ClusterList {
             members = known
             if let serial = known[fingerprint] { entries.append(RevocationListDraft.Entry(serial: serial, revokedAt: record.createdAt)) }
         }
+        var listed = Set(entries.map(\.serial))
         for removed in state.removedMembers.values {
-            let serials = ((try? Certificate(der: removed.certificate)).map { [$0.serial] } ?? []) + removed.formerCertificates.map(\.serial)
-            for serial in serials where !entries.contains(where: { $0.serial == serial }) {
+            let serials = (SerialNumber.octets(ofCertificate: removed.certificate).map { [$0] } ?? []) + removed.formerCertificates.map(\.serial)
+            for serial in serials where listed.insert(serial).inserted {
                 entries.append(RevocationListDraft.Entry(serial: serial, revokedAt: removed.removedAt))
             }
         }
@@ -89,8 +90,7 @@ enum ClusterList {
     }
 
     private static func memberSerials(_ state: TrustState) -> [String: [UInt8]] {
-        let certificates = state.members.values.compactMap { try? Certificate(der: $0.certificate) }
-        return Dictionary(certificates.map { ($0.fingerprint, $0.serial) }, uniquingKeysWith: { first, _ in first })
+        state.members.values.reduce(into: [:]) { $0[Hex.encode(SHA256.hash($1.certificate))] = SerialNumber.octets(ofCertificate: $1.certificate) }
     }
 
     /// - Parameter authorities: DER, of those that sign the list.

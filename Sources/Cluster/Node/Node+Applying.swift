@@ -155,11 +155,5 @@ extension Node {
         adoptOwnCertificate()
         noteRemovals()
         updateLinks()
-        var expiries: [MemberID: CertificateEnd] = [:]
-        for member in state.members.values {
-            let known = certificateEnds[member.id].flatMap { $0.certificate == member.certificate ? $0 : nil }
-            expiries[member.id] = known ?? (try? Certificate(der: member.certificate)).map { CertificateEnd(certificate: member.certificate, at: $0.notAfterAt) }
-        }
-        certificateEnds = expiries
     }
 }

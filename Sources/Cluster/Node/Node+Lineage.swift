@@ -81,10 +81,10 @@ extension Node {
         if !removed.isEmpty { lineageFile.peers.keep { !removed.contains($0) } }
     }
 
-    /// A write that fails is repeated with the next growth.
+    /// A write that fails is repeated with the next growth. Hundreds of hellos at once must not each put a sync before the log's.
     private func saveLineage() {
         let file = lineageFile
-        storage.run { [loop, logger, weak self] in
+        storage.runUnlessSuperseded { [loop, logger, weak self] in
             do throws(FileError) {
                 try file.write()
                 loop.execute { [weak self] in self?.assumeIsolated { $0.lineageFile.wrote(file) } }

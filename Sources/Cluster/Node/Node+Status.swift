@@ -48,7 +48,7 @@ extension Node {
                 ? clockError(wall: WallClock.nowMilliseconds(), at: now)
                 : received.flatMap { clockError(wall: $0.report.wallClockMilliseconds, at: $0.at) },
             addresses: member.addresses,
-            certificateExpiresAt: certificateEnds[member.id]?.at,
+            certificateExpiresAt: CertificateEnd.seconds(ofDER: member.certificate),
             lastContactMilliseconds: isSelf ? 0 : sinceContact.map(Self.milliseconds),
             hears: sight.map { $0.hears.compactMap { state.members[$0]?.name }.sorted() }, judged: sight?.judged)
     }

@@ -91,8 +91,6 @@ actor Node {
     nonisolated let bootstrapPeers: [MemberFile.Peer]
     /// While this member leads.
     var duties: Duties?
-    /// Parsed once for each certificate, because that is slow.
-    var certificateEnds: [MemberID: CertificateEnd] = [:]
     var onServerIdentity: (@Sendable (TLSServerIdentity) -> Void)?
     /// Told the fingerprints of client certificates that are trusted no more, once no view of this member trusts them.
     var onDistrust: (@Sendable (Set<String>) -> Void)?
@@ -411,13 +409,6 @@ actor Node {
     func names(of members: [MemberID]) -> String {
         members.map(name(of:)).sorted().joined(separator: ",")
     }
-}
-
-/// When a member's certificate ends.
-struct CertificateEnd {
-    /// DER.
-    let certificate: [UInt8]
-    let at: Int64
 }
 
 /// A removal, as this member learnt of it.
