@@ -29,7 +29,7 @@ enum Invocation {
         guard let verb = command as? any Verb else { return runBuiltIn(command) }
         do throws(CommandFailure) {
             try await verb.perform()
-            return .done
+            return Terminal.statusOfOutput
         } catch {
             Terminal.error("\(Terminal.errorStyle.paint("Error:", .red)) \(error.message)")
             return error.status

@@ -1,13 +1,32 @@
 import Crypto
 import FoundationEssentials
 internal import Glibc
+import Synchronization
 
 /// What a command learns from the process around it and how it speaks to it: the one file here that
 /// touches C. Everything is read once, at the start of a command, never inside a rule.
 enum Terminal {
     // MARK: Output
 
-    static func out(_ text: String) { write(text + "\n", to: STDOUT_FILENO) }
+    static func out(_ text: String) { _ = isPutOut(text) }
+
+    /// For a command that would go on for ever: it ends when its output leads nowhere.
+    static func outOrEnd(_ text: String) {
+        if !isPutOut(text) { exit(statusOfOutput) }
+    }
+
+    private static let hasLostOutput = Atomic(false)
+
+    /// A script must not take an empty file for its token. A reader that has left (`| head`) has what it wanted.
+    static var statusOfOutput: ExitStatus { hasLostOutput.load(ordering: .relaxed) ? .refused : .done }
+
+    private static func isPutOut(_ text: String) -> Bool {
+        guard let code = write(text + "\n", to: STDOUT_FILENO) else { return true }
+        if code != EPIPE, !hasLostOutput.exchange(true, ordering: .relaxed) {
+            error("Error: standard output cannot be written (\(unsafe String(cString: strerror(code)))); the command is carried out, but its answer is lost")
+        }
+        return false
+    }
 
     /// In a member this never waits for whoever reads; see ``ErrorLines``.
     static func error(_ text: String) {
@@ -19,8 +38,8 @@ enum Terminal {
     /// In place of what stood on the line before; an empty text clears it.
     static func errorInPlace(_ text: String) { write("\r\u{1B}[K" + text, to: STDERR_FILENO) }
 
-    /// Bytes that cannot be written (a closed pipe) are lost: there is nobody left to tell.
-    static func write(_ text: String, to descriptor: Int32) {
+    /// - Returns: the kernel's reason, when bytes are lost.
+    @discardableResult static func write(_ text: String, to descriptor: Int32) -> Int32? {
         var rest = Array(text.utf8)[...]
         while !rest.isEmpty {
             let written = unsafe rest.withUnsafeBytes { unsafe Glibc.write(descriptor, $0.baseAddress, $0.count) }
@@ -31,9 +50,10 @@ enum Terminal {
                 unsafe poll(&wanted, 1, -1)
                 continue
             }
-            guard written > 0 else { return }
+            guard written > 0 else { return errno }
             rest = rest.dropFirst(written)
         }
+        return nil
     }
 
     /// At once: what libraries would do at the end of the process (OpenSSL frees what it holds) is not done, because threads

@@ -14,7 +14,7 @@ extension ClusterTests {
             try #require(try JSON(parsing: issued.output)["fingerprint"]?.stringValue, "\(issued.transcript)")
         }
 
-        @Test("an end that has passed, or a mistyped --wait, revokes nothing and says so")
+        @Test("an end that has passed, a mistyped --wait, or a token in place of its id revokes nothing and says so")
         func nothingRevoked() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -30,6 +30,10 @@ extension ClusterTests {
                         command.exitCode == 1 && command.errorOutput.contains("nothing was revoked"),
                         "\(command.transcript)")
                 }
+                let token = JSON.string(try await member.operate("auth", "create-token", "--perm", "read").line)
+                for body in [["token_id": token], ["token_ids": ["one", token]]] as [JSON] {
+                    #expect(try await member.callLocally("POST", "/1.0/revocations", body).body.contains("whole token"))
+                }
                 #expect(try await member.callLocally("GET", "/1.0/revocations").metadata == [])
             }
         }
@@ -44,6 +48,23 @@ extension ClusterTests {
                     "openssl", ["x509", "-in", "\(member.directory)/alice.crt", "-noout", "-fingerprint", "-sha256"])
                 #expect(try await !member.operate("access", "revoke", shown.line).errorOutput.contains("WARNING"))
                 #expect(try await member.callLocally("GET", "/1.0/certificates/\(whole)").metadata["revoked"] == true)
+            }
+        }
+
+        @Test("an answer that finds no space is a failure, and a command whose reader has left ends")
+        func output() async throws {
+            try await withCluster(["m1"]) { cluster in
+                for (line, isLost) in [
+                    ("token create --subject ci --scope read >/dev/full", true),
+                    ("audit follow --after 0 >/dev/full", true),
+                    ("cluster top | head -n 1", false),
+                ] {
+                    let command = try await Command.run(
+                        "bash", ["-o", "pipefail", "-c", "timeout 30 \"$0\" \(line)", Binary.path],
+                        environment: ["CREDENCE_ADDRESS": "unix:\(await cluster[0].socket)", "CREDENCE_TOKEN": nil])
+                    #expect(command.exitCode == (isLost ? 1 : 0), "\(command.transcript)")
+                    #expect(command.errorOutput.contains("its answer is lost") == isLost)
+                }
             }
         }
 

@@ -156,6 +156,9 @@ struct RevocationRequest: Sendable {
         case "everywhere": waitsEverywhere = true
         default: throw reader.error("wait", "must be committed or everywhere")
         }
+        for (field, ids) in [("token_id", tokenID.map { [$0] }), ("token_ids", tokenIDs)] where ids?.contains(where: Self.isToken) == true {
+            throw reader.error(field, "holds a whole token where its id is wanted, so nothing was revoked; send it as token")
+        }
         var given: [Subject] = []
         if let token { given.append(.token(Array(((try? PastedToken.jws(in: token)) ?? token).utf8))) }
         if let tokenID { given.append(.tokenID(tokenID)) }
@@ -184,6 +187,11 @@ struct RevocationRequest: Sendable {
             throw reader.error("before", "goes with subject or issuer, or alone")
         }
         subject = given[0]
+    }
+
+    /// Those of nodes are short enough to pass for an id. It would stay good, and stand in a list that every reader sees.
+    private static func isToken(_ text: String) -> Bool {
+        text.utf8.starts(with: "ey".utf8) && (try? JWSCompact(parsing: text.utf8.span)) != nil
     }
 
     private static func fingerprint(_ text: String) -> String? {

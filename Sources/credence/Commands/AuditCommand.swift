@@ -60,7 +60,7 @@ extension AuditCommand {
             if let head = AuditTable.head(connection.format) { Terminal.out(head) }
             while true {
                 for entry in try await pages.waitForMore()["entries"]?.arrayValue ?? [] {
-                    Terminal.out(AuditTable.line(entry, connection.format))
+                    Terminal.outOrEnd(AuditTable.line(entry, connection.format))
                 }
             }
         }

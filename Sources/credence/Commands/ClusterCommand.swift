@@ -110,11 +110,11 @@ extension ClusterCommand {
         private func show(_ answer: Result<JSON, CommandFailure>) {
             let clear = Terminal.isOutputTerminal && connection.format == .table ? "\u{1B}[H\u{1B}[2J" : ""
             switch answer {
-            case .failure(let failure): Terminal.out("\(clear)\(failure.message)")
+            case .failure(let failure): Terminal.outOrEnd("\(clear)\(failure.message)")
             case .success(let status):
-                guard connection.format == .table else { return connection.format.show(status) }
+                if let text = connection.format.text(of: status) { return Terminal.outOrEnd(text) }
                 let table = Table(Status.columns, rows: status["members"]?.arrayValue ?? []).text(Terminal.outputStyle, width: Terminal.outputWidth)
-                Terminal.out(clear + (Status.headlines(status) + [table]).joined(separator: "\n"))
+                Terminal.outOrEnd(clear + (Status.headlines(status) + [table]).joined(separator: "\n"))
             }
         }
     }

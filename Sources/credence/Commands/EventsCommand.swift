@@ -130,7 +130,7 @@ struct EventFollower {
             guard let events else { return false }
             for event in events {
                 guard let json = try? JSON(trusting: Array(event.data.utf8)) else { return false }
-                Terminal.out(EventLine.text(json, format))
+                Terminal.outOrEnd(EventLine.text(json, format))
             }
             return true
         }
