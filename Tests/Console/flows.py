@@ -120,6 +120,16 @@ def explain(desk, cluster):
     assert token.split(".")[2] not in shown, "the signature is on the page"
 
 
+@flow("a name in place of a token's id is not said to be revoked")
+def revoke_by_name(desk, cluster):
+    page = desk.admin("revoked")
+    page.open_dialog("Revoke…")
+    page.fill("Which", "deploy")
+    page.press("Revoke")
+    page.sees("no id as the cluster makes them")
+    assert all(one.get("token_id") != "deploy" for one in cluster.members[0].get("/1.0/revocations"))
+
+
 @flow("a token is revoked, and every member is seen to refuse it")
 def revoke(desk, cluster):
     token = mint(cluster)
@@ -367,8 +377,10 @@ def commands(desk, cluster):
         assert done.returncode == 0, f"{line}: {done.stderr}"
         return done.stdout.strip()
 
-    token = shown("trusted", "New token…", {"Whom it speaks for": "grace o'hara", "Its name": "grace's", "What it may do": "read deploy", "It ends after": "2h"})
+    token = shown("trusted", "New token…", {"Whom it speaks for": "grace o'hara", "Its name": "grace's", "What it may do": "read deploy", "It ends after": "2h",
+                                            "Whom it is meant for": "shop mail"})
     found = member.post("/1.0/tokens/verify", {"token": token})
+    assert found["claims"]["aud"] == ["shop", "mail"], found
     assert found["subject"] == "grace o'hara" and sorted(found["scopes"]) == ["deploy", "read"], found
     shown("trusted", "Invite…", {"Name": "heidi's desk"})
     shown("members", "Add a member…", {"Name": "m9"})

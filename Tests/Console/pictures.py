@@ -77,7 +77,7 @@ def take(desk, cluster, folder, entries, everything):
     try:
         page.run("location.hash = '#/revoked'")
         page.open_dialog("Revoke…")
-        page.fill("Which", "lfJ2kQx0vE6n1cYb")
+        page.fill("Which", "lfJ2kQx0vE6n1cYbT7mw4A")
         page.press("Revoke")
         page.sees(f"Waiting for {away.name}")
         keep(page, "revoking", whole=False)

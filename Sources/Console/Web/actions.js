@@ -30,7 +30,7 @@ export const newToken = (like = {}) => ask({
     { name: 'audience', label: 'Whom it is meant for', value: like.audience?.join(' '), hint: 'Empty: any service' },
     { name: 'expires', label: 'It ends after', value: like.seconds ? `${Math.round(like.seconds / 60)}m` : '8h', required: true },
   ],
-  line: one => shell('credence token create', { subject: one.subject, scope: words(one.scopes).join(','), audience: words(one.audience).join(','), 'expires-in': one.expires, name: one.name }),
+  line: one => shell('credence token create', { subject: one.subject, scope: words(one.scopes).join(','), audience: words(one.audience), 'expires-in': one.expires, name: one.name }),
   button: 'Make token',
   act: (one, key) => post('/tokens', { subject: one.subject, scopes: words(one.scopes), name: one.name, expires_in: seconds(one.expires), ...(one.audience && { audience: words(one.audience) }) }, { key }),
   done: (made, one) => once(`Token ${one.name}`, made.token, h('p.small.muted', `Id ${made.id}, until ${exact(made.expires_at)}.`)),
@@ -84,6 +84,12 @@ const targets = {
   certificate: ['A client certificate', 'certificate'], key_id: ['A signing key, and all that it signed', 'key'], everything: ['Every token until now', 'everything'],
 };
 
+/** The cluster takes any text for an id, so a token's name would be revoked and the token not. */
+function named(kind, text) {
+  if (kind !== 'token_id' || /^([\w-]{22}|[\w-]{43})$/.test(text)) return text;
+  throw new Error('That is no id as the cluster makes them. Find a token by its name under Trusted, or use the command.');
+}
+
 export const revoke = ({ kind = 'token_id', value = '' }) => ask({
   heading: 'Revoke', says: 'Every member refuses it from then on. A token or a key that is revoked stays revoked.',
   fields: [{ name: 'kind', label: 'What', value: kind, options: Object.entries(targets).map(([name, [label]]) => [name, label]) },
@@ -94,7 +100,7 @@ export const revoke = ({ kind = 'token_id', value = '' }) => ask({
   button: 'Revoke',
   // The member's time: with a browser whose clock is behind, what was issued last would go on working.
   act: (one, key) => post('/revocations', {
-    ...(one.kind === 'everything' ? { before: Math.ceil(now() / 1000) } : { [one.kind]: one.value.trim() }), ...(one.reason && { reason: one.reason }),
+    ...(one.kind === 'everything' ? { before: Math.ceil(now() / 1000) } : { [one.kind]: named(one.kind, one.value.trim()) }), ...(one.reason && { reason: one.reason }),
   }, { key }),
   done: follow,
 });
@@ -144,8 +150,12 @@ export async function revokeAccess({ holder }) {
     line: one => shell('credence access revoke', { 'with-descendants': one.descendants === true, reason: one.reason }, holder), button: 'Take it away',
     act: async (one, key) => {
       const because = one.reason && { reason: one.reason };
-      const working = async () => (await get('/access', { of: holder })).items.filter(item => item.state === 'works' && !servesOthers(item));
-      await end((await working()).filter(item => item.own && item.kind !== 'token'), because, key);
+      const working = async () => (await get('/access', { of: holder, consistency: 'linearizable' })).items.filter(item => item.state === 'works' && !servesOthers(item));
+      const held = async () => (await working()).filter(item => item.own && item.kind !== 'token');
+      for (let round = 0, left; (left = await held()).length; round++) {
+        if (round === roundsMax) throw new Error('There is more to take away. Try again.');
+        await end(left, because, key);
+      }
       // Also what is on no list.
       let last = await post('/revocations', { subject: holder, ...because }, { key });
       for (let round = 0; round < roundsMax; round++) {
@@ -167,7 +177,7 @@ const removals = {
   join_token: ['operations', 'credence cluster revoke-token', 'No member can join with it any more.'],
 };
 export const remove = ({ kind, id, name }) => ask({
-  heading: `Remove ${name}?`, says: removals[kind][2], line: () => shell(removals[kind][1], {}, name), button: 'Remove',
+  heading: `Remove ${name}?`, says: removals[kind][2], line: () => shell(removals[kind][1], {}, kind === 'client' ? id : name), button: 'Remove',
   act: async (_, key) => {
     await request(`/${removals[kind][0]}/${path(id)}`, { method: 'DELETE', key });
     location.hash = '#/trusted';

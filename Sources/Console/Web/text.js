@@ -49,9 +49,10 @@ export const list = words => (words.length < 2 ? words.join('') : `${words.slice
 
 /** One word for a shell, quoted if it must be. */
 export const word = text => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${String(text).replaceAll("'", `'\\''`)}'`);
-/** `shell('credence revoke', { reason }, id)`: options that are empty are left out. */
+/** `shell('credence revoke', { reason }, id)`: options that are empty are left out, and those with a list repeated. */
 export function shell(verb, options = {}, ...operands) {
-  const set = Object.entries(options).filter(([, value]) => value != null && value !== '' && value !== false);
+  const set = Object.entries(options).flatMap(([name, values]) => [values].flat().map(value => [name, value]))
+    .filter(([, value]) => value != null && value !== '' && value !== false);
   // An operand that begins with a hyphen would be taken for an option.
   const bare = operands.some(one => String(one).startsWith('-')) ? ['--'] : [];
   return [verb, ...set.map(([name, value]) => (value === true ? `--${name}` : `--${name} ${word(value)}`)), ...bare, ...operands.map(word)].join(' ');
