@@ -40,8 +40,9 @@ extension Node {
     func quarantine(_ what: String) {
         guard quarantine == nil else { return }
         let reason = "\(what); it takes log and state anew once a majority of the others agree, or run `credence member heal` on this member"
-        quarantineNote.withLock { $0 = reason }
+        // In this order: who has read that it is out of service must get no yes from it.
         box.view.proven.clear()
+        quarantineNote.withLock { $0 = reason }
         logger.critical("this member is out of service", metadata: ["reason": "\(reason)"])
         failWaiters(.halted(reason))
         step(.transferLeadership(id: 0, to: nil))
