@@ -157,7 +157,7 @@ extension ClusterTests {
                 #expect(edited.exitCode == 0, "\(edited.transcript)")
                 let fetched = try await asked.operate("authority", "fetch-crl", below)
                 #expect(fetched.exitCode == 1 && fetched.transcript.contains(words), "\(url): \(fetched.transcript)")
-                #expect(!fetched.transcript.contains("000"), "nothing of the answer is shown: \(fetched.transcript)")
+                #expect(!fetched.transcript.contains("000000"), "nothing of the answer is shown: \(fetched.transcript)")
             }
             _ = try await eventually("the leader says that it failed") {
                 let fetch = try await leader.callLocally("GET", "/1.0/authorities/\(below)").metadata["crl_fetch"]

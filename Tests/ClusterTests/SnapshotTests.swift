@@ -86,7 +86,11 @@ extension ClusterTests {
                     return nil
                 }
                 let leader = try #require(members.first { $0 != victim })
-                #expect(try await victim.verdict(on: token)["reason"] == "member_stale")
+                let reason = try await eventually("it knows the time") {
+                    let reason = try await victim.verdict(on: token)["reason"] ?? .null
+                    return reason == "clock_unsure" ? nil : Optional.some(reason)
+                }
+                #expect(reason == "member_stale")
                 let status = try await victim.callLocally("GET", "/1.0/cluster/status").metadata
                 #expect(status["out_of_service"]?.stringValue?.contains("credence member heal") == true)
                 #expect(try await victim.revoke(token, by: admin) == nil, "it takes no changes either")
