@@ -14,16 +14,15 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
 
-/// `cluster/test` builds in a way of its own, and so in a folder of its own.
-let isForTests = Context.environment["CREDENCE_OPTIMISED"] != nil
+/// `cluster/test` builds for release, in a folder of its own: in a debug build the libraries check themselves, which is most of
+/// what a command costs. Tests reach into all of our targets.
+let isForTests = Context.environment["CREDENCE_FOR_TESTS"] != nil
+let optimised: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : []
 
-/// Each target in one go: file by file, or with its interface apart, macros are expanded and generic code is specialised again and again. With
-/// threads the compiler writes an object for each file, as the package manager expects.
-let inOneGo: [SwiftSetting] = isForTests ? [.unsafeFlags(["-whole-module-optimization", "-no-emit-module-separately-wmo", "-num-threads", "2"])] : []
-
-/// For what goes over bytes or millions of records. Optimising takes six times as long as compiling, which the other layers do not earn back.
-let optimised: [SwiftSetting] = isForTests ? inOneGo + [.unsafeFlags(["-O"], .when(configuration: .debug))] : []
-let computing: Set = ["Crypto", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens"]
+/// Optimising takes six times as long as compiling, which only the layers earn back that go over bytes or run at every tick. The
+/// others would have their interface made apart, and so their macros expanded twice.
+let plain: [SwiftSetting] = isForTests ? optimised + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])] : []
+let computing: Set = ["Crypto", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Cluster"]
 
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
@@ -35,11 +34,11 @@ let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 
 func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : inOneGo))
+    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : plain))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
-    .testTarget(name: name, dependencies: dependencies, swiftSettings: strict + inOneGo)
+    .testTarget(name: name, dependencies: dependencies, swiftSettings: strict + plain)
 }
 
 let package = Package(
@@ -70,34 +69,34 @@ let package = Package(
         layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", grdb, sqlite], exclude: ["DESIGN.md"]),
         layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
-        .target(name: "Console", exclude: ["Web"], swiftSettings: strict, plugins: ["EmbedConsole"]),
+        .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
         layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, collections]),
         .executableTarget(
             name: "credence",
             dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, arguments, yams],
-            swiftSettings: strict + inOneGo),
+            swiftSettings: strict + plain),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", ["Crypto", subprocess]),
         tests("TLSTests", ["TLS", "Crypto", "EventLoop"]),
         tests("HTTPTests", ["HTTP", "TLS", "Crypto", "EventLoop", httpTypes]),
         tests("JOSETests", ["JOSE", "Crypto"]),
         tests("IntakeTests", ["Intake", "JOSE", "Crypto", subprocess]),
-        .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + inOneGo),
+        .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + plain),
         .testTarget(
-            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", collections], exclude: ["Formats"], swiftSettings: strict + inOneGo),
+            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", collections], exclude: ["Formats"], swiftSettings: strict + plain),
         tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections, subprocess]),
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto"]),
         tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", collections, logging]),
         tests("APITests", ["API", "Console", "credence", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, collections, arguments]),
-        tests("ClusterTests", ["JOSE", subprocess]),
+        tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", httpTypes, subprocess]),
         tests("LayeringTests", []),
-        .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict),
+        .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict + inOneGo),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
             name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections], path: "Benchmarks/Verification",
-            swiftSettings: strict + inOneGo),
+            swiftSettings: strict + plain),
     ]
 )
 

@@ -114,6 +114,7 @@ extension ClusterTests {
         private func expectService(_ members: [Member], of token: String) async throws {
             let end = ContinuousClock.now + .seconds(8)
             while ContinuousClock.now < end {
+                try await betweenQuestions()
                 for member in members {
                     let answer = try await member.call("GET", "/auth/verify", token: token)
                     try #require(answer.status == 200, "\(member.name): \(answer.summary)\n\(Files.tail(member.log))")

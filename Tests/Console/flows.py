@@ -104,7 +104,7 @@ def provider_sign_in(desk, cluster):
         page.sees("Continue with corp")
 
 
-@flow("a revoked token is explained: who, when, why, and what each member says")
+@flow("a revoked token is explained: who, when, why, and what each member says", long=True)
 def explain(desk, cluster):
     token = mint(cluster, subject="ci-runner")
     cluster.members[1].post("/1.0/revocations", {"token": token, "reason": "found in a public build log", "wait": "everywhere"})
@@ -185,7 +185,7 @@ def made_for_others(desk, cluster):
         page.press("Done")
 
 
-@flow("a token that one service refuses: it is explained as it is entered, and the page says for whom it is good")
+@flow("a token that one service refuses: it is explained as it is entered, and the page says for whom it is good", long=True)
 def refused_by_a_service(desk, cluster):
     page = desk.admin("explain")
     page.fill("Token", mint(cluster, audience=["billing"]))
@@ -206,7 +206,7 @@ def foreign_token(desk, cluster):
         assert cluster.members[2].post("/1.0/tokens/verify", {"token": token})["valid"] is False, "it is still accepted"
 
 
-@flow("another issuer is among the trusted, with whom it lets in, and its token is explained as members take it")
+@flow("another issuer is among the trusted, with whom it lets in, and its token is explained as members take it", long=True)
 def issuers(desk, cluster):
     with identity_provider(desk, cluster, seconds=600) as ask:
         page = desk.admin("trusted")
@@ -219,7 +219,7 @@ def issuers(desk, cluster):
         page.sees("It speaks for corp:248289761001, may")
 
 
-@flow("a new token is shown once, and its QR code is the token")
+@flow("a new token is shown once, and its QR code is the token", long=True)
 def new_token(desk, cluster):
     page = desk.admin("trusted")
     page.open_dialog("New token…")
@@ -266,7 +266,7 @@ def verify(desk, cluster):
     page.sees("are whole")
 
 
-@flow("two members that stop are said, and that they are back too", may_fail=True)
+@flow("two members that stop are said, and that they are back too", long=True, may_fail=True)
 def majority_lost(desk, cluster):
     page = desk.admin()
     stopped = cluster.members[1:]
@@ -283,7 +283,7 @@ def majority_lost(desk, cluster):
     page.until("that it works again", "/^(All is well|It works)/.test(document.querySelector('h1').innerText)")
 
 
-@flow("all files are below 60 KB and the first page below 40, as they are sent")
+@flow("all files are below 60 KB and the first page below 40, as they are sent", long=True)
 def small_and_fast(desk, cluster):
     times, bare = [], []
     paint = "performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
@@ -451,7 +451,7 @@ def fits(desk, cluster):
     looks.check(page, "a dialog at 390 px")
 
 
-@flow("when the system turns dark, the button offers light")
+@flow("when the system turns dark, the button offers light", long=True)
 def dusk(desk, cluster):
     page = desk.admin()
     for dark, offer in ((False, "Dark"), (True, "Light")):

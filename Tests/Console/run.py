@@ -18,13 +18,14 @@ from members import Cluster
 def main():
     parser = argparse.ArgumentParser(prog="cluster/console-test")
     parser.add_argument("--all", action="store_true", help="also what takes long")
+    parser.add_argument("--long", action="store_true", help="only that")
     parser.add_argument("--only", default="", help="only flows whose claim has this text")
     parser.add_argument("--pages", help="a folder with the console's files, in place of those in the program")
     parser.add_argument("--binary", default=os.environ.get("CREDENCE_BINARY"), required="CREDENCE_BINARY" not in os.environ)
     parser.add_argument("--pictures", type=pathlib.Path, help="make pictures there instead")
     parser.add_argument("--entries", type=int, default=0, help="with --pictures: so many certificates for that of Trusted")
     options = parser.parse_args()
-    chosen = [one for one in flows.FLOWS if options.only in one[0] and (options.all or options.only or not one[2])]
+    chosen = [one for one in flows.FLOWS if options.only in one[0] and (options.all or options.only or one[2] == options.long)]
     failed = []
     # Whoever ends this ends its members too.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Synchronization
 
 /// The package's own files, read as text.
 struct SourceTree: Sendable {
@@ -12,11 +13,17 @@ struct SourceTree: Sendable {
     }
 
     func files(of target: String) throws -> [SourceFile] {
+        if let known = Self.read.withLock({ $0["\(root)/\(target)"] }) { return known }
         let folder = "\(root)/Sources/\(target)"
-        return try FileManager.default.subpathsOfDirectory(atPath: folder).filter { $0.hasSuffix(".swift") }.map {
+        let files = try FileManager.default.subpathsOfDirectory(atPath: folder).filter { $0.hasSuffix(".swift") }.map {
             SourceFile(name: "\(target)/\($0)", text: try text("Sources/\(target)/\($0)"))
         }
+        Self.read.withLock { $0["\(root)/\(target)"] = files }
+        return files
     }
+
+    /// Every rule goes over every layer.
+    private static let read = Mutex<[String: [SourceFile]]>([:])
 
     /// The names between the brackets of `layer("TARGET", [...])`, or of the executable's `dependencies:`.
     func manifestDependencies(of target: String) throws -> Set<String> {

@@ -33,6 +33,15 @@ enum CommandComparison {
         }
     }
 
+    /// What ArgumentParser refuses in a debug build only, and then guesses at.
+    static func ambiguities(in command: JSON) -> [String] {
+        let (line, all) = (command["commandName"]?.stringValue ?? "", command["arguments"]?.arrayValue ?? [])
+        let twice = Dictionary(grouping: all.flatMap(names)) { $0 }.filter { $0.value.count > 1 }
+        let lists = all.filter { $0["kind"] == "positional" }.dropLast().filter { $0["isRepeating"] == true }
+        return twice.keys.map { "\(line) has \($0) twice" } + lists.map { _ in "\(line) has a value behind a list" }
+            + (command["subcommands"]?.arrayValue ?? []).flatMap(ambiguities)
+    }
+
     private static func change(_ place: String, _ old: JSON, to new: JSON) -> [String] {
         var lost: [String] = []
         if old["kind"] != new["kind"] { lost.append("\(place) is no \(old["kind"]?.stringValue ?? "") any more") }

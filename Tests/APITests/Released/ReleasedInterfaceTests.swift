@@ -38,6 +38,14 @@ struct ReleasedInterfaceTests {
         #expect(lost == [])
     }
 
+    @Test("no command can be read in two ways, and one that could is named")
+    func unambiguous() throws {
+        #expect(CommandComparison.ambiguities(in: try #require(Self.commands["command"])) == [])
+        let changed = Self.commands.encodedString.replacing(#""name":"audience""#, with: #""name":"scope""#)
+        let found = CommandComparison.ambiguities(in: try #require(JSON(parsing: changed)["command"]))
+        #expect(found.contains("create has --scope twice"))
+    }
+
     @Test(
         "what is missing is named",
         arguments: [

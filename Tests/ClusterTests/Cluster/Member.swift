@@ -1,3 +1,4 @@
+import HTTP
 import JOSE
 
 /// One member as a test talks to it: where it listens and where its files are. Whether it runs is `TestCluster`'s matter.
@@ -13,15 +14,18 @@ struct Member: Sendable, Equatable {
     var log: String { "\(directory)/\(name).log" }
 }
 
-// MARK: - HTTP, through curl
+// MARK: - HTTP; through curl where `options`, which are curl's, name more than header fields
 
 extension Member {
     /// Over TLS, as any client would. Whom curl trusts is another test's matter (`MintVerifyRevokeTests`).
     func call(
         _ method: String, _ path: String, _ body: JSON? = nil, token: String? = nil, options: [String] = []
     ) async throws -> Answer {
-        var arguments = ["--request", method, "--insecure"]
-        if let token { arguments += ["--header", "Authorization: Bearer \(token)"] }
+        let credential = token.map { ["--header", "Authorization: Bearer \($0)"] } ?? []
+        if let fields = OwnClient.fields(in: credential + options) {
+            return try await OwnClient.send(method, path, body, fields: fields, to: OwnClient.tls(port: port))
+        }
+        var arguments = ["--request", method, "--insecure"] + credential
         if body != nil { arguments += ["--header", "Content-Type: application/json", "--data-binary", "@-"] }
         arguments += options + ["https://\(address)\(path)"]
         return try await Self.curl(arguments, input: body?.encodedString)
@@ -29,6 +33,9 @@ extension Member {
 
     /// Over the Unix socket, as a local operator: admin without any token.
     func callLocally(_ method: String, _ path: String, _ body: JSON? = nil, options: [String] = []) async throws -> Answer {
+        if let fields = OwnClient.fields(in: options) {
+            return try await OwnClient.send(method, path, body, fields: fields, to: .unix(path: socket))
+        }
         var arguments = ["--request", method, "--unix-socket", socket]
         if body != nil { arguments += ["--header", "Content-Type: application/json", "--data-binary", "@-"] }
         return try await Self.curl(arguments + options + ["http://localhost\(path)"], input: body?.encodedString)

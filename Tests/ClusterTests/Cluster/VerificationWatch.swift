@@ -21,6 +21,7 @@ struct VerificationWatch {
             var refusals = first
             var isLast = false
             while !isLast, refusals.count < Self.refusalsMax {
+                try await betweenQuestions()
                 isLast = ending.isDue.load(ordering: .relaxed)
                 refusals += try await Self.refusals(of: token, on: members)
             }

@@ -1,6 +1,6 @@
 import JOSE
 
-/// What a member answered to one HTTP request, as curl saw it.
+/// What a member answered to one HTTP request.
 struct Answer: Sendable {
     /// 0 when there was no answer at all.
     let status: Int

@@ -15,7 +15,12 @@ func eventually<Found>(
     let deadline = ContinuousClock.now + limit
     while ContinuousClock.now < deadline {
         if let found = try await probe() { return found }
-        try await Task.sleep(for: .milliseconds(50))  // between two questions, each of which is a process, so as not to starve the one who is asked
+        try await betweenQuestions()
     }
     throw TestFailure("\(what): not within \(limit)")
+}
+
+/// For whoever asks again and again, so as not to starve the one who is asked.
+func betweenQuestions() async throws {
+    try await Task.sleep(for: .milliseconds(30))
 }

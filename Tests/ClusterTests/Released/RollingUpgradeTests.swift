@@ -14,37 +14,64 @@ extension ClusterTests {
         )
         func upgrade() async throws {
             try await withReleasedCluster { cluster in
-                let members = cluster.members
-                for member in members { try await cluster.launch(member, binary: cluster.program) }
-                for member in members { try await cluster.awaitReady(member) }
-                // A busy machine may be late, and that is another test's matter.
-                let patient = try await members[0].callLocally(
-                    "PATCH", "/1.0/cluster/settings", ["max_staleness_milliseconds": 600_000])
-                #expect(patient.status == 200, "\(patient.summary)")
-                let good = ["good", "admin", "node", "custom", "alg.ES384", "alg.EdDSA", "alg.PS256", "alg.RS256"].map {
-                    cluster.token("tokens.\($0)")
-                }
-                let load = UpgradeLoad(members: members, good: good)
-                let running = Task { try await load.run() }
-                do {
-                    try await upgrade(cluster, under: load)
-                } catch {
-                    await load.end()
-                    throw error
-                }
-                await load.end()
-                try await running.value
-                #expect(await load.complaints == [])
-                #expect(await load.questions > 0)
-                try await expectAll(of: load, on: members)
+                try await underLoad(cluster) { try await upgrade(cluster, under: $0) }
 
                 // What is in the log now must be understood.
-                try await cluster.end(members[0])
+                let member = cluster.members[0]
+                try await cluster.end(member)
                 let refused = try await cluster.run(
-                    members[0].serveArguments(cluster.keystoreArguments + ["--exit-after-init"]),
-                    binary: cluster.program)
+                    member.serveArguments(cluster.keystoreArguments + ["--exit-after-init"]), binary: cluster.program)
                 #expect(refused.exitCode == 1 && refused.errorOutput.contains("newer"), "\(refused.transcript)")
             }
+        }
+
+        @Test("both programs serve one cluster for a minute, each leading for half of it; then all are today's")
+        func aMinute() async throws {
+            try await withReleasedCluster { cluster in
+                let members = cluster.members
+                try await underLoad(cluster) { load in
+                    for (replaced, leader) in [(members[0], members[0]), (members[1], members[2])] {
+                        try await replace(replaced, by: Binary.path, in: cluster, under: load)
+                        try await lead(leader, of: cluster)
+                        let (end, before) = (ContinuousClock.now + .seconds(30), await load.revoked.count)
+                        _ = try await eventually("half a minute of changes") {
+                            await load.revoked.count > before && ContinuousClock.now > end ? true : nil
+                        }
+                    }
+                    try await replace(members[2], by: Binary.path, in: cluster, under: load)
+                    _ = try await eventually("the level is raised") {
+                        try await level(accordingTo: members[0]) > 1 ? true : nil
+                    }
+                    print("\(await load.questions) verifications, \(await load.revoked.count) revocations")
+                }
+            }
+        }
+
+        /// Starts the released program on all members. Nobody may have been refused by the end of `body`, and nothing lost.
+        private func underLoad(_ cluster: ReleasedCluster, _ body: (UpgradeLoad) async throws -> Void) async throws {
+            let members = cluster.members
+            for member in members { try await cluster.launch(member, binary: cluster.program) }
+            for member in members { try await cluster.awaitReady(member) }
+            // A busy machine may be late, and that is another test's matter.
+            let patient = try await members[0].callLocally(
+                "PATCH", "/1.0/cluster/settings", ["max_staleness_milliseconds": 600_000])
+            #expect(patient.status == 200, "\(patient.summary)")
+            let good = ["good", "admin", "node", "custom", "alg.ES384", "alg.EdDSA", "alg.PS256", "alg.RS256"].map {
+                cluster.token("tokens.\($0)")
+            }
+            let load = UpgradeLoad(members: members, good: good)
+            let running = Task { try await load.run() }
+            do {
+                try await body(load)
+            } catch {
+                await load.end()
+                throw error
+            }
+            await load.end()
+            try await running.value
+            #expect(await load.complaints == [])
+            #expect(await load.questions > 0)
+            try await expectAll(of: load, on: members)
         }
 
         private func upgrade(_ cluster: ReleasedCluster, under load: UpgradeLoad) async throws {

@@ -1,0 +1,102 @@
+# shellcheck shell=bash
+# How cluster/test runs its parts, some beside each other, and counts what came of them. Sourced, never run.
+
+scratch="$(mktemp -d)"
+# A line for each part that has ended: tests passed, tests failed, seconds, name. Parts that run at once all add to it.
+results="$scratch/results"
+# A line for each test that failed, with the first thing that it found wrong.
+broken_tests="$scratch/broken"
+: >"$results"
+: >"$broken_tests"
+declare -A lanes=()
+
+end_lanes() {
+    local lane
+    for lane in "${lanes[@]}"; do kill -TERM -- "-$lane" 2>/dev/null || true; done
+    rm -rf "$scratch"
+}
+trap end_lanes EXIT
+
+skipped() { say "SKIPPED: $*"; }
+
+record() { # passed failed since name
+    printf '%s %s %s %s\n' "$1" "$2" "$((SECONDS - $3))" "$4" >>"$results"
+}
+
+# What later parts need: its failure ends them all.
+prepare() { # name command...
+    local since=$SECONDS
+    step "$1"
+    "${@:2}"
+    record 0 0 "$since" "$1"
+}
+
+check() { # name command...
+    local since=$SECONDS
+    step "$1"
+    say "\$ ${*:2}"
+    if "${@:2}"; then record 1 0 "$since" "$1"; else record 0 1 "$since" "$1"; fi
+}
+
+# Most tests wait most of the time, for an election or a bound to pass, and others can compute meanwhile. A lane is a
+# group of processes of its own; what it prints is shown when it is awaited.
+beside() { # function
+    set -m
+    "$1" </dev/null >"$scratch/$1" 2>&1 &
+    set +m
+    lanes[$1]=$!
+}
+
+await_lanes() { # function...
+    local name status
+    for name in "$@"; do
+        status=0
+        wait "${lanes[$name]}" || status=$?
+        unset "lanes[$name]"
+        cat "$scratch/$name"
+        [ "$status" = 0 ] || record 0 1 "$SECONDS" "$name broke off with status $status"
+    done
+}
+
+# One run of the test program, started without `swift test`, which locks the folder of the build. Swift Testing closes with
+#   Test run with 12 tests in 3 suites passed after 1.2 seconds.
+# and names each test that failed in a line of its own; a run without that closing line has crashed.
+swift_tests() { # name program tests-at-once swift-test-option...
+    local name="$1" program="$2" width="$3" since=$SECONDS status=0 output ran broken left_out
+    shift 3
+    output="$(mktemp -p "$scratch")"
+    step "$name"
+    say "\$ swift test $*"
+    # It takes a pipe for a terminal.
+    "$program" --testing-library swift-testing --experimental-maximum-parallelization-width "$width" "$@" 2>&1 |
+        sed --unbuffered 's/\x1b\[[0-9;]*m//g' | tee "$output" || status=$?
+    ran="$(sed -n -E 's/.*Test run with ([0-9]+) tests?( in [0-9]+ suites?)? (passed|failed) after.*/\1/p' "$output" | tail -n 1)"
+    broken="$(grep -a '^✘ Test .* failed after ' "$output" | grep -a -c -v '^✘ Test run with ' || true)"
+    left_out="$(grep -a -c '^➜ Test .* skipped' "$output" || true)" # the closing line counts these too
+    if [ -z "$ran" ]; then
+        say "The test program ended (status $status) before it could say how its tests went."
+        ran=$((broken + left_out + 1)) broken=$((broken + 1))
+    elif [ "$ran" = 0 ] || { [ "$status" != 0 ] && [ "$broken" = 0 ]; }; then
+        say "The test program ended with status $status after $ran tests, of which none failed."
+        ran=$((ran + 1)) broken=1
+    fi
+    sed -n 's/^➜ \(Test .* skipped\)/SKIPPED: \1/p' "$output"
+    sed -n -E 's/^✘ Test (.*) recorded an issue.* at ([^ ]+: .*)/  \1: \2/p' "$output" | awk -F'": ' '!seen[$1]++' | cut -c 1-400 >>"$broken_tests"
+    record "$((ran - broken - left_out))" "$broken" "$since" "$name"
+}
+
+# Whoever sees only the end of the output learns there what to look for. Answers 1 when anything failed.
+summarise() {
+    local good bad seconds name passed=0 failed=0 failures=''
+    step "Summary"
+    while read -r good bad seconds name; do
+        printf '%3d min %2d s  %s\n' $((seconds / 60)) $((seconds % 60)) "$name"
+        passed=$((passed + good)) failed=$((failed + bad))
+        [ "$bad" = 0 ] || failures+="FAILED: $name: $bad"$'\n'
+    done <"$results"
+    printf '%s' "$failures"
+    head -n 40 "$broken_tests"
+    say "Duration: $((SECONDS / 60)) min $((SECONDS % 60)) s; some parts ran beside each other"
+    say "$passed passed, $failed failed"
+    [ "$failed" = 0 ]
+}
