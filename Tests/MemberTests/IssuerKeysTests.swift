@@ -75,6 +75,21 @@ struct IssuerKeysTests {
         #expect(schedule.begin(now: after(5)) == [], "what was under way before is not what is now")
     }
 
+    @Test("an issuer is not asked again because its answer was slow to get into the log")
+    func answeredLate() {
+        var schedule = IssuerKeySchedule()
+        var record = issuer("a", fetched: 0, asked: 7)
+        schedule.follow([record], time: Self.time, now: start)
+        #expect(schedule.begin(now: start) == ["a"])
+        schedule.ended(record, succeeded: true, now: after(1), chance: 0)
+        schedule.follow([record], time: Self.time, now: after(2))
+        #expect(schedule.begin(now: after(2)) == ["a"], "the answer may be lost")
+        schedule.putOff("a")
+        record.fetch.answered = record.fetch.asked
+        schedule.follow([record], time: Self.time, now: after(3))
+        #expect(schedule.begin(now: after(3)) == [])
+    }
+
     @Test("no more than a few are asked at a time")
     func bound() {
         var schedule = IssuerKeySchedule()

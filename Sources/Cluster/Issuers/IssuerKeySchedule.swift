@@ -10,6 +10,8 @@ struct IssuerKeySchedule {
         /// Another one by now is due by itself.
         let sourceVersion: LogIndex
         var dueAt: MonotonicInstant
+        /// Who waits for a key that nobody knows yet waits for no interval.
+        var isAsked = false
         var isUnderWay = false
         /// In a row.
         var failures = 0
@@ -34,8 +36,7 @@ struct IssuerKeySchedule {
                     sourceVersion: issuer.sourceVersion,
                     dueAt: now + .seconds(min(max(issuer.refreshSeconds - age, 0), issuer.refreshSeconds)))
             }
-            // Who waits for a key that nobody knows yet waits for no interval.
-            if issuer.fetch.isAsked, let due = entry?.dueAt, due > now { entry?.dueAt = now }
+            entry?.isAsked = issuer.fetch.isAsked
             entries[issuer.name] = entry
         }
     }
@@ -43,7 +44,7 @@ struct IssuerKeySchedule {
     /// The issuers that are asked now, the longest due first.
     mutating func begin(now: MonotonicInstant) -> [String] {
         let room = Self.concurrentMax - entries.values.count(where: \.isUnderWay)
-        let due = entries.filter { !$0.value.isUnderWay && $0.value.dueAt <= now }
+        let due = entries.filter { !$0.value.isUnderWay && ($0.value.isAsked || $0.value.dueAt <= now) }
             .sorted { ($0.value.dueAt, $0.key) < ($1.value.dueAt, $1.key) }.prefix(max(0, room)).map(\.key)
         for issuer in due { entries[issuer]?.isUnderWay = true }
         return due

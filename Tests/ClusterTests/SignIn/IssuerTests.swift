@@ -230,7 +230,8 @@ extension ClusterTests {
                 let began = ContinuousClock.now
                 let flood = try await Command.run(Python.program, ["-c", Self.flood, "\(member.port)"], input: token)
                 #expect(flood.line == #"{"good 200": 100, "bad 401": 9900}"#, "\(flood.transcript)")
-                let periods = Int64((ContinuousClock.now - began) / .seconds(30)) + 1
+                // The cluster counts whole seconds.
+                let periods = Int64((ContinuousClock.now - began + .seconds(1)) / .seconds(30)) + 1
                 let asked = try await eventually("the issuer was asked") {
                     try await issuer.count > before ? try await issuer.count - before : nil
                 }
