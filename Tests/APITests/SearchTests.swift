@@ -70,7 +70,8 @@ struct SearchTests {
     func auditBackwards() async throws {
         try await ServedMember.with { served async throws in
             for number in 0..<9 {
-                _ = try await served.mint(number % 3 == 0 ? "bob" : "alice", ["read"], ["name": .string("n\(number)")])
+                _ = try await served.mint(
+                    number % 3 == 0 ? "bob@corp" : "alice", ["read"], ["name": .string("n\(number)")])
             }
             let all = try await served.operate("GET", "/1.0/audit?limit=1000")["entries"]?.arrayValue ?? []
             func backwards(_ query: String) async throws -> [JSON] {
@@ -88,7 +89,8 @@ struct SearchTests {
             #expect(
                 try await backwards("limit=4").drop { $0["index"] != newest }.map { $0["index"] }
                     == all.reversed().map { $0["index"] })
-            let ofBob = try await backwards("limit=2&about=BOB")
+            // Three letters alone stand in a random id now and then.
+            let ofBob = try await backwards("limit=2&about=BOB%40")
             #expect(ofBob.compactMap { $0["summary"]?["name"]?.stringValue } == ["n6", "n3", "n0"])
             #expect(try await served.send("GET", "/1.0/audit?before=3&after=2", over: ServedMember.root).status == 400)
         }

@@ -41,12 +41,14 @@ extension Member {
     /// A revocation reaches to the end of the second in which it was made, or the next one. Whoever asks for a token right
     /// after it gets one that is good, a moment later; beyond this he is told.
     private static let revocationWaitSecondsMax: Int64 = 2
+    /// The cluster's time runs up to a tenth slower while it is corrected, so each wait may leave a tenth.
+    static let revocationWaitsMax = 4
 
     /// Makes what carries a date, with a view that is current and the time.
     func afterRevocation<Made: Sendable>(
         _ make: (MemberView, Int64) throws(MintError) -> Made
     ) async throws(MintFailure) -> Made {
-        var hasWaited = false
+        var waits = 0
         while true {
             let view = self.view
             guard freshness(of: view).isFresh else { throw staleMintFailure }
@@ -54,10 +56,10 @@ extension Member {
             do throws(MintError) {
                 return try make(view, now)
             } catch {
-                guard case .dead(_, let end?) = error, !hasWaited, (0..<Self.revocationWaitSecondsMax).contains(end - now) else { throw .request(error) }
-                hasWaited = true
+                guard case .dead(_, let end?) = error, waits < Self.revocationWaitsMax, (0..<Self.revocationWaitSecondsMax).contains(end - now) else { throw .request(error) }
+                waits += 1
                 let left = (end + 1) * 1_000 - (time.milliseconds() ?? now * 1_000)
-                _ = await node.outcome { (node: isolated Node) async throws(Never) in await node.pause(for: .milliseconds(left)) }
+                _ = await node.outcome { (node: isolated Node) async throws(Never) in await node.pause(for: .milliseconds(left + 1)) }
             }
         }
     }
