@@ -81,7 +81,7 @@ swift_tests() { # name program tests-at-once swift-test-option...
         ran=$((ran + 1)) broken=1
     fi
     sed -n 's/^➜ \(Test .* skipped\)/SKIPPED: \1/p' "$output"
-    sed -n -E 's/^✘ Test (.*) recorded an issue.* at ([^ ]+: .*)/  \1: \2/p' "$output" | awk -F'": ' '!seen[$1]++' | cut -c 1-400 >>"$broken_tests"
+    sed -n -E 's/^✘ (Test|Suite) (.*) recorded an issue.* at ([^ ]+: .*)/  \2: \3/p' "$output" | awk -F'": ' '!seen[$1]++' | cut -c 1-400 >>"$broken_tests"
     record "$((ran - broken - left_out))" "$broken" "$since" "$name"
 }
 
