@@ -85,7 +85,10 @@ async function take(ask, isNew) {
   const given = await signingIn;
   token = given.token;
   if (!token) {
-    Object.assign(session, { user: null, refusal: new Refusal(401, given.refused ? 'You are signed out: what you signed in with is no longer good.' : 'Sign in', null, given) });
+    // The browser drops a cookie that has ended, so only the page knows that there was one.
+    const hasEnded = Boolean(given.refused || session.endsAt);
+    const words = hasEnded ? 'You are signed out: what you signed in with is no longer good.' : 'Sign in';
+    Object.assign(session, { user: null, refusal: new Refusal(401, words, null, { ...given, hasEnded }) });
     changed();
     throw session.refusal;
   }

@@ -27,7 +27,7 @@ export default async view => {
   });
   const providers = view.refusal?.details?.providers ?? [];
   return [
-    h('h1', 'Sign in'), view.refusal?.details?.refused && h('p', view.refusal.message),
+    h('h1', 'Sign in'), view.refusal?.details?.hasEnded && h('p', view.refusal.message),
     known && h('form.enter', { onsubmit: enter('') }, h('button.primary', `Continue as ${known.name}, ${known.scopes.includes('admin') ? 'administrator' : list(known.scopes)}`), h('p.small.muted', 'By the certificate that your browser has.')),
     providers.length > 0 && h('section.enter', h('div.actions', providers.map((name, i) => h(known || i ? 'button' : 'button.primary', { onclick: leave(name) }, `Continue with ${name}`)))),
     h('form.enter', { onsubmit: enter() },
