@@ -3,6 +3,8 @@ package struct JSONObject: Equatable, Sendable {
     package struct Member: Equatable, Sendable {
         package let name: String
         package var value: JSON
+
+        package init(name: String, value: JSON) { (self.name, self.value) = (name, value) }
     }
 
     package private(set) var members: [Member]
@@ -21,8 +23,8 @@ package struct JSONObject: Equatable, Sendable {
         }
     }
 
-    /// For the parser, which has already refused names given twice.
-    init(uniqueMembers: [Member]) {
+    /// For the parser, which has already refused names given twice, and for records, whose fields it reads back in their test.
+    package init(uniqueMembers: [Member]) {
         members = uniqueMembers
     }
 

@@ -71,8 +71,15 @@ package struct TrustState: Sendable, Equatable {
 
     package var settings: ClusterSettings { cluster?.settings ?? ClusterSettings() }
 
-    /// The answer a request got, while it is remembered.
-    package func outcome(of requestID: RequestID) -> CommandOutcome? { requests[requestID]?.outcome }
+    /// The answer that the command at `index` got, while it is remembered.
+    package func outcome(of command: Command, at index: LogIndex) -> CommandOutcome? { requests.record(of: command, at: index)?.outcome }
+
+    /// To be kept in views. Nothing can be applied to it.
+    package var forReaders: TrustState {
+        var state = self
+        state.requests = requests.forReaders
+        return state
+    }
 
     /// The members that have the data key, by id.
     package var keyHolders: [MemberRecord] { members.values.filter { !$0.isVerifier }.sorted { $0.id < $1.id } }

@@ -50,12 +50,29 @@ struct RequestWindowTests {
         var log = Log.founded()
         let request = log.nextRequest()
         log.apply(revocation, request: request)
-        #expect(log.state.outcome(of: request) != nil)
+        #expect(log.state.answer(to: request, kind: revocation.kind) != nil)
         // The entry that answered has index 2; others between are of no interest.
         log.index = 2 + window - 2 + beyond
         log.apply(RemoveJoinToken(id: "x"))
-        #expect((log.state.outcome(of: request) != nil) == (beyond == 0))
+        #expect((log.state.answer(to: request, kind: revocation.kind) != nil) == (beyond == 0))
         #expect(try log.reloaded() == log.state)
+    }
+
+    @Test("a reader finds the answer to a command, also to one that repeats an earlier entry, and none to another")
+    func forReaders() {
+        var log = Log.founded()
+        let request = log.nextRequest()
+        let first = log.apply(revocation, request: request)
+        for _ in 0..<40 { log.apply(RemoveJoinToken(id: "x")) }
+        log.apply(revocation, request: request, proposedAfter: 1)
+        func outcome(_ request: RequestID, at index: UInt64) -> CommandOutcome? {
+            let actor = TrustStore.Actor(id: "a", method: "unix", address: nil)
+            let proposal = TrustStore.Proposal(requestID: request, proposedAfter: LogIndex(1), actor: actor, change: revocation)
+            return log.state.forReaders.outcome(of: Command(proposal, stampedAtMilliseconds: 0), at: LogIndex(index))
+        }
+        #expect(outcome(request, at: 2) == first.outcome)
+        #expect(outcome(request, at: 43) == first.outcome)
+        #expect(outcome(RequestID(high: 99, low: 99), at: 43) == nil)
     }
 
     @Test("a proposal as old as the window is carried out, one entry older is refused")

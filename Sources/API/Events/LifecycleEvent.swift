@@ -39,7 +39,7 @@ enum LifecycleEvent {
         guard record.entry.kind == .command, let command = try? Command(decoding: record.entry.payload) else {
             return nil
         }
-        let outcome = record.outcome ?? state.outcome(of: command.requestID)
+        let outcome = record.outcome ?? state.outcome(of: command, at: record.entry.index)
         return event(record.entry.index, command, outcome, location: location)
     }
 

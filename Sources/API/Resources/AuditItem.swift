@@ -75,7 +75,7 @@ struct AuditItem {
 
     private func outcome(_ state: TrustState) -> (name: String, code: String?)? {
         guard let command else { return nil }
-        switch record.outcome ?? state.outcome(of: command.requestID) {
+        switch record.outcome ?? state.outcome(of: command, at: record.entry.index) {
         case nil: return nil
         case .refused(let refusal): return ("refused", refusal.code.rawValue)
         // Asked for again later on: the answer was that of the first time.

@@ -89,7 +89,7 @@ extension Node {
         if batch.touched.contains(.issuers) { keys.follow(issuersIn: state) }
         let hasNewLevel = state.featureLevel != box.view.state.featureLevel
         let proven = FreshnessPoint(continuing: box.view.proven.instant)
-        box.replace(MemberView(tokens: TokenView(state: state, keys: keys), index: last, proven: proven))
+        box.replace(MemberView(tokens: TokenView(state: state.forReaders, keys: keys), index: last, proven: proven))
         appliedTimes.applied(last, by: identity.id, at: .now(), time: clock.now(at: .now()))
         appliedTimes.stamped(last, state.appliedAtMilliseconds)
         if !batch.distrusted.isEmpty { onDistrust?(batch.distrusted) }

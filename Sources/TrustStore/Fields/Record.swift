@@ -34,7 +34,7 @@ extension Record {
     var json: JSON {
         var (record, writer) = (self, RecordWriter())
         record.fields(&writer)
-        return .object(JSONObject(writer.members))
+        return .object(JSONObject(uniqueMembers: writer.members))
     }
 
     mutating func visitInside(_ visit: inout some FieldVisitor) {
@@ -84,7 +84,7 @@ struct FieldReader: FieldVisitor {
 struct RecordWriter: FieldVisitor {
     private static let usualCount = 8
 
-    private(set) var members: [(String, JSON)] = []
+    private(set) var members: [JSONObject.Member] = []
 
     init() { members.reserveCapacity(Self.usualCount) }
 
@@ -94,7 +94,7 @@ struct RecordWriter: FieldVisitor {
     }
 
     mutating func put(_ name: String, _ value: some FieldValue) {
-        if let stored = value.stored { members.append((name, stored)) }
+        if let stored = value.stored { members.append(JSONObject.Member(name: name, value: stored)) }
     }
 }
 

@@ -89,7 +89,7 @@ extension AppliedChange {
         var (change, summary) = (self, FieldSummary())
         change.fields(&summary)
         summarize(to: &summary.writer)
-        return JSONObject(summary.writer.members)
+        return JSONObject(summary.writer.members.map { ($0.name, $0.value) })
     }
 
     func isEqual(_ other: any Change) -> Bool { other as? Self == self }

@@ -11,7 +11,7 @@ enum CommandEnvelope {
         writer.put("proposed_after", proposal.proposedAfter)
         writer.put("actor", proposal.actor)
         writer.put("body", proposal.change.applied)
-        return JSON.object(JSONObject(writer.members)).encoded()
+        return JSON.object(JSONObject(uniqueMembers: writer.members)).encoded()
     }
 
     /// The version is judged before anything else is looked at: a later version may mean something

@@ -11,9 +11,30 @@ struct RequestWindow: Sendable, Equatable {
     /// Each in the order of the log, and none empty.
     private var pages: TreeDictionary<UInt64, [RequestRecord]> = .init()
 
-    var count: Int { indexes.count }
+    private var isForReaders = false
+
+    var count: Int { pages.values.reduce(0) { $0 + $1.count } }
+
+    /// Without the ids, which lie all over their tree: shared with a reader, each entry would copy two paths through it.
+    var forReaders: RequestWindow {
+        var window = self
+        (window.indexes, window.isForReaders) = (.init(), true)
+        return window
+    }
+
+    /// The answer to the command at `index`: its own, or that of the entry since its proposal which it repeats.
+    func record(of command: Command, at index: LogIndex) -> RequestRecord? {
+        let oldest = index.rawValue - min(index.rawValue, StateLimits.requestWindowEntries)
+        let newest = index.rawValue / Self.entriesPerPage
+        let first = max(command.proposedAfter.rawValue, oldest) / Self.entriesPerPage
+        for number in (min(first, newest)...newest).reversed() {
+            if let record = pages[number]?.first(where: { $0.requestID == command.requestID }) { return record }
+        }
+        return nil
+    }
 
     subscript(requestID: RequestID) -> RequestRecord? {
+        precondition(!isForReaders, "a state for readers would take a repeated request for a new one")
         guard let index = indexes[requestID] else { return nil }
         return pages[index.rawValue / Self.entriesPerPage]?.first { $0.index == index }
     }

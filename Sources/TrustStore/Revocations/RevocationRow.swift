@@ -47,10 +47,13 @@ struct RevocationRow {
     }
 
     /// Moves behind `literal` if it stands there.
+    @inline(__always)
     private static func skip(_ literal: StaticString, _ row: Span<UInt8>, _ at: inout Int) -> Bool {
         let count = literal.utf8CodeUnitCount
         guard at + count <= row.count else { return false }
-        for place in 0..<count where unsafe row[at + place] != literal.utf8Start[place] { return false }
+        var difference: UInt8 = 0
+        for place in 0..<count { difference |= unsafe row[at + place] ^ literal.utf8Start[place] }
+        guard difference == 0 else { return false }
         at += count
         return true
     }
