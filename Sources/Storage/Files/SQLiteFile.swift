@@ -118,6 +118,21 @@ final class SQLiteFile {
         }
     }
 
+    /// As `write`, with statements that are compiled once: that takes as long as storing an entry. `work` must end at the first
+    /// error, since SQLite may have ended the transaction with it.
+    func writeOften(_ work: (Database) throws -> Void) throws(StorageError) {
+        try run { db in
+            try db.cachedStatement(sql: "BEGIN IMMEDIATE").execute()
+            do {
+                try work(db)
+                try db.cachedStatement(sql: "COMMIT").execute()
+            } catch {
+                try? db.rollback()
+                throw error
+            }
+        }
+    }
+
     /// Moves what the WAL holds into the file proper.
     func checkpoint() throws(StorageError) {
         try run { db in

@@ -201,7 +201,7 @@ package final class LogStore {
         let path = file.path
         var newBase = base
         let cuts = Self.laterCuts(operations)
-        try file.write { db in
+        try file.writeOften { db in
             for (operation, cut) in zip(operations, cuts) {
                 if let snapshot = operation.install {
                     guard let point = installing, point.position == snapshot.position else {
