@@ -96,7 +96,7 @@ revoke_for_a_while() { # role clients
     local name report warm_up
     warm_up="$(warm_up_seconds "$2")"
     name="$(cluster_status "[.members[] | select(.leader == $([ "$1" = leader ] && echo true || echo false) and .role == \"voter\")][0].name")"
-    report="$(SEED="$1$2$RANDOM" WARM_UP="$warm_up" wrk --threads 1 --connections "$2" --duration "$((warm_up + seconds))s" --timeout 10s --latency --script Benchmarks/revoke.lua \
+    report="$(SEED="$(openssl rand -hex 6)" WARM_UP="$warm_up" wrk --threads 1 --connections "$2" --duration "$((warm_up + seconds))s" --timeout 10s --latency --script Benchmarks/revoke.lua \
         -H "Authorization: Bearer $(cat "$work/m1.token")" -H 'Content-Type: application/json' "https://127.0.0.1:$(bench_member_port "${name#m}")/1.0/revocations")"
     if grep -q -E 'Non-2xx|Socket errors' <<<"$report"; then
         say "$report" >&2

@@ -8,7 +8,8 @@ local function now()
   return tonumber(time[0]) + tonumber(time[1]) / 1e9
 end
 
-local seed, warm_up = os.getenv("SEED"), tonumber(os.getenv("WARM_UP"))
+-- Ids have 22 digits, as the cluster makes them.
+local seed, warm_up = string.sub(string.rep("0", 11) .. os.getenv("SEED"), -11), tonumber(os.getenv("WARM_UP"))
 local count, from, only = 0, now() + warm_up, nil
 counted = 0
 
@@ -18,7 +19,7 @@ function setup(thread) only = thread end
 function request()
   count = count + 1
   if now() >= from then counted = counted + 1 end
-  return wrk.format("POST", nil, nil, string.format('{"token_id":"%s-0-%d"}', seed, count))
+  return wrk.format("POST", nil, nil, string.format('{"token_id":"%s%010dA"}', seed, count))
 end
 
 function done(summary) io.write(string.format("Warm/sec: %.0f\n", only:get("counted") / (summary.duration / 1e6 - warm_up))) end
