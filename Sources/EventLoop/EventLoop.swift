@@ -86,6 +86,16 @@ internal import Synchronization
         add(.closure(work))
     }
 
+    /// As `execute`, in the same order, for work that nobody waits for: the loop sleeps on until it has other work, or until
+    /// `wakeForWaitingWork`. Waking a thread costs more than most work does.
+    package func executeWhenAwake(_ work: @escaping @Sendable () -> Void) {
+        inbox.addQuietly(.closure(work))
+    }
+
+    package func wakeForWaitingWork() {
+        if inbox.takeWakeUp(), !isCurrent { _ = eventfd_write(bell, 1) }
+    }
+
     func add(_ work: sending LoopInbox.Work) -> Bool {
         switch inbox.add(work) {
         case .dropped: return false

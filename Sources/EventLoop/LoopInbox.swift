@@ -39,6 +39,20 @@ final class LoopInbox: Sendable {
         }
     }
 
+    /// Wakes nobody: it goes with the next that does.
+    func addQuietly(_ work: sending Work) {
+        state.withLock { if $0.isOpen { $0.waiting.append(work) } }
+    }
+
+    /// True when something waits of which the loop has not been told; the caller tells it.
+    func takeWakeUp() -> Bool {
+        state.withLock { state in
+            guard !state.waiting.isEmpty, !state.wakePending else { return false }
+            state.wakePending = true
+            return true
+        }
+    }
+
     /// Moves what waits into `batch`, which must be empty; its storage is reused for the next ones.
     func take(into batch: inout [Work]) {
         assert(batch.isEmpty)

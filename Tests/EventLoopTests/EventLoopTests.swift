@@ -18,6 +18,27 @@ struct EventLoopTests {
         }
     }
 
+    @Test("runs work that woke nobody before the next that does, or when it is woken for it")
+    func workThatWaits() async throws {
+        let loop = try EventLoop(name: "sleeper")
+        defer { loop.shutdown() }
+        let seen = Mutex<[Int]>([])
+        await withCheckedContinuation { done in
+            loop.executeWhenAwake { seen.withLock { $0.append(1) } }
+            loop.execute {
+                seen.withLock { $0.append(2) }
+                done.resume()
+            }
+        }
+        #expect(seen.withLock { $0 } == [1, 2])
+        for _ in 0..<1_000 {
+            await withCheckedContinuation { done in
+                loop.executeWhenAwake { done.resume() }
+                loop.wakeForWaitingWork()
+            }
+        }
+    }
+
     @Test("never runs work inside execute, not even on its own thread")
     func notInline() async throws {
         try await onLoop { loop in

@@ -88,9 +88,12 @@ final class StorageThread: Sendable {
         }
     }
 
+    /// The state's file may lag, so this goes with whatever is asked next, or with `handOverRecords`.
     func record(_ changes: [StateChange], through point: AppliedPoint) {
-        onWorker { $0.record(changes, through: point) }
+        loop.executeWhenAwake { [self] in worker.withLock { $0 }?.value.record(changes, through: point) }
     }
+
+    func handOverRecords() { loop.wakeForWaitingWork() }
 
     func perform(_ work: SnapshotWork) {
         guard let snapshots = snapshots.withLock({ $0 }) else { return }

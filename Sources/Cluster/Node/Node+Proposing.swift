@@ -105,10 +105,16 @@ extension Node {
         if let new = proposal.change as? SetTime { stamps.proposed(new, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
-        if offer.isFirst {
-            loop.execute { [weak self] in self?.assumeIsolated { $0.proposeBatch() } }
-        }
+        guard offer.isFirst else { return }
+        let propose: @Sendable () -> Void = { [weak self] in self?.assumeIsolated { $0.proposeBatch() } }
+        if isWriteUnderWay { gathering?.schedule(after: Self.gatheringMax, propose) } else { loop.execute(propose) }
     }
+
+    /// What comes while the leader's disk is at work waits for it, as it would there, and leaves as one batch: syncs, messages
+    /// and views cost the same for one change as for many. No longer than this, since the others can commit without that disk.
+    private static let gatheringMax: Duration = .milliseconds(10)
+
+    var isWriteUnderWay: Bool { core.isLeader && core.durableIndex < core.lastIndex }
 
     /// The times of all members are looked through only for a change that goes by them.
     private func dated(_ proposal: TrustStore.Proposal) -> TrustStore.Proposal? {
@@ -116,7 +122,8 @@ extension Node {
         return clock.latestIssueSeconds(at: .now()).map(proposal.revoking)
     }
 
-    private func proposeBatch() {
+    func proposeBatch() {
+        gathering?.cancel()
         let batch = offers.takeBatch()
         guard run == .running, !batch.isEmpty else { return }
         step(.proposeBatch(batch))

@@ -44,6 +44,9 @@ actor Node {
 
     var pending: [RequestID: PendingProposal] = [:]
     var offers = OfferTable()
+    /// Ends the wait of a batch for the one before.
+    var gathering: LoopTimer?
+    private var heartbeatAnswers = HeartbeatAnswers()
     var importPace = ImportPace()
     var indexWaiters = IndexWaiters()
     var reads = ReadTable()
@@ -152,6 +155,7 @@ actor Node {
             self.assumeIsolated { $0.received(event) }
         }
         ticker = LoopTimer(on: loop)
+        gathering = LoopTimer(on: loop)
         beginTicking()
         membershipChanged()
         publishServerIdentity()
@@ -169,7 +173,7 @@ actor Node {
         guard run != .stopped else { return }
         run = .stopped
         ticker?.cancel()
-        ticker = nil
+        (ticker, gathering) = (nil, nil)
         box.view.proven.clear()
         failWaiters(.stopping)
         for link in links.values { link.close() }
@@ -192,6 +196,7 @@ actor Node {
             flushLinks()
             progress?.ticked(now: now)
         }
+        storage.handOverRecords()
         distrustClocks(now: now)
         keepTime(now: now)
         if isReplica { beginTicking() }
@@ -293,12 +298,18 @@ actor Node {
         for operation in output.storage { storage.append(operation) }
         for load in output.loads { storage.load(load) }
         for work in output.snapshots { storage.perform(work) }
-        for message in output.messages { send(.raft(message), to: message.to) }
+        let isTold = !output.committed.isEmpty && votes(identity.id)
+        for message in output.messages where heartbeatAnswers.isNews(message, afterCommit: isTold) {
+            send(.raft(message), to: message.to)
+        }
         report(along: output.messages)
         for event in output.events { received(event) }
         for result in output.proposals { received(result) }
         for result in output.transfers { received(result) }
+        // Who waits for these is at another member, which need not wait until they are applied here.
+        if !output.committed.isEmpty, pending.isEmpty { flushLinks() }
         apply(output.committed)
+        if gathering?.isScheduled == true, !isWriteUnderWay { proposeBatch() }
         for read in output.reads { confirmed(read) }
         for id in output.failedReads { failedRead(id) }
     }

@@ -17,7 +17,7 @@ struct OfferTable {
 
     private var nextID: UInt64 = 1
     private var offers: [UInt64: Offer] = [:]
-    /// Collected until the end of the loop's turn, so that proposals that arrive together share one
+    /// Collected until the end of the loop's turn or of the write under way, so that proposals that arrive together share one
     /// append, one write and one message to each peer.
     private(set) var batch: [Raft.Proposal] = []
 
