@@ -22,7 +22,7 @@ let optimised: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])]
 /// Optimising takes six times as long as compiling, which only the layers earn back that go over bytes or run at every tick. The
 /// others would have their interface made apart, and so their macros expanded twice.
 let plain: [SwiftSetting] = isForTests ? optimised + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])] : []
-let computing: Set = ["Crypto", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Cluster"]
+let computing: Set = ["Notation", "Crypto", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Cluster"]
 
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
@@ -57,45 +57,46 @@ let package = Package(
         .systemLibrary(name: "CUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+        layer("Notation", []),
         layer("EventLoop", ["CUV"]),
-        layer("Crypto", ["COpenSSL", "CSodium"]),
+        layer("Crypto", ["COpenSSL", "CSodium", "Notation"]),
         layer("TLS", ["COpenSSL", "Crypto", "EventLoop"]),
-        layer("HTTP", ["EventLoop", "TLS", "Crypto", httpTypes]),
-        layer("JOSE", ["Crypto"]),
-        layer("Intake", ["JOSE", "Crypto"]),
+        layer("HTTP", ["EventLoop", "TLS", "Crypto", "Notation", httpTypes]),
+        layer("JOSE", ["Crypto", "Notation"]),
+        layer("Intake", ["JOSE", "Crypto", "Notation"]),
         .target(name: "Raft", swiftSettings: strict + optimised),
-        layer("TrustStore", ["JOSE", "Raft", collections], exclude: ["DESIGN.md"]),
-        layer("Tokens", ["TrustStore", "Intake", "JOSE", "Crypto", "Raft", collections]),
-        layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", grdb, sqlite], exclude: ["DESIGN.md"]),
-        layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", collections, httpTypes, logging]),
+        layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
+        layer("Tokens", ["TrustStore", "Intake", "JOSE", "Crypto", "Raft", "Notation", collections]),
+        layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", "Notation", grdb, sqlite], exclude: ["DESIGN.md"]),
+        layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
-        layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, collections]),
+        layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections]),
         .executableTarget(
             name: "credence",
-            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, arguments, yams],
+            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, arguments, yams],
             swiftSettings: strict + plain),
         tests("EventLoopTests", ["EventLoop"]),
-        tests("CryptoTests", ["Crypto", subprocess]),
+        tests("CryptoTests", ["Crypto", "Notation", subprocess]),
         tests("TLSTests", ["TLS", "Crypto", "EventLoop"]),
         tests("HTTPTests", ["HTTP", "TLS", "Crypto", "EventLoop", httpTypes]),
-        tests("JOSETests", ["JOSE", "Crypto"]),
-        tests("IntakeTests", ["Intake", "JOSE", "Crypto", subprocess]),
+        tests("JOSETests", ["JOSE", "Crypto", "Notation"]),
+        tests("IntakeTests", ["Intake", "JOSE", "Crypto", "Notation", subprocess]),
         .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + plain),
         .testTarget(
-            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", collections], exclude: ["Formats"], swiftSettings: strict + plain),
-        tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections, subprocess]),
-        tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto"]),
-        tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", collections, logging]),
-        tests("APITests", ["API", "Console", "credence", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", httpTypes, logging, collections, arguments]),
-        tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", httpTypes, subprocess]),
+            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"], swiftSettings: strict + plain),
+        tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", "Notation", collections, subprocess]),
+        tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto", "Notation"]),
+        tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation", collections, logging]),
+        tests("APITests", ["API", "Console", "credence", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections, arguments]),
+        tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", httpTypes, subprocess]),
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", "Notation", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
-            name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", collections], path: "Benchmarks/Verification",
+            name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", "Notation", collections], path: "Benchmarks/Verification",
             swiftSettings: strict + plain),
     ]
 )

@@ -1,5 +1,6 @@
 import HashTreeCollections
 import JOSE
+import Notation
 import Raft
 import TrustStore
 

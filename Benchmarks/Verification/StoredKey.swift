@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 
 /// A signing key of the store of which only the public half can be read.
 struct StoredKey {

@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 
 /// Signs tokens for a benchmark with the claims that minted ones have.
 struct TokenMaker {

@@ -1,5 +1,6 @@
 import Crypto
 import HashTreeCollections
+import Notation
 import TrustStore
 
 /// A new CA of the cluster, and the end of the former one (docs/operating/certificates.md).

@@ -1,6 +1,7 @@
 import HashTreeCollections
 import Crypto
 import JOSE
+import Notation
 import Raft
 import Storage
 import Synchronization

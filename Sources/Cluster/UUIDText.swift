@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 
 /// The form of a UUID (RFC 9562, version 5 in shape), which is what clients of Incus expect of an operation's id.
 enum UUIDText {

@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Notation
 
 /// An X.509 certificate as somebody sent it: well-formed, but not trusted for anything by being parsed.
 ///

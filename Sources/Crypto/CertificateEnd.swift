@@ -1,3 +1,5 @@
+import Notation
+
 /// When a certificate ends, read without decoding the rest: a list of a hundred thousand is sorted by it.
 package enum CertificateEnd {
     /// Unix seconds; nil for what has not the form of a certificate (RFC 5280 §4.1).
@@ -28,13 +30,7 @@ package enum CertificateEnd {
         guard (1...12).contains(rest[0]), (1...31).contains(rest[1]), rest[2] < 24, rest[3] < 60, rest[4] <= 60 else {
             return nil
         }
-        return ((days(year, rest[0], rest[1]) * 24 + rest[2]) * 60 + rest[3]) * 60 + rest[4]
-    }
-
-    /// Since 1970, in the calendar whose year begins in March, so that a leap day is the last one.
-    private static func days(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
-        let shifted = month > 2 ? year : year - 1
-        let ofYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-        return shifted * 365 + shifted / 4 - shifted / 100 + shifted / 400 + ofYear - 719_468
+        let days = CivilDate(year: year, month: rest[0], day: rest[1]).daysSince1970
+        return ((days * 24 + rest[2]) * 60 + rest[3]) * 60 + rest[4]
     }
 }

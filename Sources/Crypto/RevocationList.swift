@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Notation
 
 /// Why a revocation list is not taken. The texts name the rule and hold nothing of the list but object identifiers.
 package enum RevocationListError: Error, Equatable, Sendable {

@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 
 /// A file, or a text that was pasted, with certificates, keys or requests in it, before anybody knows which.
 enum EncodedFile {

@@ -1,5 +1,6 @@
 import Crypto
 package import JOSE
+import Notation
 
 /// A token as it was copied: with quotes or `Bearer ` around it, a full stop behind it, broken into lines by a terminal or a
 /// mail program, in the JSON that a server answered, or in a whole command line.

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 
 /// A time as people and programs write it: RFC 3339 with any offset, a day of UTC, `today`, `tomorrow`, Unix seconds, or how
 /// long from now.

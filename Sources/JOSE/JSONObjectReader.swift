@@ -1,3 +1,5 @@
+import Notation
+
 /// Reads the members of one JSON object by name and type, remembers which were read, and names the
 /// first one that is wrong. `finish` then refuses the members nobody asked for, so that a misspelt
 /// option is an error and not a default. A member that is null counts as absent.

@@ -1,4 +1,5 @@
 package import Crypto
+import Notation
 
 /// A public key as JSON (RFC 7517, RFC 7518 §6, RFC 8037), bound to the one algorithm it is used with.
 /// Private and symmetric keys have no JSON form here, so that none can be published by mistake.

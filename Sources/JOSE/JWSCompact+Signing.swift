@@ -1,3 +1,5 @@
+import Notation
+
 extension JWSCompact {
     /// Makes a token: `header.payload.signature`, the header's `alg` and `kid` taken from the key.
     package static func sign(

@@ -1,4 +1,5 @@
 package import Crypto
+import Notation
 
 /// A key that signs with its one algorithm. Its clear form leaves it only through `secret()`, to be sealed.
 package struct JWSSigningKey: Sendable {

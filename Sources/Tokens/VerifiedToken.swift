@@ -1,5 +1,6 @@
 internal import Crypto
 package import JOSE
+internal import Notation
 package import Raft
 internal import TrustStore
 

@@ -1,6 +1,7 @@
 import Crypto
 import EventLoop
 import JOSE
+import Notation
 import Testing
 
 @testable import API

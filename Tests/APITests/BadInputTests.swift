@@ -3,6 +3,7 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import Testing
 
 @testable import API

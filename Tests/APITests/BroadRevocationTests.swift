@@ -4,6 +4,7 @@ import EventLoop
 import HTTP
 import HashTreeCollections
 import JOSE
+import Notation
 import Testing
 import TrustStore
 

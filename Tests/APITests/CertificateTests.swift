@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HTTPTypes
 import JOSE
+import Notation
 import Testing
 
 @testable import API

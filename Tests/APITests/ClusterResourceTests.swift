@@ -1,6 +1,7 @@
 import Cluster
 import EventLoop
 import JOSE
+import Notation
 import Testing
 import Tokens
 import TrustStore

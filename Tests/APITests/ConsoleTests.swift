@@ -4,6 +4,7 @@ import Crypto
 import FoundationEssentials
 import HTTP
 import JOSE
+import Notation
 import Testing
 import TrustStore
 

@@ -5,6 +5,7 @@ import FoundationEssentials
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import TLS
 import Testing
 import Tokens

@@ -5,6 +5,7 @@ import FoundationEssentials
 import HTTP
 import JOSE
 import Logging
+import Notation
 import Raft
 import Testing
 

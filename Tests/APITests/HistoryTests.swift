@@ -1,5 +1,6 @@
 import Cluster
 import JOSE
+import Notation
 import Testing
 import Tokens
 

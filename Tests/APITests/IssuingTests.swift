@@ -4,6 +4,7 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import Raft
 import Testing
 import TrustStore

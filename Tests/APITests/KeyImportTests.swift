@@ -2,6 +2,7 @@ import Cluster
 import Crypto
 import HTTP
 import JOSE
+import Notation
 import Testing
 
 @testable import API

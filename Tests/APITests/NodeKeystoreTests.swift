@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 import Testing
 
 @testable import credence

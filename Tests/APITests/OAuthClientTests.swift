@@ -2,6 +2,7 @@ import Cluster
 import Crypto
 import EventLoop
 import JOSE
+import Notation
 import Testing
 import TrustStore
 

@@ -6,6 +6,7 @@ import HTTP
 import HTTPTypes
 import JOSE
 import Logging
+import Notation
 import Testing
 import Tokens
 

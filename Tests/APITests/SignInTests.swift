@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HTTP
 import JOSE
+import Notation
 import Testing
 
 @testable import API

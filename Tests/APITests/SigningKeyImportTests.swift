@@ -3,6 +3,7 @@ import Crypto
 import HTTP
 import HashTreeCollections
 import JOSE
+import Notation
 import Testing
 import TrustStore
 

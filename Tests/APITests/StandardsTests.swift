@@ -1,5 +1,6 @@
 import Cluster
 import JOSE
+import Notation
 import Testing
 
 @testable import API

@@ -1,6 +1,7 @@
 import Crypto
 import EventLoop
 import JOSE
+import Notation
 
 /// A key with a self-signed certificate, as the command line of Incus makes one for its user.
 struct TestClient {

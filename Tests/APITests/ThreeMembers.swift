@@ -3,6 +3,7 @@ import Crypto
 import EventLoop
 import HTTP
 import JOSE
+import Notation
 import Raft
 import Synchronization
 import Testing

@@ -1,5 +1,6 @@
 import EventLoop
 import JOSE
+import Notation
 import Testing
 
 @testable import API

@@ -1,6 +1,7 @@
 import Crypto
 import Foundation
 import JOSE
+import Notation
 
 /// Clients with certificates of their own, each with a token that its key signed: to be revoked by the certificate.
 enum CertificateVictims {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import JOSE
+import Notation
 
 struct Failover: ParsableCommand {
     static let configuration = CommandConfiguration(

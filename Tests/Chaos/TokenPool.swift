@@ -1,6 +1,7 @@
 import Crypto
 import Foundation
 import JOSE
+import Notation
 
 /// Tokens of every kind that a cluster knows, good and spoilt, and questions about them.
 struct TokenPool {

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 
 extension ClusterTests {

@@ -1,5 +1,6 @@
 import Crypto
 import FoundationEssentials
+import Notation
 import Subprocess
 import Testing
 

@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 import Testing
 
 @Suite("Hex and PEM")

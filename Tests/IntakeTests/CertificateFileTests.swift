@@ -2,6 +2,7 @@ import Crypto
 import FoundationEssentials
 import Intake
 import JOSE
+import Notation
 import Subprocess
 import Testing
 

@@ -1,6 +1,7 @@
 import Crypto
 import Intake
 import JOSE
+import Notation
 import Testing
 
 @Suite("Tokens as they are pasted")

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 
 @Suite("RFC 3339")

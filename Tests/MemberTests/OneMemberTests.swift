@@ -4,6 +4,7 @@ import EventLoop
 import HashTreeCollections
 import JOSE
 import Logging
+import Notation
 import Raft
 import Testing
 import Tokens

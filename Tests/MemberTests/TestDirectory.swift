@@ -3,6 +3,7 @@ import Crypto
 import EventLoop
 import Glibc
 import Logging
+import Notation
 import Testing
 import Tokens
 import TrustStore

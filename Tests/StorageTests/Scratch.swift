@@ -1,5 +1,6 @@
 import Crypto
 import Glibc
+import Notation
 import Raft
 import Storage
 import TrustStore

@@ -1,6 +1,7 @@
 import Crypto
 import FoundationEssentials
 import JOSE
+import Notation
 import Testing
 import Tokens
 import TrustStore

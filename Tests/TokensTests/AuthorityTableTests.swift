@@ -1,5 +1,6 @@
 import Crypto
 import FoundationEssentials
+import Notation
 import Testing
 import Tokens
 import TrustStore

@@ -1,6 +1,7 @@
 import Crypto
 import HashTreeCollections
 import JOSE
+import Notation
 import Raft
 import Testing
 import Tokens

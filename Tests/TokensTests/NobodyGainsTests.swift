@@ -2,6 +2,7 @@ import Crypto
 import FoundationEssentials
 import HashTreeCollections
 import JOSE
+import Notation
 import Testing
 import Tokens
 import TrustStore

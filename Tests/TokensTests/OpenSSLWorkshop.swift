@@ -1,5 +1,6 @@
 import Crypto
 import FoundationEssentials
+import Notation
 import Subprocess
 
 /// Certificates and revocation lists made by the `openssl` command in a directory of its own, and its verdict about them.

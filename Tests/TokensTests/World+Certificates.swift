@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 
 extension World {
     /// Somebody whose certificate the cluster trusts, with the key to it.

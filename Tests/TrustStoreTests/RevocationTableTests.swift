@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 import Testing
 

@@ -5,6 +5,7 @@ import HTTP
 import HTTPTypes
 import HashTreeCollections
 import JOSE
+import Notation
 import Tokens
 import TrustStore
 

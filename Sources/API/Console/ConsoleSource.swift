@@ -1,6 +1,7 @@
 import Console
 import Crypto
 import JOSE
+import Notation
 
 /// Where a member has the console's files from.
 package enum ConsoleSource: Sendable {

@@ -1,6 +1,7 @@
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import TrustStore
 
 /// What a browser keeps of a sign-in at an identity provider, where no script can read it: so any member can go on with it.

@@ -1,5 +1,6 @@
 import Crypto
 package import JOSE
+import Notation
 
 /// What the answers of members mean for who runs them. Values in, values out; times in Unix seconds.
 package struct Diagnosis: Sendable {

@@ -1,5 +1,6 @@
 import Cluster
 import JOSE
+import Notation
 import Raft
 
 /// What `GET /1.0/events` tells about.

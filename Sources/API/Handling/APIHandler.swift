@@ -4,6 +4,7 @@ package import EventLoop
 package import HTTP
 import HTTPTypes
 package import Logging
+import Notation
 import Raft
 import Synchronization
 

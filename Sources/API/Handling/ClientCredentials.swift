@@ -1,6 +1,7 @@
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 
 /// The id and the secret of a client, from the header or from the form (RFC 6749 §2.3.1).
 struct ClientCredentials {

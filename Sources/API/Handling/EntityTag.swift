@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 
 /// The ETag of a resource: a hash of what may change in it, never of anything local, so that it is
 /// the same on every member.

@@ -3,6 +3,7 @@ import Crypto
 import HashTreeCollections
 import Intake
 import JOSE
+import Notation
 import TrustStore
 
 /// Other issuers whose tokens are good here, and the rules for them.

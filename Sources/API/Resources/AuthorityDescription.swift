@@ -3,6 +3,7 @@ import Crypto
 import HashTreeCollections
 import Intake
 import JOSE
+import Notation
 import Raft
 import TrustStore
 

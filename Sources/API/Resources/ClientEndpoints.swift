@@ -2,6 +2,7 @@ import Cluster
 import HTTP
 import HashTreeCollections
 import JOSE
+import Notation
 import Tokens
 import TrustStore
 

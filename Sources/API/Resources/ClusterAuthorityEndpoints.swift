@@ -1,6 +1,7 @@
 import Cluster
 import Crypto
 import JOSE
+import Notation
 import TrustStore
 
 /// The CA of the cluster itself.

@@ -4,6 +4,7 @@ import EventLoop
 import HashTreeCollections
 import Intake
 import JOSE
+import Notation
 import Raft
 import Synchronization
 import Tokens

@@ -4,6 +4,7 @@ import HTTP
 import HTTPTypes
 import HashTreeCollections
 import JOSE
+import Notation
 import TrustStore
 
 /// Client certificates from the cluster's own CA, and its CRL.

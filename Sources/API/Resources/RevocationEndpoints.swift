@@ -6,6 +6,7 @@ import HTTPTypes
 import HashTreeCollections
 import Intake
 import JOSE
+import Notation
 import Raft
 import Tokens
 import TrustStore

@@ -2,6 +2,7 @@ import Cluster
 import EventLoop
 import HTTP
 import JOSE
+import Notation
 import Raft
 import Tokens
 

@@ -1,6 +1,7 @@
 import Cluster
 import HashTreeCollections
 import JOSE
+import Notation
 import Tokens
 import TrustStore
 

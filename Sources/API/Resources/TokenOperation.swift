@@ -1,6 +1,7 @@
 import Cluster
 import Crypto
 import JOSE
+import Notation
 import TrustStore
 
 /// A join token or a certificate add token in the form of an Incus operation. The client makes the token's text of it.

@@ -1,6 +1,7 @@
 import Crypto
 package import HTTP
 import JOSE
+import Notation
 
 /// One sign-in by a browser: the code grant with PKCE (RFC 6749 §4.1, RFC 7636), as OpenID Connect has it.
 package struct CodeGrant: Equatable, Sendable {

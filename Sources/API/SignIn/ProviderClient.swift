@@ -3,6 +3,7 @@ package import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 
 /// What a provider gives to whoever has signed in.
 package struct ProviderTokens: Sendable {

@@ -1,6 +1,7 @@
 import Cluster
 import EventLoop
 import JOSE
+import Notation
 import Tokens
 import TrustStore
 

@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HashTreeCollections
 import Logging
+import Notation
 import TrustStore
 
 /// The CRL of the cluster's own CA. The leader signs it, once for all members: two signatures over the same list differ, and

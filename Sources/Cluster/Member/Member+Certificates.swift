@@ -1,6 +1,7 @@
 package import Crypto
 import EventLoop
 import HashTreeCollections
+import Notation
 package import Tokens
 package import TrustStore
 

@@ -1,6 +1,7 @@
 import Crypto
 import EventLoop
 import HashTreeCollections
+import Notation
 package import Tokens
 package import TrustStore
 

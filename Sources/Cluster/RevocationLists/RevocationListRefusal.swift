@@ -1,6 +1,7 @@
 package import Crypto
 import Intake
 import JOSE
+import Notation
 package import TrustStore
 
 /// Why a CRL is not put into the log, whoever brought it.

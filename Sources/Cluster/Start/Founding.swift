@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HashTreeCollections
 import JOSE
+import Notation
 import Raft
 import TLS
 import Tokens

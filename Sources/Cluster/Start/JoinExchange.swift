@@ -1,5 +1,6 @@
 import Crypto
 package import JOSE
+import Notation
 package import Raft
 import TrustStore
 

@@ -1,6 +1,7 @@
 import Crypto
 import Intake
 import JOSE
+import Notation
 
 /// What `credence cluster add` hands out: how to find the cluster, how to know it, and a secret that
 /// admits one member, once. Base64 of a JSON object, the text form of Incus.

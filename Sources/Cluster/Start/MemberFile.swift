@@ -1,5 +1,6 @@
 import EventLoop
 package import JOSE
+import Notation
 package import Raft
 
 /// `member.json`: who this data directory is, and how far its founding or join has come. No secrets.

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import TrustStore
 package import Crypto
 package import Storage

@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HTTPTypes
+internal import Notation
 
 /// The opening handshake as the server checks it (RFC 6455 §4.2).
 package enum WebSocketHandshake {
@@ -42,33 +43,16 @@ package enum WebSocketHandshake {
 
     /// RFC 6455 §4.2.2, step 5.4.
     package static func accept(key: String) -> String? {
-        SHA1.hash(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)).map(base64)
+        SHA1.hash(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)).map(Base64.encode)
     }
 
-    /// Base64 of 16 bytes: 22 characters and two fillers.
+    /// Base64 of 16 bytes: 22 characters and two fillers. The last character's unused bits may be set.
     private static func isKey(_ key: String) -> Bool {
-        let bytes = Array(key.utf8)
-        return bytes.count == 24 && bytes.suffix(2) == [UInt8(ascii: "="), UInt8(ascii: "=")]
-            && bytes.prefix(22).allSatisfy(alphabet.contains)
+        key.hasSuffix("==") && Base64.decode(key.dropLast(2) + "AA")?.count == 18
     }
 
     private static func lists(_ value: String, _ member: String) -> Bool {
         let bytes = Array(value.utf8)
         return bytes.listContains(0..<bytes.count, member)
-    }
-
-    private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-
-    private static func base64(_ bytes: [UInt8]) -> String {
-        var out: [UInt8] = []
-        for start in stride(from: 0, to: bytes.count, by: 3) {
-            let group = bytes[start..<min(start + 3, bytes.count)]
-            var bits = group.reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
-            bits <<= 8 * UInt32(3 - group.count)
-            for place in 0..<4 {
-                out.append(place <= group.count ? alphabet[Int(bits >> UInt32(18 - 6 * place)) & 63] : UInt8(ascii: "="))
-            }
-        }
-        return String(decoding: out, as: UTF8.self)
     }
 }

@@ -1,5 +1,6 @@
 package import Crypto
 import JOSE
+import Notation
 package import Raft
 
 /// The cluster's data key as a backup carries it. Without it the keys inside the state stay sealed, and a backup could not

@@ -1,5 +1,6 @@
 import Crypto
 package import JOSE
+import Notation
 package import Raft
 
 /// What a backup says of itself, on one line in front of the state's bytes.

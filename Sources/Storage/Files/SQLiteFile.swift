@@ -1,4 +1,5 @@
 import GRDB
+import Notation
 import Raft
 
 /// One SQLite file in WAL mode, held exclusively by this object, or by this process if readers are let in.
@@ -97,10 +98,7 @@ final class SQLiteFile {
     /// process share (https://www.sqlite.org/vfs.html, "unix-excl").
     private static func exclusiveURI(of path: String) -> String {
         let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~/".utf8)
-        let hexadecimal = Array("0123456789ABCDEF")
-        let encoded = path.utf8.map { byte in
-            plain.contains(byte) ? String(UnicodeScalar(byte)) : "%\(hexadecimal[Int(byte >> 4)])\(hexadecimal[Int(byte & 15)])"
-        }
+        let encoded = path.utf8.map { plain.contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]) }
         return (path.hasPrefix("/") ? "file://" : "file:") + encoded.joined() + "?vfs=unix-excl"
     }
 

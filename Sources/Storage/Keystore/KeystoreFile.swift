@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 import Raft
 
 /// `keystore.json` as it lies on the disk: everything secret in it is sealed.

@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 import Raft
 
 /// The names under which a member keeps anything in its directory of snapshots. Nothing else in there is ever removed.

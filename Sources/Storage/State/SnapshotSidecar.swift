@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 import Raft
 
 /// Names the snapshot of which a part has arrived, beside that part. Compared as a whole, never trusted: the

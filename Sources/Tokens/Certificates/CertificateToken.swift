@@ -1,6 +1,7 @@
 internal import Crypto
 internal import HashTreeCollections
 internal import JOSE
+internal import Notation
 internal import TrustStore
 
 /// Tokens that the holder of a trusted certificate signs with its key: `sub` is the certificate's fingerprint and `iss`

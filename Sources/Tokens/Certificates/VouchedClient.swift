@@ -1,6 +1,7 @@
 package import Crypto
 internal import HashTreeCollections
 package import JOSE
+internal import Notation
 internal import Synchronization
 internal import TrustStore
 

@@ -1,6 +1,7 @@
 package import Crypto
 internal import HashTreeCollections
 internal import JOSE
+internal import Notation
 internal import TrustStore
 
 /// Goes through a client's certificate as the verifier does, and says what it found. The verdict is the verifier's own.

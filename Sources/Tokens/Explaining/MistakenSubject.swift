@@ -1,6 +1,7 @@
 internal import Crypto
 internal import HashTreeCollections
 internal import JOSE
+internal import Notation
 internal import TrustStore
 
 /// Recognises what people write into `sub` where the fingerprint of their certificate belongs.

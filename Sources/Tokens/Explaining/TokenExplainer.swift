@@ -1,4 +1,5 @@
 internal import JOSE
+internal import Notation
 internal import TrustStore
 
 /// Goes through a token as the verifier does, but to the end, and says what it found at each step.

@@ -1,4 +1,5 @@
 package import JOSE
+import Notation
 
 package enum MintError: Error, Equatable, Sendable {
     case invalid(JSONFieldError)

@@ -1,6 +1,7 @@
 package import JOSE
 internal import Crypto
 internal import Intake
+internal import Notation
 internal import TrustStore
 
 /// A token that somebody entitled wants made. `init(_:)` reads the body of `POST /1.0/tokens`.

@@ -1,6 +1,7 @@
 internal import Crypto
 internal import HashTreeCollections
 internal import JOSE
+internal import Notation
 package import TrustStore
 
 /// What a verifier elsewhere asks instead of us: one bit for each named token, in a list that the cluster signs (IETF Token

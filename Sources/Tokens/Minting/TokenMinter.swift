@@ -1,6 +1,7 @@
 internal import Crypto
 internal import HashTreeCollections
 package import JOSE
+internal import Notation
 internal import TrustStore
 
 /// A token just made, with what its owner needs to know.

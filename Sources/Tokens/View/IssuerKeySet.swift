@@ -1,6 +1,7 @@
 internal import Crypto
 internal import HashTreeCollections
 internal import JOSE
+internal import Notation
 internal import Raft
 internal import TrustStore
 

@@ -1,5 +1,6 @@
 internal import Crypto
 internal import HashTreeCollections
+internal import Notation
 package import Raft
 internal import TrustStore
 

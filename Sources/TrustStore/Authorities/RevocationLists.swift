@@ -1,4 +1,5 @@
 import HashTreeCollections
+import Notation
 package import Raft
 
 /// What a CRL says of itself.
@@ -88,7 +89,7 @@ package struct RevocationListRecord: Sendable, Equatable {
 
     package var id: String { Self.id(index) }
 
-    package static func id(_ index: LogIndex) -> String { FixedHex.digits(index.rawValue) }
+    package static func id(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
 }
 
 extension RevocationListRecord: TableRow {
@@ -226,7 +227,7 @@ package struct RevokedSerialsRecord: AppliedChange {
 
 extension RevokedSerialsRecord: Row {
     static let collection = StateCollection("revoked_serials")
-    var rowKey: String { "\(list)/\(FixedHex.digits(UInt64(clamping: sequence)))" }
+    var rowKey: String { "\(list)/\(Hex.digits(UInt64(clamping: sequence)))" }
     func put(into state: inout TrustState) { state.revokedSerials[list, default: RevokedSerials()].insert(self) }
 }
 

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 
 /// What a field can hold.

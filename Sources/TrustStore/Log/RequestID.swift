@@ -1,3 +1,6 @@
+import Notation
+import Raft
+
 /// Names one request for ever: whoever sends the same one again gets the first answer. 128 bits,
 /// random, or derived from a client's `Idempotency-Key`. Written as 32 lower hexadecimal digits.
 package struct RequestID: Hashable, Sendable {
@@ -16,25 +19,15 @@ package struct RequestID: Hashable, Sendable {
         low = bytes[8...].reduce(0) { $0 << 8 | UInt64($1) }
     }
 
+    /// Written as a member's id is.
     package init?(_ text: String) {
-        let digits = Array(text.utf8)
-        guard digits.count == 32 else { return nil }
-        var halves: [UInt64] = [0, 0]
-        for (position, digit) in digits.enumerated() {
-            let value: UInt8
-            switch digit {
-            case UInt8(ascii: "0")...UInt8(ascii: "9"): value = digit - UInt8(ascii: "0")
-            case UInt8(ascii: "a")...UInt8(ascii: "f"): value = digit - UInt8(ascii: "a") + 10
-            default: return nil
-            }
-            halves[position / 16] = halves[position / 16] << 4 | UInt64(value)
-        }
-        (high, low) = (halves[0], halves[1])
+        guard let id = MemberID(text) else { return nil }
+        (high, low) = (id.high, id.low)
     }
 }
 
 extension RequestID: CustomStringConvertible {
     package var description: String {
-        FixedHex.digits(high) + FixedHex.digits(low)
+        Hex.digits(high) + Hex.digits(low)
     }
 }

@@ -1,4 +1,5 @@
 import HashTreeCollections
+import Notation
 package import Raft
 
 /// The answers given within the last `StateLimits.requestWindowEntries` entries.
@@ -75,6 +76,6 @@ struct RequestWindow: Sendable, Equatable {
 
 /// The key of a stored answer: the index of its entry. Fixed width, so that rows lie in the order of the log.
 package enum RequestRowKey {
-    package static func text(_ index: LogIndex) -> String { FixedHex.digits(index.rawValue) }
+    package static func text(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
     package static func index(_ key: String) -> LogIndex? { UInt64(key, radix: 16).map { LogIndex($0) } }
 }

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 
 /// What one revocation takes back besides a single token.
 package enum RevocationTarget: Sendable, Hashable {

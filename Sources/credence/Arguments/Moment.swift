@@ -1,6 +1,7 @@
 import EventLoop
 import Intake
 import JOSE
+import Notation
 
 /// A time on the command line, in Unix seconds. Tokens are dated by the cluster, so what is said of them counts from the
 /// cluster's time: by a laptop whose clock is behind, `now` would spare the newest.

@@ -1,5 +1,6 @@
 import Intake
 import JOSE
+import Notation
 
 /// A token on the command line is seen by everybody on the machine; `-` reads it from standard input.
 enum TokenArgument {

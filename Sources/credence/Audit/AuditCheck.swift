@@ -1,6 +1,7 @@
 import Cluster
 import Crypto
 import JOSE
+import Notation
 
 /// What has been found whole so far.
 struct AuditCheck: Equatable {

@@ -1,6 +1,7 @@
 import Cluster
 import Crypto
 import JOSE
+import Notation
 
 /// An exported record: one JSON object a line. A line is only ever what this writes for what it says, so that a byte
 /// that differs shows, wherever it stands.

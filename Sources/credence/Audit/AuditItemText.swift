@@ -1,6 +1,7 @@
 import Cluster
 import Crypto
 import JOSE
+import Notation
 
 /// An entry as a member or an export writes it, with the bytes that its hash is made from.
 struct AuditItemText: Equatable {

@@ -1,6 +1,7 @@
 import Crypto
 import HTTP
 import JOSE
+import Notation
 
 /// The audit record of one member, page by page.
 struct AuditPages {

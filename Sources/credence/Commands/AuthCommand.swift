@@ -1,6 +1,7 @@
 import ArgumentParser
 import EventLoop
 import JOSE
+import Notation
 import Tokens
 
 /// The verbs of Forest and Lotus, for their users' hands and scripts.

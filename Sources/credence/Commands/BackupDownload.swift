@@ -1,5 +1,6 @@
 import Cluster
 import Crypto
+import Notation
 import Synchronization
 
 /// A backup on its way into a file: beside it under another name until all of it is there, on the disk, and has been checked.

@@ -5,6 +5,7 @@ import Crypto
 import HTTP
 import HTTPTypes
 import JOSE
+import Notation
 import TLS
 
 struct ClusterCommand: Noun {

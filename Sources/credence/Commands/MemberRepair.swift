@@ -3,6 +3,7 @@ import Cluster
 import Crypto
 import EventLoop
 import JOSE
+import Notation
 
 extension MemberCommand {
     struct Recover: Verb {

@@ -3,6 +3,7 @@ import EventLoop
 import HTTP
 import Intake
 import JOSE
+import Notation
 
 struct RevokeCommand: Noun {
     static let configuration = CommandConfiguration(

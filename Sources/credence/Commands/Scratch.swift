@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 
 /// A file that a command makes, works on with SQLite and removes again, also when a signal ends it: what is in it may be all that a
 /// cluster knows.

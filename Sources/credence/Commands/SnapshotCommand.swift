@@ -6,6 +6,7 @@ import HTTP
 import HTTPTypes
 import Intake
 import JOSE
+import Notation
 
 struct SnapshotCommand: Noun {
     static let configuration = CommandConfiguration(

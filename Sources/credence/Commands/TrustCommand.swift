@@ -5,6 +5,7 @@ import FoundationEssentials
 import HTTP
 import Intake
 import JOSE
+import Notation
 
 struct TrustCommand: Noun {
     static let configuration = CommandConfiguration(

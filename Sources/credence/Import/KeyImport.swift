@@ -2,6 +2,7 @@ import ArgumentParser
 import Crypto
 import Intake
 import JOSE
+import Notation
 
 extension KeyCommand {
     struct Import: Verb {

@@ -1,6 +1,7 @@
 import Crypto
 import Intake
 import JOSE
+import Notation
 
 /// The one secret in a Forest or Lotus node's keystore that signs its tokens. The rest of a keystore, wallets above all, is
 /// read past and never leaves this process.

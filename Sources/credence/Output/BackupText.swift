@@ -1,5 +1,6 @@
 import Cluster
 import JOSE
+import Notation
 
 /// What a backup is, in words.
 enum BackupText {

@@ -1,6 +1,7 @@
 import EventLoop
 import JOSE
 import Logging
+import Notation
 import Synchronization
 
 enum LogFormat: String {

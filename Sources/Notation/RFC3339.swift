@@ -6,9 +6,9 @@ package enum RFC3339 {
 
     package static func text(_ seconds: Int64) -> String {
         let clamped = min(max(seconds, 0), secondsMax)
-        let (year, month, day) = civilDate(daysSinceEpoch: clamped / secondsPerDay)
+        let date = CivilDate(daysSince1970: clamped / secondsPerDay)
         let time = clamped % secondsPerDay
-        return "\(padded(year, 4))-\(padded(month, 2))-\(padded(day, 2))"
+        return "\(padded(date.year, 4))-\(padded(date.month, 2))-\(padded(date.day, 2))"
             + "T\(padded(time / 3600, 2)):\(padded(time / 60 % 60, 2)):\(padded(time % 60, 2))Z"
     }
 
@@ -26,8 +26,9 @@ package enum RFC3339 {
         guard fields.count == ranges.count, (1...12).contains(fields[1]), (1...31).contains(fields[2]),
             fields[3] < 24, fields[4] < 60, fields[5] < 60
         else { return nil }
-        let days = daysSinceEpoch(year: fields[0], month: fields[1], day: fields[2])
-        guard days >= 0, civilDate(daysSinceEpoch: days) == (fields[0], fields[1], fields[2]) else { return nil }
+        let date = CivilDate(year: fields[0], month: fields[1], day: fields[2])
+        let days = date.daysSince1970
+        guard days >= 0, CivilDate(daysSince1970: days) == date else { return nil }
         return days * secondsPerDay + fields[3] * 3600 + fields[4] * 60 + fields[5]
     }
 
@@ -47,28 +48,5 @@ package enum RFC3339 {
     private static func padded(_ value: Int64, _ width: Int) -> String {
         let digits = String(value)
         return String(repeating: "0", count: max(0, width - digits.count)) + digits
-    }
-
-    /// Years of 400-year eras that begin in March, so that the leap day is the last of its year.
-    private static func civilDate(daysSinceEpoch days: Int64) -> (Int64, Int64, Int64) {
-        let shifted = days + 719_468
-        let era = shifted / 146_097
-        let dayOfEra = shifted % 146_097
-        let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let monthFromMarch = (5 * dayOfYear + 2) / 153
-        let day = dayOfYear - (153 * monthFromMarch + 2) / 5 + 1
-        let month = monthFromMarch < 10 ? monthFromMarch + 3 : monthFromMarch - 9
-        return (yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, day)
-    }
-
-    private static func daysSinceEpoch(year: Int64, month: Int64, day: Int64) -> Int64 {
-        let shiftedYear = month <= 2 ? year - 1 : year
-        let era = shiftedYear / 400
-        let yearOfEra = shiftedYear - era * 400
-        let monthFromMarch = month > 2 ? month - 3 : month + 9
-        let dayOfYear = (153 * monthFromMarch + 2) / 5 + day - 1
-        let dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear
-        return era * 146_097 + dayOfEra - 719_468
     }
 }

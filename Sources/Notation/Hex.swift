@@ -10,6 +10,11 @@ package enum Hex {
         }
     }
 
+    /// Sixteen digits, so that text order is number order.
+    package static func digits(_ value: UInt64) -> String {
+        encode((0..<UInt64(8)).map { UInt8(truncatingIfNeeded: value >> (56 - 8 * $0)) })
+    }
+
     /// Either case; nil for an odd length or any other character.
     package static func decode(_ text: String) -> [UInt8]? {
         let digits = text.utf8
