@@ -67,7 +67,7 @@ let package = Package(
         .target(name: "Raft", swiftSettings: strict + optimised),
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
         layer("Tokens", ["TrustStore", "Intake", "JOSE", "Crypto", "Raft", "Notation", collections]),
-        layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", "Notation", grdb, sqlite], exclude: ["DESIGN.md"]),
+        layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation", grdb, sqlite], exclude: ["DESIGN.md"]),
         layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
@@ -86,7 +86,7 @@ let package = Package(
         .testTarget(
             name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"], swiftSettings: strict + plain),
         tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", "Notation", collections, subprocess]),
-        tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto", "Notation"]),
+        tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"]),
         tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation", collections, logging]),
         tests("APITests", ["API", "Console", "credence", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", httpTypes, subprocess]),

@@ -29,7 +29,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("Raft"),
         LayerRule("TrustStore", imports: ["JOSE", "Raft", "Notation"]),
         LayerRule("Tokens", imports: ["TrustStore", "Raft", "Intake", "JOSE", "Crypto", "Notation"]),
-        LayerRule("Storage", imports: ["Raft", "TrustStore", "JOSE", "Crypto", "Notation"], c: true),
+        LayerRule("Storage", imports: ["Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"], c: true),
         LayerRule("Cluster", imports: ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
         LayerRule("Console"),
         LayerRule("API", imports: ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),

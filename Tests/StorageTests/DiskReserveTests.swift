@@ -1,3 +1,4 @@
+import EventLoop
 import Glibc
 @testable import Storage
 import Testing
@@ -47,9 +48,7 @@ struct DiskReserveTests {
     func incompressible() throws {
         let scratch = Scratch()
         scratch.write("reserve", [])
-        let descriptor = try PrivateFile.openForWriting(path: scratch.file("reserve"))
-        defer { close(descriptor) }
-        try PrivateFile.fill(descriptor, byteCount: 200_001)
+        try PrivateFile.fill(scratch.file("reserve"), byteCount: 200_001)
         let bytes = scratch.read("reserve")
         #expect(bytes.count == 200_001)
         let pages: [[UInt8]] = stride(from: 0, to: 196_608, by: 4_096).map { (start: Int) -> [UInt8] in Array(bytes[start..<start + 4_096]) }

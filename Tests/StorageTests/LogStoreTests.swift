@@ -1,3 +1,4 @@
+import EventLoop
 import Raft
 @testable import Storage
 import Testing
@@ -277,7 +278,7 @@ struct LogStoreTests {
             try store.perform([append([Entry(index: LogIndex(number), term: Term(1), kind: .command, payload: [1])])])
             try store.checkpointIfDue()
         }
-        #expect(try PrivateFile.size(path: path + "-wal") < LogStore.checkpointBytes * 3 / 2)
+        #expect(try FileFacts(of: path + "-wal").byteCount < LogStore.checkpointBytes * 3 / 2)
     }
 
     @Test("the files are their owner's alone")

@@ -1,4 +1,5 @@
 import Crypto
+import EventLoop
 import GRDB
 import Raft
 import TrustStore
@@ -13,14 +14,10 @@ package struct BackupCopy: Sendable {
 
     /// Up to `countMax` bytes from `offset` on; fewer at the end.
     package func read(from offset: UInt64, countMax: Int) throws(StorageError) -> [UInt8] {
-        do throws(PrivateFile.Failure) {
-            return try PrivateFile.read(path: path, from: offset, countMax: countMax)
-        } catch {
-            throw .ioError(file: path, what: error.description)
-        }
+        try onDisk(path) { try PrivateFile.read(path, from: offset, countMax: countMax) }
     }
 
-    package func remove() { try? PrivateFile.remove(path: path) }
+    package func remove() { try? PrivateFile.discard(path) }
 }
 
 extension SnapshotFiles {
@@ -29,7 +26,7 @@ extension SnapshotFiles {
         let path = "\(directory)/\(SnapshotFileName.backup())"
         do throws(StorageError) {
             try SQLiteFile.reading(path: statePath) { try $0.execute(sql: "VACUUM INTO ?", arguments: [path]) }
-            try Self.onDisk(path) { () throws(PrivateFile.Failure) in try PrivateFile.setMode(path: path) }
+            try onDisk(path) { try PrivateFile.protect(path) }
             let clusterID = clusterID
             let (point, counts) = try SQLiteFile.reading(path: path) { db in
                 try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
@@ -42,11 +39,11 @@ extension SnapshotFiles {
                 let counts = StateCollection.allCases.map { (collection: $0.rawValue, count: found[$0] ?? 0) }
                 return (try StateSchema.applied(db, file: path), counts)
             }
-            let byteCount = try Self.onDisk(path) { () throws(PrivateFile.Failure) in try PrivateFile.size(path: path) }
+            let byteCount = try onDisk(path) { try FileFacts(of: path).byteCount }
             return BackupCopy(
                 path: path, point: point, rowCounts: counts, byteCount: byteCount, hash: try Self.hash(of: path))
         } catch {
-            try? PrivateFile.remove(path: path)
+            try? PrivateFile.discard(path)
             throw error
         }
     }

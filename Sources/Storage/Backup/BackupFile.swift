@@ -1,4 +1,5 @@
 import Crypto
+import EventLoop
 package import TrustStore
 
 /// A backup of one member's applied state, as one file:
@@ -51,14 +52,14 @@ package enum BackupFile {
     package static func extractState(_ path: String, to statePath: String) throws(BackupError) -> BackupManifest {
         let (manifest, offset) = try readHead(path)
         var hash = SHA256Stream()
-        do throws(PrivateFile.Failure) {
+        do throws(FileError) {
             try PrivateFile.copy(path, from: offset, byteCount: manifest.stateByteCount, toNew: statePath) { hash.update($0) }
         } catch {
-            try? PrivateFile.remove(path: statePath)
+            try? PrivateFile.discard(statePath)
             throw error.isDiskFull ? .diskFull(file: statePath) : .unreadable(file: path, what: error.description)
         }
         guard hash.finalize() == manifest.stateHash else {
-            try? PrivateFile.remove(path: statePath)
+            try? PrivateFile.discard(statePath)
             throw stateIsDamaged(path)
         }
         return manifest
@@ -93,8 +94,8 @@ package enum BackupFile {
         let beginning = try read(path, from: 0, countMax: firstLineBytesMax + BackupManifest.bytesMax)
         let (manifest, headCount) = try head(of: beginning[...], file: path)
         let found: UInt64
-        do throws(PrivateFile.Failure) {
-            found = try PrivateFile.size(path: path)
+        do throws(FileError) {
+            found = try FileFacts(of: path).byteCount
         } catch {
             throw .unreadable(file: path, what: error.description)
         }
@@ -124,8 +125,8 @@ package enum BackupFile {
     }
 
     private static func read(_ path: String, from offset: UInt64, countMax: Int) throws(BackupError) -> [UInt8] {
-        do throws(PrivateFile.Failure) {
-            return try PrivateFile.read(path: path, from: offset, countMax: countMax)
+        do throws(FileError) {
+            return try PrivateFile.read(path, from: offset, countMax: countMax)
         } catch {
             throw .unreadable(file: path, what: error.isMissing ? "there is no such file" : error.description)
         }

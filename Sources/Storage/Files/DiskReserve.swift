@@ -1,4 +1,4 @@
-import Glibc
+import EventLoop
 
 /// Space that is kept for what must be written when the disk is full, so that a member can still vote, cut its
 /// log and start again (docs/consensus.md §10): files that mean nothing, removed when the space is needed.
@@ -35,7 +35,7 @@ package final class DiskReserve {
 
     /// Gives a piece of the space away. False when there is none to give.
     package func release() -> Bool {
-        guard let piece = Self.files(path).last(where: { PrivateFile.exists(path: $0) }), (try? PrivateFile.remove(path: piece)) != nil
+        guard let piece = Self.files(path).last(where: { PrivateFile.exists($0) }), (try? PrivateFile.discard(piece)) != nil
         else { return false }
         isReleased = true
         return true
@@ -66,19 +66,19 @@ package final class DiskReserve {
     package func refill() -> Bool {
         guard bytesMax > 0 else {
             // One from a time when it was wanted.
-            for file in Self.files(path) { try? PrivateFile.remove(path: file) }
+            for file in Self.files(path) { try? PrivateFile.discard(file) }
             isReleased = false
             return true
         }
         guard let space = try? FileSystemSpace(of: path) else { return false }
         let missing = missing(in: space), piece = pieceBytes(in: space)
-        let freed = missing.reduce(0) { $0 + ((try? PrivateFile.size(path: $1)) ?? 0) }
+        let freed = missing.reduce(0) { $0 + ((try? FileFacts(of: $1).byteCount) ?? 0) }
         guard missing.isEmpty || space.available + freed >= UInt64(missing.count) * piece + (isReleased ? size(in: space) : 0) else { return false }
         for file in missing {
             // One of another size, from a kill or an earlier setting.
-            try? PrivateFile.remove(path: file)
-            guard (try? PrivateFile.allocate(path: file, byteCount: piece)) != nil else {
-                try? PrivateFile.remove(path: file)
+            try? PrivateFile.discard(file)
+            guard (try? PrivateFile.allocate(file, byteCount: piece)) != nil else {
+                try? PrivateFile.discard(file)
                 return false
             }
         }
@@ -88,25 +88,10 @@ package final class DiskReserve {
 
     private func missing(in space: FileSystemSpace) -> [String] {
         let piece = pieceBytes(in: space)
-        return Self.files(path).filter { (try? PrivateFile.size(path: $0)) != piece }
+        return Self.files(path).filter { (try? FileFacts(of: $0).byteCount) != piece }
     }
 
     private func pieceBytes(in space: FileSystemSpace) -> UInt64 { size(in: space) / Self.pieces }
 
     private func size(in space: FileSystemSpace) -> UInt64 { min(bytesMax, space.total / Self.share) }
-}
-
-/// In bytes, of the file system that holds a file's folder.
-struct FileSystemSpace {
-    let total: UInt64
-    /// For this process, which may have less than root.
-    let available: UInt64
-
-    init(of path: String) throws(PrivateFile.Failure) {
-        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-        var information = statvfs()
-        _ = try PrivateFile.checked("statvfs") { unsafe statvfs(folder, &information) }
-        total = UInt64(information.f_blocks) * UInt64(information.f_frsize)
-        available = UInt64(information.f_bavail) * UInt64(information.f_frsize)
-    }
 }

@@ -1,3 +1,4 @@
+import EventLoop
 import GRDB
 import Notation
 import Raft
@@ -28,21 +29,13 @@ final class SQLiteFile {
     static func create(
         path: String, durability: Durability, letsReadersIn: Bool = false, _ fill: (Database) throws -> Void
     ) throws(StorageError) -> SQLiteFile {
-        do {
-            try PrivateFile.createEmpty(path: path)
-        } catch {
-            throw .ioError(file: path, what: error.description)
-        }
+        try onDisk(path) { try PrivateFile.createEmpty(path) }
         let file = try SQLiteFile(path: path, durability: durability, letsReadersIn: letsReadersIn)
         try file.write { db in
             guard try !db.tableExists(FileHeader.table) else { throw StorageError.alreadyExists(file: path) }
             try fill(db)
         }
-        do {
-            try PrivateFile.syncDirectory(of: path)
-        } catch {
-            throw .ioError(file: path, what: error.description)
-        }
+        try onDisk(path) { try PrivateFile.synchronizeDirectory(of: path) }
         return file
     }
 
@@ -50,7 +43,7 @@ final class SQLiteFile {
     static func open(
         path: String, durability: Durability, letsReadersIn: Bool = false
     ) throws(StorageError) -> SQLiteFile {
-        guard PrivateFile.exists(path: path) else { throw .missing(file: path) }
+        guard PrivateFile.exists(path) else { throw .missing(file: path) }
         let file = try SQLiteFile(path: path, durability: durability, letsReadersIn: letsReadersIn)
         guard try file.read({ try $0.tableExists(FileHeader.table) }) else { throw .missing(file: path) }
         return file
@@ -206,9 +199,9 @@ final class SQLiteFile {
     /// quota was left is found out by asking for space. Such a write has left nothing, as on any full disk.
     private var isSpaceUsedUp: Bool {
         let probe = path + ".probe"
-        defer { try? PrivateFile.remove(path: probe) }
-        do throws(PrivateFile.Failure) {
-            try PrivateFile.allocate(path: probe, byteCount: Self.probeBytes)
+        defer { try? PrivateFile.discard(probe) }
+        do throws(FileError) {
+            try PrivateFile.allocate(probe, byteCount: Self.probeBytes)
             return false
         } catch {
             return error.isDiskFull

@@ -1,12 +1,13 @@
 import Crypto
+import EventLoop
 
 /// The key of a keystore without passphrase: 32 random bytes in a file of mode 0600.
 enum KeyFile {
     /// An existing one is kept: a keystore may have been sealed with it.
     static func createIfMissing(path: String) throws(KeystoreError) {
-        guard !PrivateFile.exists(path: path) else { return }
-        do throws(PrivateFile.Failure) {
-            try PrivateFile.create(path: path, bytes: SecureRandom.bytes(AESGCM.keyByteCount))
+        guard !PrivateFile.exists(path) else { return }
+        do throws(FileError) {
+            try PrivateFile.store(SecureRandom.bytes(AESGCM.keyByteCount), at: path, replacing: false)
         } catch {
             throw .from(error, file: path)
         }
@@ -17,11 +18,11 @@ enum KeyFile {
     static func read(path: String) throws(KeystoreError) -> SecretBytes {
         let mode: UInt32
         let key: SecretBytes
-        do throws(PrivateFile.Failure) {
-            let found = try PrivateFile.mode(path: path)
-            if found == 0o660, PrivateFile.isInSharedFolder(path: path) { try PrivateFile.setMode(path: path) }
-            mode = try PrivateFile.mode(path: path)
-            key = SecretBytes(try PrivateFile.read(path: path, bytesMax: AESGCM.keyByteCount))
+        do throws(FileError) {
+            let found = try FileFacts(of: path).mode & 0o777
+            if found == 0o660, PrivateFile.isInSharedFolder(path) { try PrivateFile.protect(path) }
+            mode = try FileFacts(of: path).mode & 0o777
+            key = SecretBytes(try PrivateFile.read(path, bytesMax: AESGCM.keyByteCount))
         } catch {
             throw error.isMissing ? .keyFileMissing(file: path) : .from(error, file: path)
         }

@@ -1,4 +1,5 @@
 package import Crypto
+import EventLoop
 
 extension Keystore {
     /// Seals the same secrets anew under another passphrase, or without one, or with one for the first time. The file is
@@ -30,10 +31,10 @@ extension Keystore {
             memberID: file.memberID, unlocking: unlocking,
             sealedMemberKey: try seal(opened.memberKey, .memberKey(file.memberID), key), cluster: nil)
         if let membership = opened.membership { changed.cluster = try seal(membership, for: file.memberID, key) }
-        try onDisk(path) { () throws(PrivateFile.Failure) in try PrivateFile.replace(path: path, bytes: changed.encoded()) }
+        try onDisk(path) { () throws(FileError) in try PrivateFile.store(changed.encoded(), at: path, replacing: true) }
         guard case .passphrase = new else { return }
         try remove(keyFilePath)
-        try onDisk(keyFilePath) { () throws(PrivateFile.Failure) in try PrivateFile.syncDirectory(of: keyFilePath) }
+        try onDisk(keyFilePath) { () throws(FileError) in try PrivateFile.synchronizeDirectory(of: keyFilePath) }
     }
 
     /// What keeping the two files may have left behind when it was cut short; the keys may be in them.
@@ -42,12 +43,12 @@ extension Keystore {
     }
 
     private static func remove(_ path: String) throws(KeystoreError) {
-        try onDisk(path) { () throws(PrivateFile.Failure) in try PrivateFile.remove(path: path) }
+        try onDisk(path) { () throws(FileError) in try PrivateFile.discard(path) }
     }
 
     private static func onDisk(
-        _ path: String, _ work: () throws(PrivateFile.Failure) -> Void
+        _ path: String, _ work: () throws(FileError) -> Void
     ) throws(KeystoreError) {
-        do throws(PrivateFile.Failure) { try work() } catch { throw .from(error, file: path) }
+        do throws(FileError) { try work() } catch { throw .from(error, file: path) }
     }
 }

@@ -1,4 +1,5 @@
 package import Crypto
+import EventLoop
 package import Raft
 
 /// The secrets a member keeps for itself, opened: its private key and, once it belongs to a cluster,
@@ -27,7 +28,7 @@ package struct Keystore: Sendable {
     package let membership: Membership?
 
     package static func exists(path: String) -> Bool {
-        PrivateFile.exists(path: path)
+        PrivateFile.exists(path)
     }
 
     /// Whether opening takes a passphrase; asks nothing secret.
@@ -52,8 +53,8 @@ package struct Keystore: Sendable {
             memberID: memberID, unlocking: unlocking,
             sealedMemberKey: try seal(memberKey, .memberKey(memberID), key), cluster: nil)
         if let membership { file.cluster = try seal(membership, for: memberID, key) }
-        do throws(PrivateFile.Failure) {
-            try PrivateFile.create(path: path, bytes: file.encoded())
+        do throws(FileError) {
+            try PrivateFile.store(file.encoded(), at: path, replacing: false)
         } catch {
             throw .from(error, file: path)
         }
@@ -74,8 +75,8 @@ package struct Keystore: Sendable {
         let opened = try open(file, key: key, lock, path: path)
         guard opened.membership == nil else { throw .alreadyMember(file: path) }
         file.cluster = try seal(membership, for: file.memberID, key)
-        do throws(PrivateFile.Failure) {
-            try PrivateFile.replace(path: path, bytes: file.encoded())
+        do throws(FileError) {
+            try PrivateFile.store(file.encoded(), at: path, replacing: true)
         } catch {
             throw .from(error, file: path)
         }
@@ -102,8 +103,8 @@ extension Keystore {
 
     static func load(_ path: String) throws(KeystoreError) -> KeystoreFile {
         let bytes: [UInt8]
-        do throws(PrivateFile.Failure) {
-            bytes = try PrivateFile.read(path: path, bytesMax: KeystoreFile.bytesMax)
+        do throws(FileError) {
+            bytes = try PrivateFile.read(path, bytesMax: KeystoreFile.bytesMax)
         } catch {
             throw .from(error, file: path)
         }

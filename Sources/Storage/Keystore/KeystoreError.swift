@@ -1,4 +1,5 @@
 package import Crypto
+import EventLoop
 
 /// Why the keystore gives no keys. Nothing on disk was changed.
 package enum KeystoreError: Error, Equatable, Sendable {
@@ -46,9 +47,9 @@ extension KeystoreError: CustomStringConvertible {
         }
     }
 
-    static func from(_ failure: PrivateFile.Failure, file: String) -> KeystoreError {
+    static func from(_ failure: FileError, file: String) -> KeystoreError {
         if failure.isMissing { return .missing(file: file) }
-        if failure.exists { return .alreadyExists(file: file) }
+        if failure.isTaken { return .alreadyExists(file: file) }
         if failure.isDiskFull { return .diskFull(file: file) }
         return .ioError(file: file, what: failure.description)
     }

@@ -1,5 +1,5 @@
 import Crypto
-import Glibc
+import EventLoop
 import Raft
 
 /// The ack mark on the disk: two slots, written by turns, so that a torn write leaves the other one
@@ -18,21 +18,15 @@ final class AckMarkFile {
     private static let magic: UInt64 = 0x4352_4544_4d41_524b  // "CREDMARK"
 
     private let path: String
-    private let descriptor: Int32
+    private let file: OverwrittenFile
     private var sequence: UInt64
     private(set) var content: Content?
 
     /// - Throws: `corrupt` when the file is there and neither slot can be read: what was acknowledged is unknown.
     static func open(path: String) throws(StorageError) -> AckMarkFile {
-        let bytes: [UInt8]
-        do throws(PrivateFile.Failure) {
-            guard PrivateFile.exists(path: path) else {
-                try PrivateFile.create(path: path, bytes: [UInt8](repeating: 0, count: fileBytes))
-                return try AckMarkFile(path: path, sequence: 0, content: nil)
-            }
-            bytes = try PrivateFile.read(path: path, bytesMax: fileBytes)
-        } catch {
-            throw .ioError(file: path, what: error.description)
+        let bytes = try onDisk(path) {
+            if !PrivateFile.exists(path) { try PrivateFile.store([UInt8](repeating: 0, count: fileBytes), at: path, replacing: false) }
+            return try PrivateFile.read(path, bytesMax: fileBytes)
         }
         let slots = [0, slotBytes].compactMap { decode(bytes.dropFirst($0).prefix(encodedBytes)) }
         let newest = slots.max { $0.sequence < $1.sequence }
@@ -40,32 +34,22 @@ final class AckMarkFile {
         guard newest != nil || bytes.allSatisfy({ $0 == 0 }) else {
             throw .corrupt(file: path, index: nil, what: "neither of its slots is readable, so what was acknowledged is unknown")
         }
-        do throws(PrivateFile.Failure) {
-            return try AckMarkFile(path: path, sequence: newest?.sequence ?? 0, content: newest?.content)
-        } catch {
-            throw .ioError(file: path, what: error.description)
-        }
+        return try AckMarkFile(path: path, sequence: newest?.sequence ?? 0, content: newest?.content)
     }
 
-    private init(path: String, sequence: UInt64, content: Content?) throws(PrivateFile.Failure) {
+    private init(path: String, sequence: UInt64, content: Content?) throws(StorageError) {
         self.path = path
         self.sequence = sequence
         self.content = content
-        descriptor = try PrivateFile.openForWriting(path: path)
+        file = try onDisk(path) { try OverwrittenFile(path) }
     }
-
-    deinit { close(descriptor) }
 
     /// Durable when this returns.
     func write(_ content: Content) throws(StorageError) {
         guard content != self.content else { return }
         let next = sequence + 1
-        do throws(PrivateFile.Failure) {
-            try PrivateFile.overwrite(descriptor, bytes: Self.encode(content, sequence: next), at: Int(next % 2) * Self.slotBytes)
-        } catch {
-            // The next try is for the same slot: the other one is the last that is known to be whole.
-            throw error.isDiskFull ? .diskFull(file: path) : .ioError(file: path, what: error.description)
-        }
+        // After a failure the next try is for the same slot: the other one is the last that is known to be whole.
+        try onDisk(path) { try file.write(Self.encode(content, sequence: next), at: next % 2 * UInt64(Self.slotBytes)) }
         sequence = next
         self.content = content
     }

@@ -1,4 +1,5 @@
 import Crypto
+import EventLoop
 import GRDB
 package import Raft
 package import TrustStore
@@ -36,12 +37,10 @@ package final class SnapshotFiles {
         self.directory = directory
         self.statePath = statePath
         self.clusterID = clusterID
-        try Self.onDisk(directory) { () throws(PrivateFile.Failure) in
-            try PrivateFile.makeDirectory(path: directory)
-        }
         // Where it leads, another one's files may lie, and snapshots would be made and removed there.
-        guard !PrivateFile.isLink(path: directory) else { throw .isLink(file: directory) }
-        try Self.onDisk(directory) { () throws(PrivateFile.Failure) in
+        guard !PrivateFile.isLink(directory) else { throw .isLink(file: directory) }
+        try onDisk(directory) {
+            try PrivateFile.makeDirectory(directory)
             try PrivateFile.removeFiles(in: directory) { SnapshotFileName.isOne($0) && !SnapshotFileName.isIncoming($0) }
         }
     }
@@ -49,15 +48,10 @@ package final class SnapshotFiles {
     /// What this makes in the directory, and the directory when it is empty then. Of a link only the link: nothing of what it
     /// leads to is known to be a member's.
     package static func removeAll(directory: String) throws(StorageError) {
-        try onDisk(directory) { () throws(PrivateFile.Failure) in
-            if PrivateFile.isLink(path: directory) { return try PrivateFile.remove(path: directory) }
-            do throws(PrivateFile.Failure) {
-                try PrivateFile.removeFiles(in: directory, where: SnapshotFileName.isOne)
-            } catch {
-                if error.isMissing { return }
-                throw error
-            }
-            try PrivateFile.removeDirectory(path: directory)
+        try onDisk(directory) {
+            if PrivateFile.isLink(directory) { return try PrivateFile.discard(directory) }
+            try PrivateFile.removeFiles(in: directory, where: SnapshotFileName.isOne)
+            try PrivateFile.removeDirectory(directory)
         }
     }
 
@@ -66,17 +60,17 @@ package final class SnapshotFiles {
     /// A copy of the state as it is now, on the disk under its final name.
     package func make() throws(StorageError) -> SnapshotDescriptor {
         let draft = "\(directory)/\(SnapshotFileName.draft)"
-        try Self.onDisk(draft) { () throws(PrivateFile.Failure) in try PrivateFile.remove(path: draft) }
+        try onDisk(draft) { try PrivateFile.discard(draft) }
         try SQLiteFile.reading(path: statePath) { try $0.execute(sql: "VACUUM INTO ?", arguments: [draft]) }
         let point = try SQLiteFile.reading(path: draft) { try StateSchema.applied($0, file: draft) }
         let hash = try Self.hash(of: draft)
         let id = SnapshotID(position: point.position, hash: hash)
         let path = "\(directory)/\(SnapshotFileName.made(at: point.position, hash: hash))"
-        let byteCount = try Self.onDisk(path) { () throws(PrivateFile.Failure) in
-            try PrivateFile.setMode(path: draft)
-            try PrivateFile.sync(path: draft)
+        let byteCount = try onDisk(path) {
+            try PrivateFile.protect(draft)
+            try PrivateFile.synchronize(draft)
             try PrivateFile.move(draft, to: path)
-            return try PrivateFile.size(path: path)
+            return try FileFacts(of: path).byteCount
         }
         made[id] = path
         return SnapshotDescriptor(id: id, configuration: point.configuration, byteCount: byteCount)
@@ -84,14 +78,14 @@ package final class SnapshotFiles {
 
     package func read(_ request: ChunkRequest) throws(StorageError) -> [UInt8] {
         guard let path = made[request.snapshot] else { return [] }
-        return try Self.onDisk(path) { () throws(PrivateFile.Failure) in
-            try PrivateFile.read(path: path, from: request.offset, countMax: min(request.bytesMax, SnapshotChunk.bytesMax))
+        return try onDisk(path) {
+            try PrivateFile.read(path, from: request.offset, countMax: min(request.bytesMax, SnapshotChunk.bytesMax))
         }
     }
 
     package func release(_ id: SnapshotID) throws(StorageError) {
         guard let path = made.removeValue(forKey: id) else { return }
-        try Self.onDisk(path) { () throws(PrivateFile.Failure) in try PrivateFile.remove(path: path) }
+        try onDisk(path) { try PrivateFile.discard(path) }
     }
 
     // MARK: - From a leader
@@ -99,18 +93,18 @@ package final class SnapshotFiles {
     /// Expects a snapshot; what is there of the very same one counts. Returns how many bytes that is.
     package func stage(_ descriptor: SnapshotDescriptor) throws(StorageError) -> UInt64 {
         if incoming != descriptor {
-            let found = try? PrivateFile.read(path: sidecarPath, bytesMax: Self.sidecarBytesMax)
+            let found = try? PrivateFile.read(sidecarPath, bytesMax: Self.sidecarBytesMax)
             let wanted = SnapshotSidecar(descriptor).encoded
             if found != wanted {
-                try Self.onDisk(partPath) { () throws(PrivateFile.Failure) in
-                    try PrivateFile.remove(path: partPath)
-                    try PrivateFile.replace(path: sidecarPath, bytes: wanted)
+                try onDisk(partPath) {
+                    try PrivateFile.discard(partPath)
+                    try PrivateFile.store(wanted, at: sidecarPath, replacing: true)
                 }
             }
             incoming = descriptor
         }
-        let size = PrivateFile.exists(path: partPath)
-            ? try Self.onDisk(partPath) { () throws(PrivateFile.Failure) in try PrivateFile.size(path: partPath) } : 0
+        let size = PrivateFile.exists(partPath)
+            ? try onDisk(partPath) { try FileFacts(of: partPath).byteCount } : 0
         if size > descriptor.byteCount { return try restage(descriptor) }
         incomingBytes = size
         return size
@@ -125,11 +119,11 @@ package final class SnapshotFiles {
     package func write(_ chunk: SnapshotChunk) throws(StorageError) -> UInt64 {
         guard let incoming, incoming.id == chunk.id, chunk.offset == incomingBytes,
             UInt64(chunk.bytes.count) <= incoming.byteCount - incomingBytes else { return incomingBytes }
-        try Self.onDisk(partPath) { () throws(PrivateFile.Failure) in
-            try PrivateFile.append(path: partPath, bytes: chunk.bytes, at: chunk.offset)
+        try onDisk(partPath) {
+            try PrivateFile.append(chunk.bytes, to: partPath, at: chunk.offset)
             unsyncedBytes += UInt64(chunk.bytes.count)
             if unsyncedBytes >= Self.syncBytes {
-                try PrivateFile.sync(path: partPath)
+                try PrivateFile.synchronize(partPath)
                 unsyncedBytes = 0
             }
         }
@@ -159,7 +153,7 @@ package final class SnapshotFiles {
             guard point.position == descriptor.position, point.configuration == descriptor.configuration else {
                 throw StorageError.corrupt(file: path, index: nil, what: "it stands elsewhere than its sender said")
             }
-            try Self.onDisk(path) { () throws(PrivateFile.Failure) in try PrivateFile.sync(path: path) }
+            try onDisk(path) { try PrivateFile.synchronize(path) }
             return VerifiedSnapshot(descriptor: descriptor, point: point, state: state)
         } catch {
             switch error {
@@ -174,9 +168,9 @@ package final class SnapshotFiles {
     package func discard() throws(StorageError) {
         incoming = nil
         incomingBytes = 0
-        try Self.onDisk(partPath) { () throws(PrivateFile.Failure) in
-            try PrivateFile.remove(path: partPath)
-            try PrivateFile.remove(path: sidecarPath)
+        try onDisk(partPath) {
+            try PrivateFile.discard(partPath)
+            try PrivateFile.discard(sidecarPath)
         }
     }
 
@@ -187,14 +181,14 @@ package final class SnapshotFiles {
     package static func beginInstallation(directory: String, statePath: String) throws(StorageError) {
         let next = nextPath(statePath)
         let arrived = "\(directory)/\(SnapshotFileName.part)"
-        try onDisk(next) { () throws(PrivateFile.Failure) in
-            if PrivateFile.exists(path: arrived) || !PrivateFile.exists(path: next) {
+        try onDisk(next) {
+            if PrivateFile.exists(arrived) || !PrivateFile.exists(next) {
                 try PrivateFile.move(arrived, to: next)
             } else {
                 // The name may not have been made durable the first time.
-                try PrivateFile.syncDirectory(of: next)
+                try PrivateFile.synchronizeDirectory(of: next)
             }
-            try PrivateFile.remove(path: "\(directory)/\(SnapshotFileName.sidecar)")
+            try PrivateFile.discard("\(directory)/\(SnapshotFileName.sidecar)")
         }
     }
 
@@ -202,10 +196,10 @@ package final class SnapshotFiles {
 
     /// Last step, after the log has been switched. The old WAL goes first: SQLite would apply it to the new file.
     static func swap(_ next: String, into statePath: String) throws(StorageError) {
-        try onDisk(statePath) { () throws(PrivateFile.Failure) in
-            try PrivateFile.remove(path: statePath + "-wal")
-            try PrivateFile.remove(path: statePath + "-shm")
-            try PrivateFile.syncDirectory(of: statePath)
+        try onDisk(statePath) {
+            try PrivateFile.discard(statePath + "-wal")
+            try PrivateFile.discard(statePath + "-shm")
+            try PrivateFile.synchronizeDirectory(of: statePath)
             try PrivateFile.move(next, to: statePath)
         }
     }
@@ -213,37 +207,27 @@ package final class SnapshotFiles {
     /// At the next start: the log's base says whether the switch had happened.
     package static func finishInstallation(statePath: String, logBase: LogPosition) throws(StorageError) {
         let next = nextPath(statePath)
-        guard PrivateFile.exists(path: next) else { return }
+        guard PrivateFile.exists(next) else { return }
         let point = try? SQLiteFile.reading(path: next) { try StateSchema.applied($0, file: next) }
         if let point, point.position == logBase, logBase != .zero {
             try swap(next, into: statePath)
         } else {
-            try onDisk(next) { () throws(PrivateFile.Failure) in try PrivateFile.remove(path: next) }
+            try onDisk(next) { try PrivateFile.discard(next) }
         }
     }
 
     // MARK: -
 
     static func hash(of path: String) throws(StorageError) -> [UInt8] {
-        try onDisk(path) { () throws(PrivateFile.Failure) in
+        try onDisk(path) {
             var hash = SHA256Stream()
             var offset: UInt64 = 0
             while true {
-                let bytes = try PrivateFile.read(path: path, from: offset, countMax: 1 << 20)
+                let bytes = try PrivateFile.read(path, from: offset, countMax: 1 << 20)
                 if bytes.isEmpty { return hash.finalize() }
                 hash.update(bytes)
                 offset += UInt64(bytes.count)
             }
-        }
-    }
-
-    static func onDisk<Value>(
-        _ path: String, _ work: () throws(PrivateFile.Failure) -> Value
-    ) throws(StorageError) -> Value {
-        do throws(PrivateFile.Failure) {
-            return try work()
-        } catch {
-            throw error.isDiskFull ? .diskFull(file: path) : .ioError(file: path, what: error.description)
         }
     }
 }

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import Synchronization
 
-/// Small files that only their owner may read: keys, certificates, settings. All calls block.
+/// Files that only their owner may read: keys, certificates, settings, snapshots. All calls block.
 package enum PrivateFile {
     private static let temporaryNames = Atomic<UInt64>(0)
 
@@ -26,15 +26,27 @@ package enum PrivateFile {
     /// new ones, on disk when this returns. It has exactly `mode` from the first moment on.
     package static func write(_ bytes: borrowing Span<UInt8>, to path: String, mode: UInt32 = 0o600) throws(FileError) {
         let serial = temporaryNames.wrappingAdd(1, ordering: .relaxed).newValue
-        let temporary = "\(path).new-\(getpid())-\(serial)"
-        do throws(FileError) {
+        try place(bytes, at: path, by: "\(path).new-\(getpid())-\(serial)", mode: mode, replacing: true)
+    }
+
+    /// As `write`, in a directory that no other process writes to, so that what a kill leaves has one name and goes with the next try.
+    ///
+    /// - Parameter replacing: false never takes the name from another file.
+    package static func store(_ bytes: [UInt8], at path: String, replacing: Bool) throws(FileError) {
+        try? discard(temporary(of: path))
+        try place(bytes.span, at: path, by: temporary(of: path), mode: 0o600, replacing: replacing)
+    }
+
+    /// Where the bytes of `store` lie until they get the file's name.
+    package static func temporary(of path: String) -> String { "\(path).new" }
+
+    private static func place(
+        _ bytes: borrowing Span<UInt8>, at path: String, by temporary: String, mode: UInt32, replacing: Bool
+    ) throws(FileError) {
+        do {
+            defer { _ = unsafe unlink(temporary) }
             try create(temporary, bytes, mode)
-            guard unsafe rename(temporary, path) == 0 else {
-                throw .from(errno: errno, operation: "replace", path: path)
-            }
-        } catch {
-            _ = unsafe unlink(temporary)
-            throw error
+            try FileError.check("replace", path, unsafe replacing ? rename(temporary, path) : link(temporary, path))
         }
         try synchronizeDirectory(of: path)
     }
@@ -45,21 +57,27 @@ package enum PrivateFile {
 
     /// What `write` left beside a file when it was killed: nobody reads it, and it may hold what the file held.
     package static func removeTemporaries(of path: String) throws(FileError) {
-        let parent = parentDirectory(of: path)
-        guard let handle = unsafe opendir(parent) else {
-            if errno == ENOENT { return }
-            throw .from(errno: errno, operation: "list", path: parent)
-        }
-        defer { unsafe closedir(handle) }
         let prefix = "\(path.split(separator: "/").last ?? "").new-"
+        // The slash leads through a link.
+        try removeFiles(in: parentDirectory(of: path) + "/") { $0.hasPrefix(prefix) && isNumbers($0.dropFirst(prefix.count)) }
+    }
+
+    /// Removes files from a directory, if there is one, and never from one that a link of its name leads to.
+    package static func removeFiles(in directory: String, where isMeant: (String) -> Bool) throws(FileError) {
+        guard exists(directory) else { return }
+        let descriptor = try FileDescriptor.open(directory, O_RDONLY | O_DIRECTORY | O_NOFOLLOW).release()
+        guard let handle = unsafe fdopendir(descriptor) else {
+            defer { close(descriptor) }
+            throw .from(errno: errno, operation: "list", path: directory)
+        }
+        // With the descriptor.
+        defer { unsafe closedir(handle) }
         while let entry = unsafe readdir(handle) {
             let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
                 unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
             }
-            guard name.hasPrefix(prefix), isNumbers(name.dropFirst(prefix.count)) else { continue }
-            guard unsafe unlinkat(dirfd(handle), name, 0) == 0 || errno == ENOENT else {
-                throw .from(errno: errno, operation: "remove", path: "\(parent)/\(name)")
-            }
+            guard name != ".", name != "..", isMeant(name) else { continue }
+            try FileError.check("remove", "\(directory)/\(name)", unsafe unlinkat(descriptor, name, 0), allowing: [ENOENT])
         }
     }
 
@@ -78,7 +96,7 @@ package enum PrivateFile {
     }
 
     /// A name is on disk only once its directory is.
-    private static func synchronizeDirectory(of path: String) throws(FileError) {
+    package static func synchronizeDirectory(of path: String) throws(FileError) {
         let parent = parentDirectory(of: path)
         try FileDescriptor.open(parent, O_RDONLY | O_DIRECTORY).synchronize(path: parent)
     }
@@ -110,13 +128,27 @@ package enum PrivateFile {
 
     /// Removes a file; one that is not there is fine.
     package static func remove(_ path: String) throws(FileError) {
-        guard unsafe unlink(path) == 0 || errno == ENOENT else {
-            throw .from(errno: errno, operation: "remove", path: path)
-        }
+        try discard(path)
         try synchronizeDirectory(of: path)
     }
 
-    private static func parentDirectory(of path: String) -> String {
+    /// As `remove`, but a power cut may bring the file back.
+    package static func discard(_ path: String) throws(FileError) {
+        try FileError.check("remove", path, unsafe unlink(path), allowing: [ENOENT])
+    }
+
+    /// An empty one; one that is not there is removed already, and one that is not empty stays.
+    package static func removeDirectory(_ path: String) throws(FileError) {
+        try FileError.check("remove", path, unsafe rmdir(path), allowing: [ENOENT, ENOTEMPTY])
+    }
+
+    /// The new name is on disk when this returns.
+    package static func move(_ path: String, to other: String) throws(FileError) {
+        try FileError.check("move", path, unsafe rename(path, other))
+        try synchronizeDirectory(of: other)
+    }
+
+    static func parentDirectory(of path: String) -> String {
         var trimmed = path[...]
         while trimmed.count > 1, trimmed.last == "/" { trimmed.removeLast() }
         guard let slash = trimmed.lastIndex(of: "/") else { return "." }

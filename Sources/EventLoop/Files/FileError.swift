@@ -15,6 +15,17 @@ package enum FileError: Error, Equatable, Sendable {
     /// Anything else the kernel said. `code` is a positive `errno`.
     case system(operation: String, path: String, code: Int32)
 
+    package var isMissing: Bool { if case .notFound = self { true } else { false } }
+    package var isDiskFull: Bool { if case .diskFull = self { true } else { false } }
+    /// Another file has the name.
+    package var isTaken: Bool { if case .system(_, _, EEXIST) = self { true } else { false } }
+
+    /// Of the call that has just returned `result`, which is negative for a failure.
+    static func check(_ operation: String, _ path: @autoclosure () -> String, _ result: Int32, allowing: @autoclosure () -> [Int32] = []) throws(FileError) {
+        let code = errno
+        if result < 0, !allowing().contains(code) { throw .from(errno: code, operation: operation, path: path()) }
+    }
+
     static func from(errno code: Int32, operation: String, path: String) -> FileError {
         switch code {
         case ENOENT, ENOTDIR: .notFound(path: path)

@@ -32,7 +32,7 @@ struct FileDescriptor: ~Copyable {
         var bytes: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: min(max(bytesMax, 1), 64 * 1024))
         while true {
-            let count = unsafe read(number, &chunk, chunk.count)
+            let count = unsafe Glibc.read(number, &chunk, chunk.count)
             if count == 0 { return bytes }
             if count < 0 {
                 if errno == EINTR { continue }
@@ -43,11 +43,29 @@ struct FileDescriptor: ~Copyable {
         }
     }
 
-    func writeAll(_ bytes: borrowing Span<UInt8>, path: String) throws(FileError) {
+    /// Up to `countMax` bytes from `offset` on; fewer at the end.
+    func read(from offset: UInt64, countMax: Int, path: String) throws(FileError) -> [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: countMax)
+        var filled = 0
+        while filled < countMax {
+            let place = off_t(clamping: offset + UInt64(filled))
+            let count = unsafe bytes[filled...].withUnsafeMutableBytes { unsafe pread(number, $0.baseAddress, $0.count, place) }
+            if count == 0 { break }
+            if count < 0 {
+                if errno == EINTR { continue }
+                throw .from(errno: errno, operation: "read", path: path)
+            }
+            filled += count
+        }
+        bytes.removeSubrange(filled...)
+        return bytes
+    }
+
+    func writeAll(_ bytes: borrowing Span<UInt8>, at offset: UInt64 = 0, path: String) throws(FileError) {
         var written = 0
         while written < bytes.count {
             let rest = bytes.extracting(written..<bytes.count)
-            let count = unsafe rest.withUnsafeBufferPointer { unsafe write(number, $0.baseAddress, $0.count) }
+            let count = unsafe rest.withUnsafeBufferPointer { unsafe pwrite(number, $0.baseAddress, $0.count, off_t(offset) + written) }
             if count < 0 {
                 if errno == EINTR { continue }
                 throw .from(errno: errno, operation: "write", path: path)

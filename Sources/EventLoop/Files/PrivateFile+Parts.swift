@@ -1,0 +1,79 @@
+internal import Glibc
+
+/// Files too large to be held whole.
+extension PrivateFile {
+    /// An empty file if there is none, for a library that would make it readable by others.
+    package static func createEmpty(_ path: String) throws(FileError) {
+        _ = try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600)
+    }
+
+    /// Up to `countMax` bytes from `offset` on; fewer at the end.
+    package static func read(_ path: String, from offset: UInt64, countMax: Int) throws(FileError) -> [UInt8] {
+        try FileDescriptor.open(path, O_RDONLY).read(from: offset, countMax: countMax, path: path)
+    }
+
+    /// Writes at `offset`, which is where the file ends. On disk only after `synchronize`.
+    package static func append(_ bytes: [UInt8], to path: String, at offset: UInt64) throws(FileError) {
+        try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600).writeAll(bytes.span, at: offset, path: path)
+    }
+
+    package static func synchronize(_ path: String) throws(FileError) {
+        try FileDescriptor.open(path, O_RDONLY).synchronize(path: path)
+    }
+
+    /// Copies a part of a file into a new one, which is wholly on the disk when this returns.
+    ///
+    /// - Parameter each: told every piece, in order.
+    package static func copy(
+        _ path: String, from offset: UInt64, byteCount: UInt64, toNew other: String, each: ([UInt8]) -> Void
+    ) throws(FileError) {
+        let target = try FileDescriptor.open(other, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
+        var done: UInt64 = 0
+        while done < byteCount {
+            let piece = try read(path, from: offset + done, countMax: Int(min(1 << 20, byteCount - done)))
+            guard !piece.isEmpty else { throw .system(operation: "read", path: path, code: EIO) }
+            each(piece)
+            try target.writeAll(piece.span, at: done, path: other)
+            done += UInt64(piece.count)
+        }
+        try target.synchronize(path: other)
+        try synchronizeDirectory(of: other)
+    }
+
+    /// A file whose bytes all have their place on the disk.
+    package static func allocate(_ path: String, byteCount: UInt64) throws(FileError) {
+        let file = try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600)
+        // Answers with the number itself and leaves errno alone.
+        let code = posix_fallocate(file.number, 0, off_t(byteCount))
+        guard code == 0 else { throw .from(errno: code, operation: "allocate", path: path) }
+        // Where the file system cannot do it, the library has written zeros, which ZFS compresses into nothing.
+        if try FileFacts(of: path).bytesOnDisk < byteCount { try fill(path, byteCount: byteCount) }
+    }
+
+    /// Writes what no file system can make smaller.
+    package static func fill(_ path: String, byteCount: UInt64) throws(FileError) {
+        var random = SystemRandomNumberGenerator()
+        for offset in stride(from: 0, to: byteCount, by: 1 << 16) {
+            let words: [UInt64] = (0..<8_192).map { _ in random.next() }
+            let bytes = unsafe words.withUnsafeBytes { unsafe [UInt8]($0.prefix(Int(byteCount - offset))) }
+            try append(bytes, to: path, at: offset)
+        }
+    }
+}
+
+/// A file that has its full length, kept open to be written over.
+package final class OverwrittenFile {
+    private let path: String
+    private let file: FileDescriptor
+
+    package init(_ path: String) throws(FileError) {
+        self.path = path
+        file = try FileDescriptor.open(path, O_RDWR)
+    }
+
+    /// On disk when this returns.
+    package func write(_ bytes: [UInt8], at offset: UInt64) throws(FileError) {
+        try file.writeAll(bytes.span, at: offset, path: path)
+        try FileError.check("sync", path, fdatasync(file.number))
+    }
+}
