@@ -20,7 +20,7 @@ package final class VerifiedToken: Sendable {
     package let method: VerificationMethod
     /// A `kid`, or the fingerprint of the certificate whose key signed.
     package let keyID: String
-    /// The key as it was stored when it vouched for these bytes.
+    /// The key as it was stored when these bytes were checked.
     package let keyVersion: LogIndex
     package let issuer: String?
     package let subject: String
@@ -44,7 +44,7 @@ package final class VerifiedToken: Sendable {
     /// The clients with a secret that got this token, or one that it was made from.
     let secretClients: [String]
     /// The certificate of a client without an entry.
-    let vouchedClient: VouchedClient?
+    let authorityClient: AuthorityClient?
     /// Under which a revocation of its subject is looked up.
     let subjectRevocationName: String
     /// Under which revocations of a trusted issuer's tokens are looked up, and of a session there: for those, and for what was made from them.
@@ -73,7 +73,7 @@ package final class VerifiedToken: Sendable {
     init(_ claims: JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
         var lineage = TokenLineage()
         var client: String?
-        var vouchedClient: VouchedClient?
+        var authorityClient: AuthorityClient?
         var strangeKeyID: String?
         var certificateValidity: ClosedRange<Int64>?
         var foreign: ForeignOrigin?
@@ -92,7 +92,7 @@ package final class VerifiedToken: Sendable {
             if !Self.canBeRevoked(tokenID) { faults.append(.idNotRevocable) }
             lineage = TokenLineage(claims, faults: &faults)
             client = claims.object["client_id"]?.stringValue
-            do { vouchedClient = try VouchedClient(claims, client: client) } catch {
+            do { authorityClient = try AuthorityClient(claims, client: client) } catch {
                 faults.append(.unreadableClientCertificate)
             }
             // A certificate that signed one of its parents is among their keys too, and among nothing else in tokens of early versions.
@@ -156,7 +156,7 @@ package final class VerifiedToken: Sendable {
         self.foreign = foreign
         self.client = client
         secretClients = (lineage.clients + [client].compactMap(\.self)).filter(OAuthClientID.isValid)
-        self.vouchedClient = vouchedClient
+        self.authorityClient = authorityClient
         subjectRevocationName = RevocationTarget.name(ofSubject: subject)
         let issuerName = foreign?.issuer ?? lineage.issuer
         issuerRevocationName = issuerName.map(RevocationTarget.name(ofIssuer:))

@@ -132,7 +132,8 @@ extension Exchange {
             guard state.certificates[record.fingerprint] != nil, let certificate = request.connection.clientCertificate
             else {
                 throw .badRequest(
-                    "an authority vouches for this certificate, which has no entry of its own; sign in with a token")
+                    "this certificate is trusted through an authority and has no entry of its own; sign in with a token"
+                )
             }
             mint = MintRequest(subject: record.fingerprint, scopes: [scope])
             mint.client = MintRequest.Client(id: record.fingerprint)

@@ -197,7 +197,7 @@ final class ExpiryCache: Sendable {
         let authorities = state.authorities.values.map { record in
             ExpiringItem(
                 kind: .authority, id: record.fingerprint, name: record.name,
-                may: "vouch for " + may(record.type, isRestricted: record.isRestricted),
+                may: "admit " + may(record.type, isRestricted: record.isRestricted),
                 endsAt: CertificateEnd.seconds(ofDER: record.certificate))
         }
         let tokens = state.namedTokens.values.filter { StatusList.isGood($0, in: view, at: now) }.map { record in

@@ -17,12 +17,12 @@ final class RequestCounters: Sendable {
     private let answers = DurationCounts()
     private let refusals = DurationCounts()
     /// Of each request loop: the tokens of `/auth/verify` that were found good, which is most of all work.
-    private let vouched = Mutex<[DurationCounts]>([])
+    private let ofLoops = Mutex<[DurationCounts]>([])
 
     /// Only its loop adds there.
     func countsOfLoop() -> DurationCounts {
         let counts = DurationCounts()
-        vouched.withLock { $0.append(counts) }
+        ofLoops.withLock { $0.append(counts) }
         return counts
     }
 
@@ -49,22 +49,24 @@ final class RequestCounters: Sendable {
     /// A call that needs a scope, by somebody who has not got it.
     func refusedCall() { refusedCalls.add() }
 
-    private var vouchedFor: DurationSample { vouched.withLock { $0 }.reduce(.zero) { $0 + $1.sample } }
+    private var acceptances: DurationSample { ofLoops.withLock { $0 }.reduce(.zero) { $0 + $1.sample } }
 
     /// What proxies asked.
-    var verifications: DurationSample { vouchedFor + refusals.sample }
-    var requests: DurationSample { vouchedFor + answers.sample }
+    var verifications: DurationSample { acceptances + refusals.sample }
+    var requests: DurationSample { acceptances + answers.sample }
 
     var judgedTotals: JudgedTotals {
         JudgedTotals(accepted: acceptedCount, refused: refused.reduce(0) { $0 + $1.value })
     }
 
     var answersByClass: [(name: String, count: UInt64)] {
-        let vouched = vouchedFor.count
-        return byClass.enumerated().map { ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? vouched : 0)) }
+        let acceptedCount = acceptances.count
+        return byClass.enumerated().map {
+            ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? acceptedCount : 0))
+        }
     }
 
-    var acceptedCount: UInt64 { accepted.value + vouchedFor.count }
+    var acceptedCount: UInt64 { accepted.value + acceptances.count }
     var refusedCallsCount: UInt64 { refusedCalls.value }
 
     var refusedByReason: [(name: String, count: UInt64)] {

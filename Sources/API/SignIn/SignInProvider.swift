@@ -11,7 +11,7 @@ package struct SignInProvider: Equatable, Sendable {
     package let issuer: String
     package let clientID: String
     package let scopes: [String]
-    /// Its CAs in PEM; nil for one that the system's CAs vouch for.
+    /// Its CAs in PEM; nil for one that the system's CAs certify.
     package let authorities: String?
 
     package init(name: String, issuer: String, clientID: String, scopes: [String], authorities: String? = nil) {

@@ -15,7 +15,7 @@ struct OAuthClient {
     let choosesAudience: Bool
     /// The fingerprint of the one by which it proves itself.
     let certificate: String?
-    /// `VouchedClient.claim`, without an entry.
+    /// `AuthorityClient.claim`, without an entry.
     let certificatesClaim: JSON?
 
     /// An unrestricted certificate administers, and could mint any token as well; unasked it gets the least. A restricted one

@@ -211,7 +211,8 @@ extension Exchange {
         let record = try member.authenticate(certificate, sent: sent, in: view, paths: workspace.value.paths)
         guard record.type == .client else { throw .unknownCertificate }
         guard state.certificates[record.fingerprint] == nil else { return OAuthClient(record) }
-        guard state.featureLevel >= 2, let claim = VouchedClient.claim(certificate, sent: sent, in: view.tokens) else {
+        guard state.featureLevel >= 2, let claim = AuthorityClient.claim(certificate, sent: sent, in: view.tokens)
+        else {
             throw .unknownCertificate
         }
         return OAuthClient(record, certificates: claim)

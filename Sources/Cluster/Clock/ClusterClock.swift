@@ -9,7 +9,7 @@ import Raft
 struct ClusterClock: Sendable {
     /// Of an older report the steady clock is the better judge.
     static let reportAgeMax: Int64 = 1_000
-    /// Who is heard seldom, or no more, goes on dating tokens for as long as it may vouch.
+    /// Who is heard seldom, or no more, goes on dating tokens for as long as it may accept any.
     static let issuerAgeMax: Int64 = 6_000
     /// Further off than this, time is not corrected but in doubt.
     static let farMilliseconds: Int64 = 5_000

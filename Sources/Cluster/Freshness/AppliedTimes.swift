@@ -76,7 +76,7 @@ struct AppliedTimes {
 package struct EffectByNow: Equatable, Sendable {
     package enum Standing: String, Sendable {
         case applied, stale, unknown
-        /// It has not applied the change, and may vouch without it yet.
+        /// It has not applied the change, and may still accept tokens without it.
         case waiting
     }
 

@@ -12,7 +12,7 @@ package struct ClientGrant: Sendable {
 }
 
 extension Member {
-    /// Who knows a client's secret. As for a certificate, a member that may not know of its end does not vouch.
+    /// Who knows a client's secret. As for a certificate, a member that may not know of its end says no.
     package func authenticate(client id: String, secret: String, in view: MemberView) throws(RejectionReason)
         -> OAuthClientRecord
     {

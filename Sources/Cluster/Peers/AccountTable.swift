@@ -96,7 +96,7 @@ extension Node {
             PeerAccount(
                 member: member, ageMilliseconds: age(received.at), report: received.report, sight: sights.told[member])
         }
-        // Of one that was removed no more than what it had applied: it may go on vouching for a while.
+        // Of one that was removed no more than what it had applied: it may go on accepting tokens for a while.
         let removed = removedSeen.sorted { $0.key < $1.key }.map { member, seen in
             PeerAccount(
                 member: member, ageMilliseconds: age(seen.at), report: PeerReport(appliedIndex: seen.appliedIndex),

@@ -5,7 +5,7 @@ package import TrustStore
 /// What the removal of an authority would give to others: by its conditions, its CRL and its revocation it also holds back, and
 /// what it holds back must not come free because it goes.
 package struct AuthorityRemoval: Sendable {
-    /// Authorities that would vouch for its clients in its place, and for more, or without its CRL.
+    /// Authorities that would admit its clients in its place, and for more, or without its CRL.
     package var successors: [String] = []
     /// Authorities that it issued, and that would be bound by nothing above them any more.
     package var freed: [String] = []

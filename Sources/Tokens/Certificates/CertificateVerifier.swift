@@ -54,6 +54,6 @@ package enum CertificateVerifier {
         let entry = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: authority.type, name: certificate.subjectCommonName ?? "",
             isRestricted: authority.isRestricted, projects: authority.projects)
-        return TrustedCertificateRecord(vouched: entry, by: authority)
+        return TrustedCertificateRecord(admitted: entry, by: authority)
     }
 }

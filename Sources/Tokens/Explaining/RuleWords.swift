@@ -68,7 +68,7 @@ struct RuleWords: CheckListener {
         case (.unreadableLine(let line)?, _): walk.fail(.claims, .malformed, "\(line) is not a short list of ids")
         case (.unreadableParentTime?, _): walk.fail(.claims, .malformed, "parent_iat is not a time in seconds")
         case (let fault?, _):
-            walk.fail(.claims, fault.reason, "\(VouchedClient.claim) does not hold the certificate of the client")
+            walk.fail(.claims, fault.reason, "\(AuthorityClient.claim) does not hold the certificate of the client")
         case (nil, .cluster):
             walk.pass(.claims, "sub \(ExplainerWalk.shown(token.subject)), jti \(ExplainerWalk.shown(token.tokenID))")
         case (nil, .issuer):

@@ -53,7 +53,7 @@ package struct MintRequest: Sendable, Equatable {
         /// When the oldest of those was issued: what was revoked up to a later time takes this one along. Zero, which is as old
         /// as anything, where one of them does not say.
         package var parentIssuedAt: Int64?
-        /// `VouchedClient.claim`, of a client without an entry.
+        /// `AuthorityClient.claim`, of a client without an entry.
         package var certificates: JSON?
 
         /// Exchanges in one line.
@@ -123,7 +123,7 @@ package struct MintRequest: Sendable, Equatable {
 
 extension MintRequest {
     /// The claims that only the minter writes.
-    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", VouchedClient.claim]
+    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", AuthorityClient.claim]
 
     /// The rules that hold whoever made the request.
     func check(lifetimeSecondsMax: Int64) throws(JSONFieldError) {

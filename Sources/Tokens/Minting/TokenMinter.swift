@@ -86,7 +86,7 @@ package enum TokenMinter {
         if let thumbprint { claims["cnf"] = ["x5t#S256": .string(Base64URL.encode(thumbprint))] }
         if let client = request.client {
             claims["client_id"] = .string(client.id)
-            claims[VouchedClient.claim] = client.certificates
+            claims[AuthorityClient.claim] = client.certificates
             // RFC 8693 §4.1: who acts for the subject, where that is somebody else.
             if client.id != request.subject { claims["act"] = ["sub": .string(client.id)] }
             if !client.parentTokenIDs.isEmpty {

@@ -62,7 +62,7 @@ enum TokenSigner {
 }
 
 extension TokenView {
-    /// The key that has to have signed, if it may vouch now and for that algorithm, and whose it is.
+    /// The key that has to have signed, if it is in force now and for that algorithm, and whose it is.
     func signer(
         _ asked: AskedSigner, of jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>, at now: Int64
     ) throws(RejectionReason) -> (TokenSigner, JWSVerificationKey) {

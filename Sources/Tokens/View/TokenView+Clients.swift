@@ -7,10 +7,10 @@ extension TokenView {
     func clientRefusal(of token: VerifiedToken, at now: Int64) -> (client: String, reason: RejectionReason)? {
         if let client = token.client, Fingerprint.isValid(client), !isClient(client) {
             // An entry wins over authorities, also one that says no.
-            guard let vouched = token.vouchedClient, state.certificates[client] == nil else {
+            guard let admitted = token.authorityClient, state.certificates[client] == nil else {
                 return (client, .unknownCertificate)
             }
-            if let reason = vouched.refusal(of: token.scopes, in: self, at: now) { return (client, reason) }
+            if let reason = admitted.refusal(of: token.scopes, in: self, at: now) { return (client, reason) }
         }
         for id in token.secretClients {
             if let reason = refusal(ofClient: id, scopes: token.scopes) { return (id, reason) }

@@ -6,15 +6,15 @@ package import TrustStore
 /// The commands by which a trusted certificate goes, or another one takes its place, with what must outlive it: the bounds that
 /// its entry set against an authority, and those of a renewal.
 ///
-/// Members of the first version do not know of such bounds. While a cluster has one, a certificate that an authority could vouch
-/// for is revoked by name before its entry goes.
+/// Members of the first version do not know of such bounds. While a cluster has one, a certificate that an authority could admit
+/// is revoked by name before its entry goes.
 extension TokenView {
     private var hasSuccession: Bool { state.featureLevel >= 2 }
 
     package func removal(of record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
         let removal = RemoveCertificate(
             fingerprint: record.fingerprint, expectedVersion: version,
-            until: hasSuccession ? vouchableUntil(record) : nil)
+            until: hasSuccession ? admissibleUntil(record) : nil)
         return precaution(for: record, expecting: version) + [removal]
     }
 
@@ -24,7 +24,7 @@ extension TokenView {
     {
         var replacement = ChangeCertificate.Replacement(fingerprint: new.fingerprint, certificate: new.der)
         guard hasSuccession else { return replacement }
-        replacement.formerUntil = vouchableUntil(record)
+        replacement.formerUntil = admissibleUntil(record)
         replacement.allowance = isRenewal ? Self.allowance(renewing: record) : nil
         return replacement
     }
@@ -34,7 +34,7 @@ extension TokenView {
     /// - Parameter version: that the entry must have; one that it had before refuses the change, and then nothing goes before it.
     package func precaution(for record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
         guard version.map({ $0 >= record.version }) ?? true, !hasSuccession, !state.authorities.isEmpty,
-            revocation(ofCertificate: record.fingerprint) == nil, vouchableUntil(record) != nil
+            revocation(ofCertificate: record.fingerprint) == nil, admissibleUntil(record) != nil
         else { return [] }
         return [
             Revoke(
@@ -61,9 +61,9 @@ extension TokenView {
             ? .spanning(seconds: certificate.notAfterAt - certificate.notBeforeAt) : .until(certificate.notAfterAt)
     }
 
-    /// Until when an authority could vouch for an entry's certificate; nil when nobody but its holder signed it. The cluster's
+    /// Until when an authority could admit an entry's certificate; nil when nobody but its holder signed it. The cluster's
     /// own CA is no authority, but one may have signed its key.
-    private func vouchableUntil(_ record: TrustedCertificateRecord) -> Int64? {
+    private func admissibleUntil(_ record: TrustedCertificateRecord) -> Int64? {
         guard let certificate = try? Certificate(der: record.certificate), !certificate.isSelfSigned else { return nil }
         if state.authorities.isEmpty, isOurs(certificate) { return nil }
         return certificate.notAfterAt

@@ -18,7 +18,7 @@ package struct NewAuthority: AppliedChange {
     package var fingerprint = ""
     /// DER.
     package var certificate: [UInt8] = []
-    /// Of those it vouches for; so are the two below.
+    /// Of those it admits; so are the two below.
     package var type = TrustedCertificateType.client
     package var isRestricted = false
     package var projects: [String] = []
@@ -69,7 +69,7 @@ package struct NewAuthority: AppliedChange {
         guard step.state.authorities[fingerprint] == nil else {
             throw CommandRefusal(.authorityExists, "this authority is trusted already")
         }
-        // It vouches for members, present and former, and every certificate that it issued has an entry of its own.
+        // It admits members, present and former, and every certificate that it issued has an entry of its own.
         guard step.state.cluster?.caCertificate != certificate,
             step.state.cluster?.formerAuthority?.certificate != certificate
         else {
@@ -188,7 +188,7 @@ package struct RemoveAuthority: AppliedChange {
     static let kind = ChangeKind("remove_authority", event: "authority-deleted")
 
     package var fingerprint = ""
-    /// Given of one that is revoked: nobody vouches for its clients afterwards.
+    /// Given of one that is revoked: nobody admits its clients afterwards.
     package var name: String?
 
     init() {}

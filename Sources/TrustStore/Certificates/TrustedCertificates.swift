@@ -92,8 +92,8 @@ package struct TrustedCertificateRecord: Sendable, Equatable {
     package var isRestricted: Bool { entry.isRestricted }
     package var projects: [String] { entry.projects }
 
-    /// What stands for an entry where an authority vouches for a certificate that has none.
-    package init(vouched entry: NewCertificate, by authority: AuthorityRecord) {
+    /// What stands for an entry where an authority admits a certificate that has none.
+    package init(admitted entry: NewCertificate, by authority: AuthorityRecord) {
         self.entry = entry
         createdAt = authority.createdAt
         createdBy = authority.fingerprint
@@ -135,7 +135,7 @@ package struct ChangeCertificate: AppliedChange {
         package var fingerprint = ""
         /// DER.
         package var certificate: [UInt8] = []
-        /// Until when an authority could vouch for the former certificate; nil when nobody but its holder issued it.
+        /// Until when an authority could admit the former certificate; nil when nobody but its holder issued it.
         package var formerUntil: Int64?
         /// Given when the holder of the former certificate renews it himself; what holds if it was renewed before stays.
         package var allowance: Renewal.Allowance?
@@ -227,7 +227,7 @@ package struct RemoveCertificate: AppliedChange {
     package var fingerprint = ""
     /// Another version than this by then refuses it; nil removes whatever is there.
     package var expectedVersion: LogIndex?
-    /// When the certificate ends, if an authority could vouch for it until then; nil when nobody but its holder issued it.
+    /// When the certificate ends, if an authority could admit it until then; nil when nobody but its holder issued it.
     package var until: Int64?
 
     init() {}

@@ -15,11 +15,11 @@ package enum RevocationTarget: Sendable, Hashable {
     case issuer(String, before: Int64)
     /// All tokens of one session at another issuer, by their `sid`. Remembered until a time, after which none of them lives.
     case session(String, issuer: String, until: Int64)
-    /// A certificate that had an entry of its own, until it is over: no authority vouches for it in the entry's place. Left
+    /// A certificate that had an entry of its own, until it is over: no authority admits it in the entry's place. Left
     /// where an entry is removed or given another certificate; gone when the certificate is trusted again.
     case formerCertificate(fingerprint: String, until: Int64)
     /// A revoked authority that was removed, by its name: whoever it issued, by whichever certificate and key under that
-    /// name, is vouched for by nobody above it.
+    /// name, is admitted by nobody above it.
     case formerAuthority(name: String)
 
     /// As programs see it too.

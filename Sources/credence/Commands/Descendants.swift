@@ -4,7 +4,7 @@ import JOSE
 /// What somebody made that others get in with, after he himself is revoked.
 struct Descendants {
     let holder: String
-    /// An authority vouches for people who did nothing wrong, and an imported key signs their tokens.
+    /// An authority admits people who did nothing wrong, and an imported key signs their tokens.
     private static let takenKinds: Set = ["certificate", "token", "client", "add_token", "join_token"]
     private static let shownMax = 20
     /// What is made while this works is found in another round.

@@ -5,9 +5,9 @@ internal import Notation
 internal import Synchronization
 internal import TrustStore
 
-/// The certificate of a client that got a token because an authority vouched for it. It has no entry, so the token brings it, and
+/// The certificate of a client that got a token because an authority admitted it. It has no entry, so the token brings it, and
 /// is good only as long as the client would be let in with it.
-package final class VouchedClient: Sendable {
+package final class AuthorityClient: Sendable {
     static let claim = "client_certificate"
     /// The client's own, and what it sent to lead to the authority.
     static let certificatesMax = 4
