@@ -31,10 +31,11 @@ struct DoctorTests {
             let (asked, other) = (members.served[0], members.served[1])
             let token = try await other.mint("a", ["read"])
             for candidate in [token, "nonsense"] { _ = try await other.send("GET", "/auth/verify", token: candidate) }
+            /// Nil until all have told that they hear both others: one may have spoken before it did.
             func seen() async throws -> JSON? {
-                try await asked.operate("GET", "/1.0/cluster/status")["members"]?.arrayValue?.first {
-                    $0["name"]?.stringValue == other.member.name
-                }
+                let all = try await asked.operate("GET", "/1.0/cluster/status")["members"]?.arrayValue ?? []
+                guard all.allSatisfy({ $0["hears"]?.arrayValue?.count == 2 }) else { return nil }
+                return all.first { $0["name"]?.stringValue == other.member.name }
             }
             let names = members.served.map(\.member.name).filter { $0 != other.member.name }.sorted()
             while true {
