@@ -17,12 +17,12 @@ final class RequestCounters: Sendable {
     private let answers = DurationCounts()
     private let refusals = DurationCounts()
     /// Of each request loop: the tokens of `/auth/verify` that were found good, which is most of all work.
-    private let ofLoops = Mutex<[DurationCounts]>([])
+    private let acceptedByLoop = Mutex<[DurationCounts]>([])
 
     /// Only its loop adds there.
     func countsOfLoop() -> DurationCounts {
         let counts = DurationCounts()
-        ofLoops.withLock { $0.append(counts) }
+        acceptedByLoop.withLock { $0.append(counts) }
         return counts
     }
 
@@ -49,7 +49,7 @@ final class RequestCounters: Sendable {
     /// A call that needs a scope, by somebody who has not got it.
     func refusedCall() { refusedCalls.add() }
 
-    private var acceptances: DurationSample { ofLoops.withLock { $0 }.reduce(.zero) { $0 + $1.sample } }
+    private var acceptances: DurationSample { acceptedByLoop.withLock { $0 }.reduce(.zero) { $0 + $1.sample } }
 
     /// What proxies asked.
     var verifications: DurationSample { acceptances + refusals.sample }
@@ -60,9 +60,9 @@ final class RequestCounters: Sendable {
     }
 
     var answersByClass: [(name: String, count: UInt64)] {
-        let acceptedCount = acceptances.count
+        let ofLoops = acceptances.count
         return byClass.enumerated().map {
-            ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? acceptedCount : 0))
+            ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? ofLoops : 0))
         }
     }
 

@@ -107,7 +107,7 @@ extension Node {
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
         guard offer.isFirst else { return }
         let propose: @Sendable () -> Void = { [weak self] in self?.assumeIsolated { $0.proposeBatch() } }
-        if isWriteUnderWay { gathering?.schedule(after: Self.gatheringMax, propose) } else { loop.execute(propose) }
+        if isWriteUnderWay { gatheringTimer?.schedule(after: Self.gatheringMax, propose) } else { loop.execute(propose) }
     }
 
     /// What comes while the leader's disk is at work waits for it, as it would there, and leaves as one batch: syncs, messages
@@ -123,7 +123,7 @@ extension Node {
     }
 
     func proposeBatch() {
-        gathering?.cancel()
+        gatheringTimer?.cancel()
         let batch = offers.takeBatch()
         guard run == .running, !batch.isEmpty else { return }
         step(.proposeBatch(batch))

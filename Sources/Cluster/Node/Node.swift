@@ -44,8 +44,7 @@ actor Node {
 
     var pending: [RequestID: PendingProposal] = [:]
     var offers = OfferTable()
-    /// Ends the wait of a batch for the one before.
-    var gathering: LoopTimer?
+    var gatheringTimer: LoopTimer?
     private var heartbeatAnswers = HeartbeatAnswers()
     var importPace = ImportPace()
     var indexWaiters = IndexWaiters()
@@ -155,7 +154,7 @@ actor Node {
             self.assumeIsolated { $0.received(event) }
         }
         ticker = LoopTimer(on: loop)
-        gathering = LoopTimer(on: loop)
+        gatheringTimer = LoopTimer(on: loop)
         beginTicking()
         membershipChanged()
         publishServerIdentity()
@@ -173,7 +172,7 @@ actor Node {
         guard run != .stopped else { return }
         run = .stopped
         ticker?.cancel()
-        (ticker, gathering) = (nil, nil)
+        (ticker, gatheringTimer) = (nil, nil)
         box.view.proven.clear()
         failWaiters(.stopping)
         for link in links.values { link.close() }
@@ -298,8 +297,8 @@ actor Node {
         for operation in output.storage { storage.append(operation) }
         for load in output.loads { storage.load(load) }
         for work in output.snapshots { storage.perform(work) }
-        let isTold = !output.committed.isEmpty && votes(identity.id)
-        for message in output.messages where heartbeatAnswers.isNews(message, afterCommit: isTold) {
+        let hasLearntOfCommit = !output.committed.isEmpty && votes(identity.id)
+        for message in output.messages where heartbeatAnswers.isNews(message, afterCommit: hasLearntOfCommit) {
             send(.raft(message), to: message.to)
         }
         report(along: output.messages)
@@ -309,7 +308,7 @@ actor Node {
         // Who waits for these is at another member, which need not wait until they are applied here.
         if !output.committed.isEmpty, pending.isEmpty { flushLinks() }
         apply(output.committed)
-        if gathering?.isScheduled == true, !isWriteUnderWay { proposeBatch() }
+        if gatheringTimer?.isScheduled == true, !isWriteUnderWay { proposeBatch() }
         for read in output.reads { confirmed(read) }
         for id in output.failedReads { failedRead(id) }
     }

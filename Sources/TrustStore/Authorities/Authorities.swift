@@ -69,7 +69,7 @@ package struct NewAuthority: AppliedChange {
         guard step.state.authorities[fingerprint] == nil else {
             throw CommandRefusal(.authorityExists, "this authority is trusted already")
         }
-        // It admits members, present and former, and every certificate that it issued has an entry of its own.
+        // It certifies members, present and former, and every certificate that it issued has an entry of its own.
         guard step.state.cluster?.caCertificate != certificate,
             step.state.cluster?.formerAuthority?.certificate != certificate
         else {

@@ -14,7 +14,7 @@ struct RequestWindow: Sendable, Equatable {
 
     private var isForReaders = false
 
-    var count: Int { pages.values.reduce(0) { $0 + $1.count } }
+    var count: Int { indexes.count }
 
     /// Without the ids, which lie all over their tree: shared with a reader, each entry would copy two paths through it.
     var forReaders: RequestWindow {
