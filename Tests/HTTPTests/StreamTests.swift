@@ -278,6 +278,7 @@ struct StreamTests {
             ("Sec-WebSocket-Version: 13\r\n", "", .version), ("keep-alive, Upgrade", "keep-alive", .connection),
             ("dGhlIHNhbXBsZSBub25jZQ==", "dGhlIHNhbXBsZSBub25jZQ", .key), ("dGhlIHNhbXBsZSBub25jZQ==", "", .key),
             ("Sec-WebSocket-Key:", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Key:", .key),
+            ("ZQ==", "ZQAAAA==", .key), ("ZQ==", "Z===", .key), ("ZQ==", "Z!==", .key),
             ("GET", "POST", .method), ("HTTP/1.1", "HTTP/1.0", .httpVersion), ("Host: x", "Host: x\r\nContent-Length: 3", .body),
             ("Host: x", "Host: x\r\nOrigin: https://evil.example", .origin), ("Host: x", "Host: x\r\nOrigin: null", .origin),
             ("Host: x", "Host: x\r\nOrigin: https://x.evil.example", .origin),
