@@ -10,11 +10,11 @@ row_memory() {
     pid="${pids[idle]}"
     sleep 5 # what starting needed and no longer does may be given back
     idle="$(resident_kibibytes "$pid")"
-    limit "memory of an idle member" "$(divide "$idle" 1024 1)" MiB at-most 40
+    limit "memory of an idle member" "$(divide "$idle" 1024 1)" MiB at-most 30
     limit "of that its own, and not the files of the program" "$(divide "$(awk '/^RssAnon/ { print $2 }' "/proc/$pid/status")" 1024 1)" MiB
     if install_missing python3; then connections_row "$pid"; else cannot "memory of idle TLS connections: no python3 to hold them"; fi
     stop_server idle
-    limit "memory of each of 1,000,000 revocations" "$("$verification" memory 1000000)" bytes at-most 100
+    limit "memory of each of 1,000,000 revocations" "$("$verification" memory 1000000)" bytes at-most 64
 }
 
 # The first few bring along what all share; only the others are counted.
@@ -48,7 +48,7 @@ row_restart() {
     begun="${EPOCHREALTIME/[.,]/}"
     start_member large "$(bench_port 7)"
     ended="${EPOCHREALTIME/[.,]/}"
-    limit "from start to ready with $count revocations" "$(divide $((ended - begun)) 1000000 2)" s at-most 2
+    limit "from start to ready with $count revocations" "$(divide $((ended - begun)) 1000000 2)" s at-most 1
     say "The member has $(divide "$(resident_kibibytes "${pids[large]}")" 1024 0) MiB of memory"
     stop_server large
 }
