@@ -82,7 +82,7 @@ extension ClusterTests {
                 try await expectVerified(members[0])
 
                 let listed = try await members[1].operate("audit", "list", "--kind", "revoke", "--limit", "1000", "--format", "json")
-                let entries = try JSON(parsing: listed.output).arrayValue ?? []
+                let entries = (try JSON(parsing: listed.output).arrayValue ?? []).filter { $0["outcome"] != "repeated" }
                 #expect(entries.count == 45, "\(listed.transcript.prefix(2_000))")
                 #expect(entries.allSatisfy { $0["outcome"] == "done" && $0["actor"]?["method"] == "unix" })
                 let log = "\(cluster.directory)/followed"

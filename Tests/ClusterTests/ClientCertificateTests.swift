@@ -191,9 +191,9 @@ extension ClusterTests {
                         let page = try await member.callLocally("GET", "/1.0/audit?kind=redeem_add_token&limit=1000").metadata["entries"]?.arrayValue ?? []
                         return page.contains { $0["outcome"] == "done" } ? page : nil
                     }
-                    // One that reached the log before it knew of the other is there as refused.
+                    // One that reached the log before it knew of the other is there as refused; a new leader may be offered the granted one again.
                     #expect(record.count { $0["outcome"] == "done" } == 1)
-                    #expect(record.allSatisfy { $0["outcome"] == "done" || $0["code"] == "add_token_unknown" }, "\(record)")
+                    #expect(Set(record.filter { $0["code"] != "add_token_unknown" }.map { $0["request_id"]?.stringValue }).count == 1, "\(record)")
                 }
             }
         }

@@ -105,6 +105,7 @@ extension Node {
 
     private func settle(_ applied: [AppliedCommand]) {
         for command in applied {
+            offers.ended(command.command.requestID)
             guard let proposal = pending.removeValue(forKey: command.command.requestID) else { continue }
             proposal.answer(Self.answer(command.outcome))
         }

@@ -94,6 +94,10 @@ extension Node {
             return
         }
         guard core.role == .leader else { return reject(proposal.requestID, origin, .notLeader) }
+        // Offered again by a member that waits for a slow disk, or is behind. It is answered by the entry that there is: a second
+        // one each second would add to what the disk is slow with.
+        guard !offers.underWay.contains(proposal.requestID), state.answer(to: proposal.requestID, kind: proposal.change.kind) == nil
+        else { return }
         // A member that is ahead may believe in a level that this leader has not applied yet, or never will.
         guard proposal.change.isKnown(at: state.featureLevel) else {
             return reject(proposal.requestID, origin, .notUnderstood)
@@ -137,6 +141,7 @@ extension Node {
 
     func received(_ result: ProposalResult) {
         guard let offer = offers.take(result.id), case .rejected(let rejection) = result.outcome else { return }
+        offers.ended(offer.requestID)
         switch rejection {
         case .busy: reject(offer.requestID, offer.origin, .busy)
         case .tooLarge: reject(offer.requestID, offer.origin, .tooLarge)

@@ -348,6 +348,7 @@ actor Node {
         switch event {
         case .roleChanged(let role, let term):
             logger.info("role changed", metadata: ["role": "\(role.rawValue)", "term": "\(term)"])
+            offers.leadershipEnded()
         case .leaderChanged(let leader, let term):
             logger.info("leader changed", metadata: ["leader": "\(leader.map(name(of:)) ?? "none")", "term": "\(term)"])
             reads.askAgainNow()

@@ -20,8 +20,11 @@ struct OfferTable {
     /// Collected until the end of the loop's turn or of the write under way, so that proposals that arrive together share one
     /// append, one write and one message to each peer.
     private(set) var batch: [Raft.Proposal] = []
+    /// Taken by this leader, and neither rejected nor applied yet.
+    private(set) var underWay: Set<RequestID> = []
 
     mutating func add(_ payload: [UInt8], requestID: RequestID, origin: Origin) -> (id: UInt64, isFirst: Bool) {
+        underWay.insert(requestID)
         let id = reserve(requestID: requestID, origin: origin)
         batch.append(Raft.Proposal(id: id, payload: payload))
         return (id, batch.count == 1)
@@ -37,6 +40,11 @@ struct OfferTable {
         defer { batch.removeAll(keepingCapacity: true) }
         return batch
     }
+
+    mutating func ended(_ requestID: RequestID) { underWay.remove(requestID) }
+
+    /// Another leader may replace what this one took.
+    mutating func leadershipEnded() { underWay = [] }
 
     mutating func take(_ id: UInt64) -> Offer? {
         offers.removeValue(forKey: id)
