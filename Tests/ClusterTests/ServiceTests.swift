@@ -311,6 +311,20 @@ extension ClusterTests {
             await cluster.endAll()
         }
 
+        @Test("a member that is told to stop at the moment that it can be asked ends in good order")
+        func stoppedAtOnce() async throws {
+            for _ in 1...5 {
+                let cluster = try TestCluster(keystore: .openKeyFile)
+                let member = try await cluster.newMember("m1")
+                let server = try await Server.start(cluster.foundingArguments(of: member), log: member.log)
+                // Without a pause: the moment is short.
+                while unsafe access(member.socket, F_OK) != 0, server.isRunning { await Task.yield() }
+                kill(server.processID, SIGTERM)
+                #expect(try await server.waitForEnd() == .exited(0), "\(Files.text(member.log))")
+                await cluster.endAll()
+            }
+        }
+
         @Test("a configuration file alone starts a member")
         func configuration() async throws {
             let cluster = try TestCluster(keystore: .openKeyFile)

@@ -39,8 +39,10 @@ package final class CredenceServer: Sendable {
 
     /// - Parameter onStart: called once the member has started and before anything else can fail: a
     ///   founder's admin token must reach its operator even if a listener then does not open.
+    /// - Parameter watchesSignals: from before the first listener opens, the first SIGTERM or SIGINT is a reason to end. A second
+    ///   one ends the process as usual, for whoever does not want to wait.
     package static func start(
-        _ options: ServerOptions, logger: Logger, onStart: (StartedMember) -> Void
+        _ options: ServerOptions, logger: Logger, watchesSignals: Bool = false, onStart: (StartedMember) -> Void
     ) async throws(ServerError) -> CredenceServer {
         raiseOpenFileLimit()
         let events = EventHub()
@@ -52,6 +54,7 @@ package final class CredenceServer: Sendable {
             let endNotice = EndNotice()
             let started = try await startMember(options, logger) { endNotice.end(.halted($0)) }
             onStart(started)
+            if watchesSignals { await watchForStop(on: loops[0], logger, endNotice) }
             events.attach(to: started.member, on: loops[0])
             return try await serve(started.member, options, addresses, loops, events, logger, endNotice)
         } catch {
@@ -133,11 +136,9 @@ package final class CredenceServer: Sendable {
         for loop in loops { loop.shutdown() }
     }
 
-    /// From when this returns, the first SIGTERM or SIGINT is a reason to end. A second one ends the process as usual, for
-    /// whoever does not want to wait.
-    package func watchForStop() async {
+    private static func watchForStop(on loop: EventLoop, _ logger: Logger, _ endNotice: EndNotice) async {
         await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-            loops[0].execute { [loop = loops[0], logger, endNotice] in
+            loop.execute {
                 StopSignal.watch(on: loop, logger: logger) { endNotice.end(.stopSignal) }
                 continuation.resume()
             }

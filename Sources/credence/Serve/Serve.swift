@@ -59,10 +59,8 @@ struct Serve: Verb {
                 await started.member.stop()
                 return
             }
-            let server = try await CredenceServer.start(options, logger: logger) { announce($0, options, logger) }
+            let server = try await CredenceServer.start(options, logger: logger, watchesSignals: true) { announce($0, options, logger) }
             logger.notice("serving", metadata: ["address": "\(server.address)"])
-            // Before anybody is told that it serves, and may send it a signal.
-            await server.watchForStop()
             await Self.keepInformed(manager, of: server)
             let reload = Reload(flags: self, former: settings, logLevel: logLevel, logger: logger, manager: manager)
             hangUps.reload(with: reload.run)
