@@ -40,6 +40,13 @@ extension ClusterTests {
             }
         }
 
+        @Test("a preloaded library that sets a variable takes no argument away")
+        func arguments() async throws {
+            let run = try await Command.run(
+                "env", ["LD_PRELOAD=\(Files.fakeTime)", Binary.path, "token", "create", "--subject", "", "--help"])
+            #expect(run.exitCode == 0 && run.output.contains("USAGE: credence token create"), "\(run.transcript)")
+        }
+
         @Test("restoring and recovering do not take its time for now")
         func offline() async throws {
             try await withCluster(["m1", "m2"]) { cluster in
