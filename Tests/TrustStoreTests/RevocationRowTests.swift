@@ -91,6 +91,35 @@ struct RevocationRowTests {
         #expect(quickly([]) == nil)
     }
 
+    @Test("of two rows of one id the last counts, whichever of them is kept whole", arguments: [["a", "é"], ["é", "a"], ["a", "b"]])
+    func lastRow(reasons: [String]) {
+        var loader = RevocationTableLoader()
+        let id = "AAAAAAAAAAAAAAAAAAAAAA"
+        for reason in reasons {
+            loader.insert(RevocationRecord(tokenID: id, reason: reason, expiresAt: nil, createdAt: 1, createdBy: "a", index: LogIndex(1)))
+        }
+        let table = loader.finish()
+        #expect(table.count == 1 && table.contains(id) && table[id]?.reason == reasons.last)
+    }
+
+    @Test("a table that was loaded at once has every id, and goes on growing and shrinking")
+    func large() {
+        var random = SeededRandom(seed: 6)
+        func next() -> RevocationRecord {
+            let id = Base64URL.encode((0..<16).map { _ in UInt8.random(in: 0...255, using: &random) })
+            return RevocationRecord(tokenID: id, reason: nil, expiresAt: nil, createdAt: 1, createdBy: "a", index: LogIndex(1))
+        }
+        // More than one block in each part; and then more than the lists were made for.
+        let (stored, later) = ((0..<80_000).map { _ in next() }, (0..<60_000).map { _ in next() })
+        var loader = RevocationTableLoader()
+        for record in stored { loader.insert(record) }
+        var table = loader.finish()
+        #expect(table.count == stored.count && stored.count { table.contains($0.tokenID) } == stored.count)
+        for record in later { table.insert(record) }
+        for record in stored.prefix(1_000) { table.remove(record.tokenID) }
+        #expect(table.count == 139_000 && (stored + later).count { table.contains($0.tokenID) } == 139_000)
+    }
+
     @Test("rows that are read in either way come into one table, the last of an id counting, and a row under another key is refused")
     func loading() throws {
         var random = SeededRandom(seed: 5)

@@ -16,6 +16,21 @@ struct CompactRevocations: Sendable, Sequence {
     private var listsCount = 1
     private(set) var count = 0
 
+    init() {}
+
+    /// Makes each list once, with the size that it keeps. Of an id that comes twice the last counts.
+    ///
+    /// - Parameter hashes: of the elements' keys, in their order.
+    init(_ elements: [Element], hashes: [UInt64]) {
+        while listsCount * Self.listLengthMax < elements.count { listsCount *= 2 }
+        var lengths = [Int](repeating: 0, count: listsCount)
+        for hash in hashes { lengths[place(hash)] += 1 }
+        var filled = [[Element]](repeating: [], count: listsCount)
+        for place in filled.indices { filled[place].reserveCapacity(lengths[place]) }
+        for (element, hash) in zip(elements, hashes) where Self.put(element, into: &filled[place(hash)]) { count += 1 }
+        for (place, list) in filled.enumerated() where !list.isEmpty { lists[place] = list }
+    }
+
     subscript(id: CompactTokenID) -> CompactRevocation? {
         lists[place(RevocationKey.hash(id))]?.first { $0.key == id }?.value
     }

@@ -31,6 +31,15 @@ struct RevocationPart: Sendable {
         if let id = key.compact { compact.remove(id) }
     }
 
+    /// All compact records at once, of a part that has none. Where an id is kept whole already, that record counts.
+    mutating func fill(with elements: [CompactRevocations.Element]) {
+        precondition(compact.count == 0, "a part is filled once")
+        let hashes = elements.map { RevocationKey.hash($0.key) }
+        compact = CompactRevocations(elements, hashes: hashes)
+        for id in whole.keys.compactMap(CompactTokenID.init) { compact.remove(id) }
+        makeFilter(compactHashes: hashes)
+    }
+
     mutating func remove(_ key: RevocationKey) {
         if let id = key.compact { compact.remove(id) }
         if !whole.isEmpty { whole[key.tokenID] = nil }
@@ -38,11 +47,13 @@ struct RevocationPart: Sendable {
 
     /// Before the record is stored, so that there is none that the filter does not know.
     private mutating func note(_ hash: UInt64) {
-        if filter.room == 0 {
-            filter = RevocationFilter(twice: count + 1)
-            for (id, _) in compact { filter.insert(RevocationKey.hash(id)) }
-            for text in whole.keys { filter.insert(RevocationKey(text).hash) }
-        }
+        if filter.room == 0 { makeFilter(compactHashes: compact.map { RevocationKey.hash($0.key) }) }
         filter.insert(hash)
+    }
+
+    private mutating func makeFilter(compactHashes: [UInt64]) {
+        filter = RevocationFilter(twice: compactHashes.count + whole.count + 1)
+        for hash in compactHashes { filter.insert(hash) }
+        for text in whole.keys { filter.insert(RevocationKey(text).hash) }
     }
 }

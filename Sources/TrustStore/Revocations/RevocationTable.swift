@@ -113,19 +113,19 @@ package struct RevocationTable: Sendable {
 
     mutating func insert(_ record: RevocationRecord) {
         let key = RevocationKey(record.tokenID)
-        if let id = key.compact, let entry = CompactRevocation(record, causes: &causes) {
+        if let id = key.compact, let entry = compact(record) {
             change(Self.place(key.hash)) { $0.insert(id, entry, hash: key.hash) }
         } else {
             change(Self.place(key.hash)) { $0.insert(record, key) }
         }
     }
 
-    /// Several of one part at once, whose memory then stays near.
-    mutating func insert(_ entries: [(id: CompactTokenID, entry: CompactRevocation, hash: UInt64)], at place: Int) {
-        change(place) { part in
-            for one in entries { part.insert(one.id, one.entry, hash: one.hash) }
-        }
+    /// See `RevocationPart.fill`.
+    mutating func fill(_ place: Int, with elements: [CompactRevocations.Element]) {
+        change(place) { $0.fill(with: elements) }
     }
+
+    mutating func compact(_ record: RevocationRecord) -> CompactRevocation? { CompactRevocation(record, causes: &causes) }
 
     mutating func number(_ cause: RevocationCauses.Cause) -> UInt32? { causes.number(cause) }
 

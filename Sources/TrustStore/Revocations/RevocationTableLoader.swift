@@ -1,19 +1,17 @@
 /// Fills a table with stored rows, of which there may be millions while nobody can use the member yet.
 struct RevocationTableLoader {
-    private typealias Entry = (id: CompactTokenID, entry: CompactRevocation, hash: UInt64)
-
-    /// Of one part, before they are put into the table together: 3 MB in all, given back in the end.
-    private static let waitingMax = 1_024
+    /// Compact records wait for the last row, so that each part is made at once: lists that grow leave holes in the memory, a third
+    /// of it. They wait in blocks of this length, whose memory then serves for the lists.
+    private static let blockLength = 1_024
 
     private var table = RevocationTable()
-    private var waiting = [[Entry]](repeating: [], count: RevocationTable.partsCount)
+    private var waiting = [[[CompactRevocations.Element]]](repeating: [], count: RevocationTable.partsCount)
     /// Most rows have the cause of the row before.
     private var cause: (reason: [UInt8]?, createdBy: [UInt8], number: UInt32)?
 
     mutating func insert(_ record: RevocationRecord) {
-        // Whatever waits came before, and this one counts.
-        putAll()
-        table.insert(record)
+        guard let id = CompactTokenID(record.tokenID), let entry = table.compact(record) else { return table.insert(record) }
+        keep(entry, for: id)
     }
 
     /// Takes a row of the usual form, exactly as `RevocationRecord` writes it. False, and nothing has happened, for any other: that
@@ -24,18 +22,26 @@ struct RevocationTableLoader {
         else { return false }
         let entry = CompactRevocation(
             createdAt: row.createdAt, expiresAt: row.expiresAt, cause: cause, index: UInt64(row.index), ordinal: row.ordinal)
-        let hash = RevocationKey.hash(id)
-        let place = RevocationTable.place(hash)
-        if waiting[place].isEmpty { waiting[place].reserveCapacity(Self.waitingMax) }
-        waiting[place].append((id, entry, hash))
-        if waiting[place].count == Self.waitingMax { put(place) }
+        keep(entry, for: id)
         return true
     }
 
     mutating func finish() -> RevocationTable {
-        putAll()
-        waiting = []
+        for place in waiting.indices where !waiting[place].isEmpty {
+            table.fill(place, with: exchange(&waiting[place], with: []).flatMap { $0 })
+        }
         return table
+    }
+
+    private mutating func keep(_ entry: CompactRevocation, for id: CompactTokenID) {
+        // The last row of an id counts.
+        if !table.isEmpty { table.remove(id.text) }
+        let place = RevocationTable.place(RevocationKey.hash(id))
+        if waiting[place].last?.count ?? Self.blockLength == Self.blockLength { waiting[place].append([]) }
+        let last = waiting[place].count - 1
+        // The first grows as arrays do: most states have few.
+        if last > 0 { waiting[place][last].reserveCapacity(Self.blockLength) }
+        waiting[place][last].append((id, entry))
     }
 
     private mutating func number(_ row: RevocationRow, _ value: Span<UInt8>) -> UInt32? {
@@ -52,15 +58,6 @@ struct RevocationTableLoader {
         guard let number = table.number(RevocationCauses.Cause(reason: texts.reason, createdBy: texts.createdBy)) else { return nil }
         cause = (reason, createdBy.copied, number)
         return number
-    }
-
-    private mutating func putAll() {
-        for place in waiting.indices where !waiting[place].isEmpty { put(place) }
-    }
-
-    private mutating func put(_ place: Int) {
-        table.insert(waiting[place], at: place)
-        waiting[place].removeAll(keepingCapacity: true)
     }
 }
 
