@@ -1,4 +1,5 @@
 import Raft
+package import TrustStore
 
 /// Both databases of a member, opened together: each says what the other may have lost or not finished.
 package struct MemberStores {
@@ -10,19 +11,20 @@ package struct MemberStores {
 }
 
 extension MemberStores {
-    /// Finishes or undoes an installation that a crash interrupted, then opens the state, then the log with the
+    /// Finishes or undoes an installation that a crash interrupted, then loads the state, then opens the log with the
     /// state's help (`LogStore.open`).
     ///
     /// - Parameter isSpaceShort: the archive is opened later; even that takes space.
     package static func open(
         logPath: String, statePath: String, archivePath: String, identity: StoreIdentity, isSpaceShort: Bool = false
-    ) throws(StorageError) -> MemberStores {
+    ) throws(StorageError) -> (stores: MemberStores, state: TrustState) {
         let base = try LogStore.basePosition(path: logPath, identity: identity)
         try SnapshotFiles.finishInstallation(statePath: statePath, logBase: base)
-        let state = try StateStore.open(path: statePath, clusterID: identity.clusterID)
+        let (state, loaded) = try StateStore.load(path: statePath, clusterID: identity.clusterID)
         let log = try LogStore.open(path: logPath, identity: identity, applied: state.applied)
         let archive = AuditArchive(path: archivePath, identity: identity)
-        return MemberStores(log: log, state: state, archive: archive, archiveTrouble: isSpaceShort ? .diskFull(file: archivePath) : try trouble(opening: archive))
+        let trouble = isSpaceShort ? .diskFull(file: archivePath) : try trouble(opening: archive)
+        return (MemberStores(log: log, state: state, archive: archive, archiveTrouble: trouble), loaded)
     }
 
     /// A file of another member or a newer version is a mistake that a start must not go over.

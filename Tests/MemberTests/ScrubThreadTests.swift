@@ -32,6 +32,7 @@ struct ScrubThreadTests {
         let applied = try await storage.open(snapshotDirectory: home.path + "/snapshots", clusterID: identity.clusterID)
         { () throws(StorageError) in
             let stores = try MemberStores.open(logPath: log, statePath: state, archivePath: archive, identity: identity)
+                .stores
             return (stores, stores.state.applied.position.index)
         }
         storage.scrub()

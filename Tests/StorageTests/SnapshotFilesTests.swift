@@ -202,7 +202,7 @@ struct SnapshotFilesTests {
         try log.close()
         try behind.close()
 
-        let stores = try MemberStores.open(logPath: other.file("log.db"), statePath: paths.state, archivePath: other.file("audit.db"), identity: Samples.identity)
+        let stores = try MemberStores.open(logPath: other.file("log.db"), statePath: paths.state, archivePath: other.file("audit.db"), identity: Samples.identity).stores
         let isInstalled = step == .log || step == .all
         #expect(stores.state.applied.position.index == LogIndex(isInstalled ? 50 : 3))
         #expect(stores.log.lastIndex == LogIndex(isInstalled ? 50 : 5))

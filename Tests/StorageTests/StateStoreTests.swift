@@ -186,6 +186,23 @@ struct StateStoreTests {
         #expect(what.contains("revoked_tokens"))
     }
 
+    @Test("damage to pages that no row shows keeps a state from being loaded, and the file from being written")
+    func damagedPages() throws {
+        let store = try StateStore.create(path: path, clusterID: cluster)
+        try replay(into: store)
+        try store.close()
+        let (sound, state) = try StateStore.load(path: path, clusterID: cluster)
+        #expect(state == Self.history.last?.state)
+        try sound.close()
+        var file = scratch.read("state.db")
+        // The count of free pages (https://www.sqlite.org/fileformat.html, section 1.3).
+        file[39] ^= 1
+        scratch.write("state.db", file)
+        let error = try #require(throws: StorageError.self) { try StateStore.load(path: path, clusterID: cluster) }
+        #expect("\(error)".lowercased().contains("freelist"))
+        #expect(scratch.read("state.db") == file)
+    }
+
     @Test("a scrub finds a flipped bit that the running store does not notice, and nothing in a sound file")
     func scrub() throws {
         let store = try StateStore.create(path: path, clusterID: cluster)
@@ -222,9 +239,7 @@ struct StateStoreTests {
             damaged[bit / 8] ^= 1 << UInt8(bit % 8)
             let copy = Scratch()
             copy.write("state.db", damaged)
-            guard let store = try? StateStore.open(path: copy.file("state.db"), clusterID: cluster),
-                let state = try? store.loadState()
-            else { continue }
+            guard let (store, state) = try? StateStore.load(path: copy.file("state.db"), clusterID: cluster) else { continue }
             #expect(state == Self.history.last?.state, "bit \(bit)")
             #expect(store.applied.position.index == LogIndex(UInt64(Self.history.count)), "bit \(bit)")
         }

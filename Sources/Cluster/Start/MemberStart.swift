@@ -221,13 +221,12 @@ struct MemberStart {
             found = try await storage.open(snapshotDirectory: directory.snapshotPath, clusterID: identity.clusterID) {
                 () throws(StorageError) in
                 let reserve = DiskReserve(path: reservePath, bytesMax: reserveBytesMax)
-                let stores = try Self.spending(reserve) { () throws(StorageError) in
+                let (stores, state) = try Self.spending(reserve) { () throws(StorageError) in
                     try MemberStores.open(
                         logPath: logPath, statePath: statePath, archivePath: archivePath,
                         identity: StoreIdentity(clusterID: identity.clusterID, memberID: identity.id), isSpaceShort: isSpaceShort)
                 }
                 if let damage = stores.log.damage { logger.warning("\(damage)") }
-                let state = try stores.state.loadState()
                 let applied = stores.state.applied
                 let restored = try stores.log.recover(
                     applied: applied.position.index, window: window, windowBytes: windowBytes)
@@ -280,9 +279,9 @@ struct MemberStart {
         return file
     }
 
-    private static func spending(
-        _ reserve: DiskReserve, _ work: () throws(StorageError) -> MemberStores
-    ) throws(StorageError) -> MemberStores {
+    private static func spending<Value>(
+        _ reserve: DiskReserve, _ work: () throws(StorageError) -> Value
+    ) throws(StorageError) -> Value {
         while true {
             do throws(StorageError) { return try work() } catch {
                 guard case .diskFull = error, reserve.release() else { throw error }

@@ -51,14 +51,14 @@ package struct Recovering {
         if let reason = try LineageFile(path: directory.lineagePath).fenceReason { throw .fenced(path: directory.path, reason: reason) }
         do {
             let identity = StoreIdentity(clusterID: file.clusterID ?? "", memberID: file.memberID)
-            let stores = try MemberStores.open(
+            let (stores, state) = try MemberStores.open(
                 logPath: directory.logPath, statePath: directory.statePath, archivePath: directory.archivePath, identity: identity)
             defer {
                 try? stores.log.close()
                 try? stores.state.close()
                 try? stores.archive.close()
             }
-            var replay = Replay(try stores.state.loadState(), in: stores.state)
+            var replay = Replay(state, in: stores.state)
             let voters = try Self.newestConfiguration(stores)
             let replayed = try replay.preview(through: stores.log).state
             let member = try check(replayed, before: replay.state, file, voters, hasLostEntries: stores.log.isRecovering)

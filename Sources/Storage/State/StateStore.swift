@@ -33,7 +33,37 @@ package final class StateStore {
         return StateStore(file: file, clusterID: clusterID, applied: applied)
     }
 
+    /// As `open` and then `loadState`, but the pages are looked through beside the reading of the rows.
+    package static func load(path: String, clusterID: String) throws(StorageError) -> (StateStore, TrustState) {
+        let (file, applied) = try openUnchecked(path: path, clusterID: clusterID)
+        var damage: StorageError?
+        let check = SideThread {
+            do throws(StorageError) {
+                try SQLiteFile.reading(path: path) { try SQLiteFile.checkPages($0, file: path) }
+            } catch {
+                damage = error
+            }
+        }
+        let store = StateStore(file: file, clusterID: clusterID, applied: applied)
+        let state = Result { () throws(StorageError) in try store.loadState() }
+        check.join()
+        // Rows that were lost with their page are missed by no checksum.
+        if let damage { throw damage }
+        let loaded = try state.get()
+        try file.write(StateSchema.addLaterTables)
+        return (store, loaded)
+    }
+
     private static func openFile(
+        path: String, clusterID: String
+    ) throws(StorageError) -> (SQLiteFile, AppliedPoint) {
+        let (file, applied) = try openUnchecked(path: path, clusterID: clusterID)
+        try file.checkPages()
+        try file.write(StateSchema.addLaterTables)
+        return (file, applied)
+    }
+
+    private static func openUnchecked(
         path: String, clusterID: String
     ) throws(StorageError) -> (SQLiteFile, AppliedPoint) {
         let file = try SQLiteFile.open(path: path, durability: .normal, letsReadersIn: true)
@@ -41,8 +71,6 @@ package final class StateStore {
             try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
             return try StateSchema.applied(db, file: path)
         }
-        try file.checkPages()
-        try file.write { db in try StateSchema.addLaterTables(db) }
         return (file, applied)
     }
 
