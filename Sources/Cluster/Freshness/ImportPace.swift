@@ -48,10 +48,9 @@ extension Node {
     private var appliedByReplicas: [LogIndex] {
         let (now, bound) = (MonotonicInstant.now(), UInt64(clamping: state.settings.maxStalenessMilliseconds))
         return state.members.keys.compactMap { member in
-            guard !votes(member), let last = latestReport(of: member), now - last.at < Self.offlineAfter,
-                last.report.ageMilliseconds ?? .max < bound
+            guard !votes(member), let last = news.recent(of: member, now: now), last.ageMilliseconds ?? .max < bound
             else { return nil }
-            return last.report.appliedIndex
+            return last.appliedIndex
         }
     }
 }

@@ -27,7 +27,6 @@ package final class Member: Sendable {
     let settledImportedKey = Mutex(LogIndex.zero)
     let backupsRunning = BackupPlace.Register()
     private let onTLSChange = HandlerBox<TLSServerIdentity>()
-    private let onDistrust = HandlerBox<Set<String>>()
 
     init(node: Node, storage: StorageThread, directory: DataDirectory) async throws(StartError) {
         self.node = node
@@ -39,9 +38,8 @@ package final class Member: Sendable {
         } catch {
             throw .internalFailure("the cluster's certificate cannot be used: \(error)")
         }
-        await node.start(
-            onServerIdentity: { [weak self] identity in self?.replaceTLS(identity) },
-            onDistrust: { [onDistrust] fingerprints in onDistrust.call(fingerprints) })
+        node.listeners.serverIdentity.set { [weak self] identity in self?.replaceTLS(identity) }
+        await node.start()
     }
 
     package var id: MemberID { node.identity.id }
@@ -161,18 +159,18 @@ package final class Member: Sendable {
     /// Called with the fingerprints of client certificates that are trusted no more, once this member's view says so; at
     /// most one handler.
     package func onCertificatesDistrusted(_ handler: @escaping @Sendable (Set<String>) -> Void) {
-        onDistrust.set(handler)
+        node.listeners.distrusted.set(handler)
     }
 
     /// Called on the cluster loop after each step of the log, once this member's view has it; at most one handler, which
     /// must not take long.
     package func onApplied(_ handler: @escaping @Sendable (AppliedChanges) -> Void) {
-        node.onApplied.set(handler)
+        node.listeners.applied.set(handler)
     }
 
     /// Called on the cluster loop when something about the cluster changed; at most one handler, which must not take long.
     package func onClusterEvent(_ handler: @escaping @Sendable (ClusterEvent) -> Void) {
-        node.onClusterEvent.set(handler)
+        node.listeners.clusterEvent.set(handler)
     }
 
     private func replaceTLS(_ identity: TLSServerIdentity) {

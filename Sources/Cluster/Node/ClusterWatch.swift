@@ -76,7 +76,7 @@ struct ClusterWatch {
 
 extension Node {
     func watchCluster(now: MonotonicInstant) {
-        for event in watch.observe(facts(now: now)) { onClusterEvent.call(event) }
+        for event in watch.observe(facts(now: now)) { listeners.clusterEvent.call(event) }
     }
 
     func watchMembership() {
@@ -86,14 +86,14 @@ extension Node {
 
     /// Those on record whose reports this member has had lately.
     func membersHeard(now: MonotonicInstant) -> [MemberID] {
-        reports.compactMap { now - $1.at < Self.offlineAfter && state.members.keys.contains($0) ? $0 : nil }
+        news.reports.compactMap { $1.isRecent(now: now) && state.members.keys.contains($0) ? $0 : nil }
     }
 
     private func facts(now: MonotonicInstant) -> ClusterFacts {
         let online = Set(membersHeard(now: now) + [identity.id])
         let trouble = haltedReason ?? quarantine ?? storage.trouble
         let isFresh = box.view.freshness(now: now).vouches
-        let isReady = trouble == nil && isFresh && clock.isKnown
+        let isReady = trouble == nil && isFresh && timekeeper.clock.isKnown
         return ClusterFacts(
             leader: core.leader, term: core.term, voters: core.configuration.voters,
             members: watch.members, online: online, unwatched: watch.unwatched, isReady: isReady,

@@ -90,16 +90,16 @@ extension Node {
         let hasNewLevel = state.featureLevel != box.view.state.featureLevel
         let proven = FreshnessPoint(continuing: box.view.proven.instant)
         box.replace(MemberView(tokens: TokenView(state: state.forReaders, keys: keys), index: last, proven: proven))
-        appliedTimes.applied(last, by: identity.id, at: .now(), time: clock.now(at: .now()))
+        appliedTimes.applied(last, by: identity.id, at: .now(), time: timekeeper.now(at: .now()))
         appliedTimes.stamped(last, state.appliedAtMilliseconds)
-        if !batch.distrusted.isEmpty { onDistrust?(batch.distrusted) }
+        if !batch.distrusted.isEmpty { listeners.distrusted.call(batch.distrusted) }
         if batch.touched.contains(.members) { membershipChanged() } else if hasNewLevel { updateLinks() }
         if batch.touched.contains(.cluster) { publishServerIdentity() }
         step(.applied(through: last))
         settle(batch.commands)
         // Somebody may wait until all have it.
         reportToPeers(now: .now())
-        onApplied.call(AppliedChanges(first: batch.first ?? last, through: last, commands: batch.commands))
+        listeners.applied.call(AppliedChanges(first: batch.first ?? last, through: last, commands: batch.commands))
         if state.removedMembers[identity.id] != nil { fence(Self.removedReason) }
     }
 
@@ -109,7 +109,7 @@ extension Node {
             guard let proposal = pending.removeValue(forKey: command.command.requestID) else { continue }
             proposal.answer(Self.answer(command.outcome))
         }
-        indexWaiters.applied(appliedIndex)
+        waiters.indexes.applied(appliedIndex)
         settleReads()
     }
 
@@ -140,21 +140,11 @@ extension Node {
         keys = identity.custody.ring(keys, updatedTo: state)
     }
 
-    /// After a start a removal counts as seen just now: how long ago it was applied is not known by this clock.
-    private func noteRemovals() {
-        let now = MonotonicInstant.now()
-        removedSeen = removedSeen.filter { state.removedMembers[$0.key] != nil }
-        removedTold = removedTold.filter { state.removedMembers[$0] != nil }
-        for id in state.removedMembers.keys where removedSeen[id] == nil {
-            removedSeen[id] = RemovalSeen(at: now, appliedIndex: latestReport(of: id)?.report.appliedIndex ?? .zero)
-        }
-    }
-
     /// The learners and the links follow the replicated membership. The core leaves voters out of the learners.
     func membershipChanged() {
         step(.setLearners(state.members.values.map(\.id).sorted()))
         adoptOwnCertificate()
-        noteRemovals()
+        removals.follow(state, news, now: .now())
         updateLinks()
     }
 }

@@ -59,7 +59,7 @@ extension Node {
 
     private func isOutvoted(now: MonotonicInstant) -> Bool {
         let voters = core.configuration.voters
-        let said = reports.filter { voters.contains($0.key) && now - $0.value.at < Self.offlineAfter }.map(\.value.report)
+        let said = news.reports.filter { voters.contains($0.key) && $0.value.isRecent(now: now) }.map(\.value.report)
         return said.contains { one in
             one.digest != nil
                 && said.count { $0.appliedIndex == one.appliedIndex && $0.digest == one.digest } >= core.configuration.majority
@@ -81,7 +81,7 @@ extension Node {
     func healed() {
         guard quarantine != nil else { return }
         quarantineNote.withLock { $0 = nil }
-        reads.dropFreshness()
+        waiters.reads.dropFreshness()
         logger.notice("this member is back in service", metadata: ["index": "\(appliedIndex)"])
     }
 }

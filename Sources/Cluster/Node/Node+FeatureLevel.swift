@@ -13,8 +13,7 @@ extension Node {
     /// The highest level whose commands each member's binary knows; zero for one that has not been heard of lately.
     private func featureLevel(of member: MemberRecord, now: MonotonicInstant) -> Int64 {
         if member.id == identity.id { return announcedFeatureLevel }
-        guard let received = latestReport(of: member.id), now - received.at < Self.offlineAfter else { return 0 }
-        return Int64(received.report.featureLevel)
+        return Int64(news.recent(of: member.id, now: now)?.featureLevel ?? 0)
     }
 
     /// The highest that every member has told to know.

@@ -48,7 +48,7 @@ extension Node {
                 id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: core.configuration.isVoter(record.id),
                 isLeader: isSelf, isCaughtUp: peer?.isCaughtUp ?? false, isActive: isSelf || peer?.isActive ?? false,
                 isInStep: isSelf || (peer?.match ?? .zero) >= core.commitIndex,
-                silence: isSelf ? .zero : now - max(reports[record.id]?.at ?? duties.since, duties.since))
+                silence: isSelf ? .zero : now - max(news.reports[record.id]?.at ?? duties.since, duties.since))
         }
         return VoterPlan(
             members: members.sorted { $0.id < $1.id }, strays: core.configuration.voters.filter { state.members[$0] == nil },
@@ -87,7 +87,7 @@ extension Node {
     }
 
     private func isOnline(_ member: MemberID, now: MonotonicInstant) -> Bool {
-        member == identity.id || latestReport(of: member).map { now - $0.at < Self.offlineAfter } ?? false
+        member == identity.id || news.recent(of: member, now: now) != nil
     }
 
     // MARK: - Addresses
@@ -105,7 +105,7 @@ extension Node {
         logger.notice("telling the cluster this member's new addresses", metadata: ["addresses": "\(announced.joined(separator: ","))"])
         let encoded = proposal.encode()
         if core.leader == identity.id { return accept(encoded, from: .configuration) }
-        let told = core.leader.map { [$0] } ?? Array(links.keys)
+        let told = core.leader.map { [$0] } ?? Array(connections.links.keys)
         for member in told { send(.proposal(encoded), to: member) }
     }
 }

@@ -123,7 +123,7 @@ extension Node {
     /// The times of all members are looked through only for a change that goes by them.
     private func dated(_ proposal: TrustStore.Proposal) -> TrustStore.Proposal? {
         guard proposal.change is Revoke else { return proposal }
-        return clock.latestIssueSeconds(at: .now()).map(proposal.revoking)
+        return timekeeper.clock.latestIssueSeconds(at: .now()).map(proposal.revoking)
     }
 
     func proposeBatch() {
@@ -135,7 +135,7 @@ extension Node {
 
     /// Nil: not now.
     private func stamp() -> Int64? {
-        guard let now = clock.now(at: .now()) else { return nil }
+        guard let now = timekeeper.now(at: .now()) else { return nil }
         return stamps.next(now: now, term: core.term, applied: (state.appliedAtMilliseconds, applied.position.term))
     }
 
@@ -154,7 +154,7 @@ extension Node {
         switch origin {
         case .here: rejected(id, obstacle, by: identity.id)
         case .member(let member):
-            let knowsAll = reports[member]?.report.featureLevel ?? 0 >= ProposalObstacle.completeSince
+            let knowsAll = news.reports[member]?.report.featureLevel ?? 0 >= ProposalObstacle.completeSince
             send(.proposalRejected(id, knowsAll || obstacle != .notWritten ? obstacle : .busy), to: member)
         case .configuration: break
         }

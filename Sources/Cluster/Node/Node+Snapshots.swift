@@ -24,7 +24,7 @@ extension Node {
         keys = identity.ring(of: state)
         let proven = FreshnessPoint(continuing: box.view.proven.instant)
         box.replace(MemberView(tokens: TokenView(state: state, keys: keys), index: appliedIndex, proven: proven))
-        if !distrusted.isEmpty { onDistrust?(distrusted) }
+        if !distrusted.isEmpty { listeners.distrusted.call(distrusted) }
         membershipChanged()
         publishServerIdentity()
         for proposal in Array(pending.values) {
@@ -32,7 +32,7 @@ extension Node {
             pending[proposal.id] = nil
             proposal.answer(Self.answer(outcome))
         }
-        indexWaiters.applied(appliedIndex)
+        waiters.indexes.applied(appliedIndex)
         settleReads()
     }
 }

@@ -6,13 +6,6 @@ import Raft
 import TLS
 import TrustStore
 
-/// The last report of another member, with this member's clocks at its arrival.
-struct ReceivedReport {
-    let report: PeerReport
-    let at: MonotonicInstant
-    let wallClock: Int64
-}
-
 extension Node {
     func status() -> ClusterStatus {
         let now = MonotonicInstant.now()
@@ -20,7 +13,7 @@ extension Node {
         return ClusterStatus(
             leader: core.leader, term: core.term, commitIndex: core.commitIndex, appliedIndex: appliedIndex,
             featureLevel: state.featureLevel, haltedReason: haltedReason, quarantine: quarantine, storageTrouble: storage.trouble,
-            clusterTimeMilliseconds: clock.now(at: now), logTimeMilliseconds: state.appliedAtMilliseconds,
+            clusterTimeMilliseconds: timekeeper.now(at: now), logTimeMilliseconds: state.appliedAtMilliseconds,
             isRecovering: core.isRecovering, snapshot: core.status.incomingSnapshot,
             members: state.members.values.map { member in
                 status(of: member, snapshot: transfers.first { $0.id == member.id }?.snapshot, now: now)
@@ -29,12 +22,12 @@ extension Node {
 
     private func status(of member: MemberRecord, snapshot: SnapshotProgress?, now: MonotonicInstant) -> MemberStatus {
         let isSelf = member.id == identity.id
-        let received = latestReport(of: member.id)
+        let received = news.latest(of: member.id)
         let sinceContact = received.map { now - $0.at }
-        let isOnline = isSelf || sinceContact.map { $0 < Self.offlineAfter } ?? false
+        let isOnline = isSelf || received?.isRecent(now: now) ?? false
         let applied = isSelf ? appliedIndex : received?.report.appliedIndex
         // What one that is silent saw last is not what it sees.
-        let sight = isSelf ? ownSight(now: now) : isOnline ? sights.told[member.id] ?? accounts.sights[member.id] : nil
+        let sight = isSelf ? ownSight(now: now) : isOnline ? news.sight(of: member.id) : nil
         return MemberStatus(
             id: member.id, name: member.name,
             role: core.configuration.isVoter(member.id) ? .voter : member.isVerifier ? .verifier : .replica,
@@ -45,8 +38,8 @@ extension Node {
             version: isSelf ? CredenceVersion.text : received?.report.version,
             clockSkewMilliseconds: isSelf ? 0 : received.map(Self.clockSkew),
             clockErrorMilliseconds: isSelf
-                ? clockError(wall: WallClock.nowMilliseconds(), at: now)
-                : received.flatMap { clockError(wall: $0.report.wallClockMilliseconds, at: $0.at) },
+                ? timekeeper.error(ofWall: WallClock.nowMilliseconds(), at: now)
+                : received.flatMap { timekeeper.error(ofWall: $0.report.wallClockMilliseconds, at: $0.at) },
             addresses: member.addresses,
             certificateExpiresAt: CertificateEnd.seconds(ofDER: member.certificate),
             lastContactMilliseconds: isSelf ? 0 : sinceContact.map(Self.milliseconds),
@@ -75,7 +68,7 @@ extension Node {
     /// Builds the listeners' identity anew when the cluster's certificate arrives or changes.
     func publishServerIdentity() {
         do {
-            onServerIdentity?(try serverIdentity())
+            listeners.serverIdentity.call(try serverIdentity())
         } catch {
             logger.error("the cluster's certificate cannot be used", metadata: ["reason": "\(error)"])
         }

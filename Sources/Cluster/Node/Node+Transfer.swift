@@ -19,13 +19,13 @@ extension Node {
         if let target, target == leader { throw .alreadyLeader(self.name(of: target)) }
         let deadline = MonotonicInstant.now() + timeout
         let result: Result<MemberID, TransferError> = await withCheckedContinuation(isolation: self) { continuation in
-            let key = transfers.add(to: target, from: leader, until: deadline) { continuation.resume(returning: $0) }
+            let key = waiters.transfers.add(to: target, from: leader, until: deadline) { continuation.resume(returning: $0) }
             guard let key else { return continuation.resume(returning: .failure(.notTakenOver)) }
             if leader == identity.id {
                 step(.transferLeadership(id: key, to: target))
             } else {
                 send(.transfer(to: target), to: leader)
-                flushLinks()
+                connections.flush()
             }
         }
         return self.name(of: try result.get())
@@ -47,8 +47,8 @@ extension Node {
         switch result.outcome {
         case .started(let target):
             logger.notice("handing leadership over", metadata: ["to": "\(name(of: target))"])
-        case .rejected(let rejection): transfers.fail(result.id, TransferError(rejection, name: name(of:)))
-        case .aborted: transfers.fail(result.id, .notTakenOver)
+        case .rejected(let rejection): waiters.transfers.fail(result.id, TransferError(rejection, name: name(of:)))
+        case .aborted: waiters.transfers.fail(result.id, .notTakenOver)
         case .leadershipLost: break  // whoever leads next is the answer
         }
     }

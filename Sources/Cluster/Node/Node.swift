@@ -34,9 +34,6 @@ actor Node {
     /// Inputs that arrived while another was being performed; taken first in, first out.
     private var inputs: [RaftInput] = []
     private(set) var isStepping = false
-    /// Connections on which something was put that has not left yet.
-    var unflushed: [PeerConnection] = []
-    var isFlushDue = false
     /// All that one tick has to say leaves together.
     private(set) var isTicking = false
     /// A little less than one turn of a replica's loop, since a timer may fire early.
@@ -47,44 +44,26 @@ actor Node {
     var gatheringTimer: LoopTimer?
     private var heartbeatAnswers = HeartbeatAnswers()
     var importPace = ImportPace()
-    var indexWaiters = IndexWaiters()
-    var reads = ReadTable()
-    var transfers = TransferWaiters()
+    var waiters = Waiters()
     var trail = AppliedTrail()
     /// Why this member is out of service; read by any request loop that is asked for readiness.
     nonisolated let quarantineNote = Mutex<String?>(nil)
     var repairs = Throttle(.milliseconds(500))
-    var lineageFile: LineageFile
-    let lineageNonce: UInt64
-    var lineageGrowth = Throttle(lineagePeriod, waitsFirst: true)
+    var lineage: LineageKeeper
     var whereabouts: Whereabouts
     let holdsFeatureLevel: Bool
-    /// Of the newest membership that was looked at.
-    var membersSeen: Set<MemberID> = []
     /// Of fetches; written where they end, read by any request loop that shows authorities.
     nonisolated let listBook = Mutex(RevocationListBook())
     /// Under way, by issuer: any request loop joins or begins one.
     nonisolated let keyQuestions = Mutex<[String: KeyQuestion]>([:])
     var scrubs: Throttle
-    private var snapshotNotices = Throttle(.seconds(1))
-    /// Nil once this run has caught up.
-    private var catchUpNotices: Throttle? = Throttle(.seconds(1))
-    var effects = EffectWaiters()
-    /// Of each removal that this member knows of.
-    var removedSeen: [MemberID: RemovalSeen] = [:]
-    /// Who knocked since, and was told.
-    var removedTold: Set<MemberID> = []
-    var links: [MemberID: PeerLink] = [:]
-    /// Connections that other members dialled.
-    var inbound: [MemberID: PeerConnection] = [:]
+    private var notices = CatchUpNotices()
+    var removals = Removals()
+    let connections = Connections()
     var search = MemberSearch()
     /// Written with `search.introduced`, read by any request loop that accepts a connection.
     nonisolated let introducedKeys = Mutex<Set<[UInt8]>>([])
-    /// Of members that this one hears itself.
-    var reports: [MemberID: ReceivedReport] = [:]
-    /// On a replica: of the others, as a voter has them.
-    var accounts = AccountTable()
-    var sights = PeerSights()
+    var news = PeerNews()
     var appliedTimes: AppliedTimes
     /// See `MemberDurations`.
     nonisolated let commits = DurationCounts(), staleness = DurationCounts()
@@ -93,20 +72,12 @@ actor Node {
     nonisolated let bootstrapPeers: [MemberFile.Peer]
     /// While this member leads.
     var duties: Duties?
-    var onServerIdentity: (@Sendable (TLSServerIdentity) -> Void)?
-    /// Told the fingerprints of client certificates that are trusted no more, once no view of this member trusts them.
-    var onDistrust: (@Sendable (Set<String>) -> Void)?
-    let onHalt: @Sendable (String) -> Void
-    /// Told what is applied, once this member's view has it.
-    nonisolated let onApplied = HandlerBox<AppliedChanges>()
-    nonisolated let onClusterEvent = HandlerBox<ClusterEvent>()
+    nonisolated let listeners = Listeners()
     var watch = ClusterWatch()
     /// Written here once, read by any request loop that is asked for readiness.
     private nonisolated let haltNote = Mutex<String?>(nil)
-    private var clocks = ClockWatch()
-    var clock: ClusterClock
+    var timekeeper: Timekeeper
     nonisolated let time = ClusterTime()
-    var clockWarnings: [MemberID: Throttle] = [:]
     private var ticker: LoopTimer?
     /// Of the core, each time that the timer fires.
     var ticksPerTurn = 1
@@ -132,23 +103,18 @@ actor Node {
         state = parts.state
         keys = parts.keys
         applied = parts.applied
-        lineageFile = parts.lineage
-        lineageNonce = parts.lineageNonce
+        lineage = parts.lineage
         scrubs = Throttle(parts.scrubPeriod, waitsFirst: true)
         whereabouts = parts.whereabouts
-        clock = ClusterClock(of: parts.identity.id, at: .now())
+        timekeeper = Timekeeper(of: parts.identity.id, telling: time, logger: parts.logger)
         holdsFeatureLevel = parts.holdsFeatureLevel
         appliedTimes = AppliedTimes(of: parts.identity.id, applied: parts.applied.position.index, at: .now())
         trail.begin(at: parts.applied)
         bootstrapPeers = parts.bootstrapPeers
-        self.onHalt = onHalt
+        listeners.halted.set(onHalt)
     }
 
-    func start(
-        onServerIdentity: @escaping @Sendable (TLSServerIdentity) -> Void, onDistrust: @escaping @Sendable (Set<String>) -> Void
-    ) {
-        self.onServerIdentity = onServerIdentity
-        self.onDistrust = onDistrust
+    func start() {
         storage.onEvent { [weak self] event in
             guard let self else { return }
             self.assumeIsolated { $0.received(event) }
@@ -162,7 +128,7 @@ actor Node {
 
     func beginTicking() {
         let period = timing.tick * ticksPerTurn
-        let first = isReplica ? Self.delay(near: period, at: clock.now(at: .now())) : period
+        let first = isReplica ? Self.delay(near: period, at: timekeeper.now(at: .now())) : period
         ticker?.schedule(after: first, repeating: period) { [weak self] in
             self?.assumeIsolated { $0.tick() }
         }
@@ -175,10 +141,8 @@ actor Node {
         (ticker, gatheringTimer) = (nil, nil)
         box.view.proven.clear()
         failWaiters(.stopping)
-        for link in links.values { link.close() }
-        for peer in inbound.values { peer.close() }
-        links = [:]
-        inbound = [:]
+        connections.closeLinks()
+        connections.closeInbound { _, _ in true }
     }
 
     /// From now on, until `stop`.
@@ -192,11 +156,10 @@ actor Node {
         isTicking = true
         defer {
             isTicking = false
-            flushLinks()
+            connections.flush()
             progress?.ticked(now: now)
         }
         storage.handOverRecords()
-        distrustClocks(now: now)
         keepTime(now: now)
         if isReplica { beginTicking() }
         for _ in 0..<ticksPerTurn where run == .running { step(.tick) }
@@ -209,12 +172,11 @@ actor Node {
         performDuties(now: now)
         announceAddresses(now: now)
         seekMembers(now: now)
-        growLineage(now: now)
+        if lineage.grow(now: now) { saveLineage() }
         scrub(now: now)
         repair(now: now)
-        saySnapshotProgress(now: now)
         sayCatchUp(now: now)
-        dialPeers(now: now)
+        connections.dial(now: now)
     }
 
     /// What takes longer the more members there are, and need not be known at every tick.
@@ -238,43 +200,19 @@ actor Node {
         loop.execute { [weak self] in self?.assumeIsolated { $0.carryOn(now: .now()) } }
     }
 
-    /// A long transfer shows on the terminal that it goes on.
-    private func saySnapshotProgress(now: MonotonicInstant) {
-        guard let progress = core.incomingSnapshot, progress.bytesTotal > 0 else { return snapshotNotices.reset() }
-        guard snapshotNotices.admits(now) else { return }
-        let percent = progress.bytesDone * 100 / progress.bytesTotal
-        logger.notice(
-            "receiving a snapshot: \(percent) %",
-            metadata: ["bytes": "\(progress.bytesDone)", "of": "\(progress.bytesTotal)", "index": "\(progress.index)"])
-    }
-
-    /// From the start until this member vouches for the first time: how far it is, once a second.
     private func sayCatchUp(now: MonotonicInstant) {
+        notices.tell(of: core.incomingSnapshot, now: now, logger)
         guard isCatchingUp, core.leader != nil else { return }
         if box.view.freshness(now: now).isFresh {
-            catchUpNotices = nil
             sayIfSecretsStayClosed()
-            return logger.notice("caught up; this member verifies tokens", metadata: ["index": "\(appliedIndex)"])
+            notices.caughtUp(at: appliedIndex, logger)
+        } else if core.incomingSnapshot == nil {
+            let known = news.reports.values.map(\.report.commitIndex).reduce(core.commitIndex, max)
+            notices.tell(applied: appliedIndex, committed: known, now: now, logger)
         }
-        guard core.incomingSnapshot == nil, catchUpNotices?.admits(now) == true else { return }
-        let known = max(core.commitIndex.rawValue, reports.values.map(\.report.commitIndex.rawValue).max() ?? 0)
-        logger.notice("catching up", metadata: ["applied": "\(appliedIndex)", "committed": "\(known)"])
     }
 
-    var isCatchingUp: Bool { catchUpNotices != nil }
-
-    /// An age measured over a jump may be too small, and so may that of a question asked before it:
-    /// both are dropped, and the next answer proves this member current again.
-    private func distrustClocks(now: MonotonicInstant) {
-        guard clocks.diverged(boot: now, wallMilliseconds: WallClock.nowMilliseconds()) else { return }
-        distrustProofs()
-        logger.warning("the clocks of this machine moved apart; proving the state current again")
-    }
-
-    func distrustProofs() {
-        box.view.proven.clear()
-        reads.dropFreshness()
-    }
+    var isCatchingUp: Bool { !notices.hasCaughtUp }
 
     // MARK: - Driving the core
 
@@ -290,7 +228,7 @@ actor Node {
         }
         inputs.removeAll(keepingCapacity: true)
         isStepping = false
-        if !isTicking { flushLinks() }
+        if !isTicking { connections.flush() }
     }
 
     private func perform(_ output: RaftOutput) {
@@ -306,7 +244,7 @@ actor Node {
         for result in output.proposals { received(result) }
         for result in output.transfers { received(result) }
         // Who waits for these is at another member, which need not wait until they are applied here.
-        if !output.committed.isEmpty, pending.isEmpty { flushLinks() }
+        if !output.committed.isEmpty, pending.isEmpty { connections.flush() }
         apply(output.committed)
         if gatheringTimer?.isScheduled == true, !isWriteUnderWay { proposeBatch() }
         for read in output.reads { confirmed(read) }
@@ -351,9 +289,9 @@ actor Node {
             offers.leadershipEnded()
         case .leaderChanged(let leader, let term):
             logger.info("leader changed", metadata: ["leader": "\(leader.map(name(of:)) ?? "none")", "term": "\(term)"])
-            reads.askAgainNow()
+            waiters.reads.askAgainNow()
             carryOnSoon()
-            transfers.leaderChanged(to: leader)
+            waiters.transfers.leaderChanged(to: leader)
             trail.leaderChanged()
         case .steppedDown(let reason, let term):
             logger.notice("stepped down", metadata: ["reason": "\(reason)", "term": "\(term)"])
@@ -385,9 +323,8 @@ actor Node {
         haltNote.withLock { $0 = reason }
         logger.critical("this member left the log", metadata: ["reason": "\(reason)"])
         failWaiters(.halted(reason))
-        for link in links.values { link.close() }
-        links = [:]
-        onHalt(reason)
+        connections.closeLinks()
+        listeners.halted.call(reason)
     }
 
     nonisolated var haltedReason: String? { haltNote.withLock { $0 } }
@@ -396,20 +333,15 @@ actor Node {
         let waiting = Array(pending.values)
         pending = [:]
         for proposal in waiting { proposal.answer(.failure(proposal.ending(error))) }
-        indexWaiters.failAll(error)
-        transfers.failAll(TransferError(error))
-        reads.failAll(error)
-        effects.failAll(error)
+        waiters.failAll(error)
     }
 
     private func expireWaiters(now: MonotonicInstant) {
         for proposal in Array(pending.values) where proposal.deadline <= now {
             pending[proposal.id] = nil
-            proposal.answer(.failure(proposal.ending(clock.isKnown ? .noLeader : .clockUnsure)))
+            proposal.answer(.failure(proposal.ending(timekeeper.clock.isKnown ? .noLeader : .clockUnsure)))
         }
-        indexWaiters.expire(now: now, applied: appliedIndex)
-        reads.expire(now: now)
-        transfers.expire(now: now)
+        waiters.expire(now: now, applied: appliedIndex)
         settleEffects(now: now)
     }
 
@@ -420,13 +352,6 @@ actor Node {
     func names(of members: [MemberID]) -> String {
         members.map(name(of:)).sorted().joined(separator: ",")
     }
-}
-
-/// A removal, as this member learnt of it.
-struct RemovalSeen {
-    let at: MonotonicInstant
-    /// What the member had said to have applied; zero when that is not known.
-    let appliedIndex: LogIndex
 }
 
 /// What a node is made of; gathered by the start, given once.
@@ -442,8 +367,7 @@ struct NodeParts {
     let applied: AppliedPoint
     let keys: KeyRing
     let bootstrapPeers: [MemberFile.Peer]
-    let lineage: LineageFile
-    let lineageNonce: UInt64
+    let lineage: LineageKeeper
     let scrubPeriod: Duration
     let whereabouts: Whereabouts
     let holdsFeatureLevel: Bool

@@ -60,73 +60,34 @@ struct AccountTable {
 }
 
 extension Node {
-    /// The newest report of a member: its own, or the one that a voter passed on.
-    func latestReport(of member: MemberID) -> ReceivedReport? {
-        guard let relayed = accounts.told[member] else { return reports[member] }
-        guard let own = reports[member] else { return relayed }
-        return own.at >= relayed.at ? own : relayed
-    }
-
     /// Before a replica says how the others are.
     func learnOfOthers() async {
         let now = MonotonicInstant.now()
-        guard isReplica, run == .running, !accounts.isFresh(now: now) else { return }
+        guard isReplica, run == .running, !news.accounts.isFresh(now: now) else { return }
         await withCheckedContinuation(isolation: self) { continuation in
-            accounts.wait(now: now) { continuation.resume() }
+            news.accounts.wait(now: now) { continuation.resume() }
             askForAccounts(now: now)
         }
     }
 
     /// One voter is asked, the leader if there is one: it knows best what the others have applied.
     func askForAccounts(now: MonotonicInstant) {
-        accounts.expire(now: now)
-        guard accounts.isAwaited || (isReplica && effects.isWaiting) else { return }
-        let voters = core.configuration.voters.filter { $0 != identity.id }
-        let candidates = (core.leader.map { [$0] } ?? []) + voters.shuffled()
-        guard accounts.takeQuestion(now: now) else { return }
+        news.accounts.expire(now: now)
+        guard news.accounts.isAwaited || (isReplica && waiters.effects.isWaiting) else { return }
+        let candidates = (core.leader.map { [$0] } ?? []) + otherVoters.shuffled()
+        guard news.accounts.takeQuestion(now: now) else { return }
         // Without any there is nothing to wait for.
-        if !candidates.contains(where: { send(.accountsAsked, to: $0) }) { accounts.endWaits() }
-    }
-
-    func ownAccounts(now: MonotonicInstant) -> [PeerAccount] {
-        func age(_ instant: MonotonicInstant) -> UInt64 {
-            UInt64(clamping: (now - instant).nanosecondsClamped / 1_000_000)
-        }
-        let heard = reports.sorted { $0.key < $1.key }.map { member, received in
-            PeerAccount(
-                member: member, ageMilliseconds: age(received.at), report: received.report, sight: sights.told[member])
-        }
-        // Of one that was removed no more than what it had applied: it may go on accepting tokens for a while.
-        let removed = removedSeen.sorted { $0.key < $1.key }.map { member, seen in
-            PeerAccount(
-                member: member, ageMilliseconds: age(seen.at), report: PeerReport(appliedIndex: seen.appliedIndex),
-                sight: nil)
-        }
-        return heard + removed
+        if !candidates.contains(where: { send(.accountsAsked, to: $0) }) { news.accounts.endWaits() }
     }
 
     /// Only voters hear everybody, and know by which bound a member went that was removed.
     func heard(_ told: [PeerAccount], from member: MemberID) {
         guard votes(member) else { return }
         let now = MonotonicInstant.now()
-        accounts.heard(
+        news.accounts.heard(
             told.filter { $0.member != identity.id && state.members[$0.member] != nil }, at: now,
             wallClock: WallClock.nowMilliseconds())
-        for account in told {
-            guard let seen = removedSeen[account.member], seen.appliedIndex < account.report.appliedIndex else {
-                continue
-            }
-            removedSeen[account.member] = RemovalSeen(at: seen.at, appliedIndex: account.report.appliedIndex)
-        }
+        removals.heard(told)
         settleEffects(now: now)
-    }
-}
-
-extension PeerReport {
-    /// Of somebody of whom nothing else is known.
-    fileprivate init(appliedIndex: LogIndex) {
-        self.init(
-            appliedIndex: appliedIndex, commitIndex: .zero, term: .zero, isLeader: false, ageMilliseconds: nil,
-            wallClockMilliseconds: 0, version: "", featureLevel: 0, lineageCounter: 0, digest: nil)
     }
 }

@@ -259,7 +259,7 @@ struct MemberStart {
         let parts = NodeParts(
             loop: loop, identity: identity, box: ViewBox(view), storage: storage,
             timing: options.timing, logger: logger, core: core, state: state, applied: applied, keys: keys,
-            bootstrapPeers: peers, lineage: lineage, lineageNonce: RequestID.random().low, scrubPeriod: options.scrubPeriod,
+            bootstrapPeers: peers, lineage: LineageKeeper(lineage, nonce: RequestID.random().low), scrubPeriod: options.scrubPeriod,
             whereabouts: Whereabouts(own: options.advertise, announces: options.announcesAddresses && !identity.isVerifier, hints: options.peers),
             holdsFeatureLevel: options.holdsFeatureLevel)
         return (Node(parts, onHalt: onHalt), storage)

@@ -16,6 +16,8 @@ struct ReportTimes {
     private var last: [Distance: Last] = [:]
     /// Replicas that got a report with an answer since those far away were last told, and when.
     private var answered: [MemberID: MonotonicInstant] = [:]
+    /// Of what this member sees.
+    var sights = Throttle(Node.distantReportPeriod)
 
     /// Whether a report goes with an answer that is written to a replica anyway.
     mutating func accompaniesAnswer(to replica: MemberID, now: MonotonicInstant) -> Bool {
@@ -48,8 +50,6 @@ extension Node {
     /// of a replica's loop, since a timer may fire early.
     static let distantReportPeriod: Duration = .milliseconds(750)
     static let distantReportPeriodAfterApply: Duration = .milliseconds(300)
-    /// Without a report for this long a member counts as offline.
-    static let offlineAfter: Duration = .seconds(2)
 
     func reportToPeers(now: MonotonicInstant) {
         tellSight(now: now)
@@ -60,8 +60,19 @@ extension Node {
         let afterApplying = isReplica ? Self.distantReportPeriodAfterApply : Self.distantReportPeriod
         if isSparse, isDue(.far, period: Self.distantReportPeriod, afterApplying: afterApplying, now: now) {
             let near = nearMembers
-            report(to: reportTimes.takeUnanswered(of: connectedMembers).filter { !near.contains($0) }, now: now)
+            report(to: reportTimes.takeUnanswered(of: connections.members).filter { !near.contains($0) }, now: now)
         }
+    }
+
+    func ownSight(now: MonotonicInstant) -> PeerSight {
+        PeerSight(hears: membersHeard(now: now).sorted(), judged: judged.totals)
+    }
+
+    /// As often as replicas report. A replica tells voters, and asks one of them about the others.
+    private func tellSight(now: MonotonicInstant) {
+        guard reportTimes.sights.admits(now) else { return }
+        let sight = ownSight(now: now)
+        for peer in isSparse ? otherVoters : Array(connections.links.keys) { send(.sight(sight), to: peer) }
     }
 
     /// A write costs more than what is in it, and a leader answers each replica about as often as it reports.
@@ -81,16 +92,16 @@ extension Node {
         reportTimes.isDue(distance, applied: appliedIndex, period: period, afterApplying: afterApplying, now: now)
     }
 
-    private var nearMembers: [MemberID] { !isSparse ? connectedMembers : isReplica ? [] : otherVoters }
+    private var nearMembers: [MemberID] { !isSparse ? connections.members : isReplica ? [] : otherVoters }
 
     func report(to member: MemberID, now: MonotonicInstant) { report(to: [member], now: now) }
 
     private func report(to members: [MemberID], now: MonotonicInstant) {
         guard run == .running, !members.isEmpty else { return }
         var report = ownReport(now: now)
-        let time = clock.now(at: now)
+        let time = timekeeper.now(at: now)
         for member in members {
-            report.clusterTimeMilliseconds = reports[member].flatMap {
+            report.clusterTimeMilliseconds = news.reports[member].flatMap {
                 PeerReport.canTellTime(to: $0.report.version) ? time : nil
             }
             send(.status(report), to: member)
@@ -102,11 +113,16 @@ extension Node {
             appliedIndex: appliedIndex, commitIndex: core.commitIndex, term: core.term,
             isLeader: core.role == .leader, ageMilliseconds: ownAgeMilliseconds,
             wallClockMilliseconds: WallClock.nowMilliseconds(), version: CredenceVersion.text,
-            featureLevel: UInt32(clamping: announcedFeatureLevel), lineageCounter: ownLineage.counter,
+            featureLevel: UInt32(clamping: announcedFeatureLevel), lineageCounter: lineage.own.counter,
             digest: quarantine == nil ? AppliedDigest(applied) : nil)
     }
 
     var ownAgeMilliseconds: UInt64? {
         box.view.freshness(now: .now()).ageMilliseconds.map { UInt64(clamping: $0) }
     }
+}
+
+extension Member {
+    /// Who serves requests here says how many tokens were judged, whenever the other members are told.
+    package func tellsJudged(_ totals: @escaping @Sendable () -> JudgedTotals) { node.judged.set(totals) }
 }

@@ -23,7 +23,7 @@ extension Node {
     /// The peer says it itself, so it is passed on.
     func told(where member: MemberID, isReached addresses: [String]) {
         whereabouts.told[member] = addresses
-        links[member]?.mayBe(at: addresses)
+        connections.links[member]?.mayBe(at: addresses)
     }
 
     /// The asker comes first, so that it sees whether it is one, then whoever can help it to a leader: there may be no room for all.
@@ -58,9 +58,7 @@ extension Node {
         }
         guard search.rounds.admits(now) else { return }
         concludeIntroductions()
-        let heard = ownPeers.map(\.id).filter { member in
-            !isVerifier(member) && reports[member].map { now - $0.at < Self.offlineAfter } ?? false
-        }
+        let heard = ownPeers.map(\.id).filter { !isVerifier($0) && news.hears($0, now: now) }
         if isReplica { seekGuides(hearsSomebody: !heard.isEmpty, now: now) }
         let tellers = Array(heard.shuffled().prefix(Introductions.tellersMax))
         search.introductions.ask(tellers)
@@ -79,7 +77,7 @@ extension Node {
 
     private func concludeIntroductions() {
         for member in search.introductions.rosters.values.flatMap(\.members) where member.id != identity.id {
-            links[member.id]?.mayBe(at: member.addresses)
+            connections.links[member.id]?.mayBe(at: member.addresses)
         }
         let listener = Introductions.Listener(
             id: identity.id, publicKey: identity.key.publicKey.spki, appliedIndex: appliedIndex,

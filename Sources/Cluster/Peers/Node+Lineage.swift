@@ -6,19 +6,6 @@ import TrustStore
 
 /// Recognising a directory that was restored from an old copy, or runs twice (docs/consensus.md §10).
 extension Node {
-    static let lineagePeriod: Duration = .seconds(60)
-
-    /// What this member says of itself: never more than its disk remembers, because a member that comes back with
-    /// less than it once said is taken for an old copy, and shut out.
-    var ownLineage: Lineage { Lineage(counter: lineageFile.durableCounter, nonce: lineageNonce) }
-
-    /// So that a copy that is a minute old is told from this run.
-    func growLineage(now: MonotonicInstant) {
-        guard lineageGrowth.admits(now) else { return }
-        lineageFile.grow()
-        saveLineage()
-    }
-
     /// Nil when the peer may speak.
     ///
     /// The peer says too what it has seen of this member: if that is a later or another run, this one is the old copy, and
@@ -26,7 +13,7 @@ extension Node {
     /// out for good; but nothing is heard of who says so, so that this is right even if it should be true.
     /// A verifier's word about this member counts for nothing.
     func objection(to hello: PeerHello, ofVerifier isVerifier: Bool) -> PeerConnection.Objection? {
-        switch Self.objection(for: PeerLineages.verdict(on: ownLineage, knowing: isVerifier ? nil : hello.known)) {
+        switch Self.objection(for: PeerLineages.verdict(on: lineage.own, knowing: isVerifier ? nil : hello.known)) {
         case nil: break
         case .fenced(let reason):
             fence(reason)
@@ -35,9 +22,9 @@ extension Node {
             logger.warning("a member cannot have seen what it says of this one; it is not listened to", metadata: ["member": "\(name(of: hello.member))"])
             return .dismissed(reason)
         }
-        let before = lineageFile.peers
-        let verdict = lineageFile.peers.judge(hello.lineage, of: hello.member)
-        if lineageFile.peers != before { saveLineage() }
+        let before = lineage.file.peers
+        let verdict = lineage.file.peers.judge(hello.lineage, of: hello.member)
+        if lineage.file.peers != before { saveLineage() }
         return Self.objection(for: verdict)
     }
 
@@ -61,7 +48,7 @@ extension Node {
     /// the rightful one.
     func fence(_ reason: String) {
         guard run == .running else { return }
-        lineageFile.fence(reason)
+        lineage.file.fence(reason)
         saveLineage()
         halt(reason)
     }
@@ -69,25 +56,16 @@ extension Node {
     /// A run that is connected for long is known by how far it has come, not by where it began. There may be hundreds of replicas,
     /// whose promises decide nothing: what is heard of them is written with this member's own growth.
     func heardGrowth(of member: MemberID, to counter: UInt64) {
-        if lineageFile.peers.grew(member, to: counter), !isSparse || votes(member) { saveLineage() }
-    }
-
-    /// Who is removed comes back with a new id or not at all; without this their number would grow until the table is full.
-    /// Only whom this member saw go: a state that came from the disk may be older than what was seen of others.
-    func forgetRemovedMembers() {
-        let present = Set(state.members.keys)
-        let removed = membersSeen.subtracting(present)
-        membersSeen = present
-        if !removed.isEmpty { lineageFile.peers.keep { !removed.contains($0) } }
+        if lineage.file.peers.grew(member, to: counter), !isSparse || votes(member) { saveLineage() }
     }
 
     /// A write that fails is repeated with the next growth. Hundreds of hellos at once must not each put a sync before the log's.
-    private func saveLineage() {
-        let file = lineageFile
+    func saveLineage() {
+        let file = lineage.file
         storage.runUnlessSuperseded { [loop, logger, weak self] in
             do throws(FileError) {
                 try file.write()
-                loop.execute { [weak self] in self?.assumeIsolated { $0.lineageFile.wrote(file) } }
+                loop.execute { [weak self] in self?.assumeIsolated { $0.lineage.file.wrote(file) } }
             } catch {
                 logger.error("lineage.json cannot be written", metadata: ["reason": "\(error)"])
             }

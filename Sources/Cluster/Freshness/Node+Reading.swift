@@ -9,12 +9,14 @@ extension Node {
         try checkRunning()
         guard appliedIndex < index else { return appliedIndex }
         let deadline = MonotonicInstant.now() + timeout
-        let key = reads.makeKey()
+        let key = waiters.reads.makeKey()
         return try await cancellable { waiter in
             // It may have come while this began to wait.
             guard appliedIndex < index else { return waiter(.success(appliedIndex)) }
-            indexWaiters.add(index, key: key, until: deadline, waiter)
-        } onCancel: { $0.indexWaiters.cancel(key) }
+            waiters.indexes.add(index, key: key, until: deadline, waiter)
+        } onCancel: {
+            $0.waiters.indexes.cancel(key)
+        }
     }
 
     /// Asks the leader's ReadIndex and waits until it is applied here: what is read afterwards holds
@@ -22,11 +24,13 @@ extension Node {
     func readBarrier(timeout: Duration) async throws(ProposeError) -> LogIndex {
         try checkRunning()
         let deadline = MonotonicInstant.now() + timeout
-        let key = reads.makeKey()
+        let key = waiters.reads.makeKey()
         return try await cancellable { waiter in
-            reads.add(key: key, deadline: deadline, waiter)
+            waiters.reads.add(key: key, deadline: deadline, waiter)
             askBarriers(now: .now())
-        } onCancel: { $0.reads.cancel(key) }
+        } onCancel: {
+            $0.waiters.reads.cancel(key)
+        }
     }
 
     /// Waits until a change that was acknowledged just now holds on every member: each has applied it,
@@ -37,46 +41,32 @@ extension Node {
         try checkRunning()
         let bound = state.settings.maxStalenessMilliseconds
         let until = MonotonicInstant.now() + Self.certainlyStale(after: bound)
-        let key = reads.makeKey()
+        let key = waiters.reads.makeKey()
         return try await cancellable { waiter in
-            effects.add(index, key: key, until: until, waiter)
+            waiters.effects.add(index, key: key, until: until, waiter)
             settleEffects(now: .now())
             askForAccounts(now: .now())
-        } onCancel: { $0.effects.cancel(key) }
+        } onCancel: {
+            $0.waiters.effects.cancel(key)
+        }
     }
 
     /// How long by this member's clock until a bound, in milliseconds, has passed by everybody's: clocks' rates differ, and answers take time.
     static func certainlyStale(after bound: Int64) -> Duration { .milliseconds(bound + bound / 100 + 50) }
 
-    /// A removed member may go on vouching from what it knew, until it is stale: that it was told does not prove that it
-    /// heard. One that may go by an older bound or policy counts for as long as any bound; under the policy `serve` an
-    /// untold one counts for good.
-    private func removedThatMayVouch(now: MonotonicInstant, refuses: Bool, since: LogIndex) -> [EffectWaiters.Progress] {
-        state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }.compactMap { removed in
-            let seen = removedSeen[removed.id] ?? RemovalSeen(at: now, appliedIndex: .zero)
-            guard refuses else {
-                // What a recovery left behind is no part of this cluster any more.
-                if removed.isLeftBehind || removedTold.contains(removed.id) { return nil }
-                return EffectWaiters.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
-            }
-            let goesByThis = seen.appliedIndex >= since
-            let bound = goesByThis ? state.settings.maxStalenessMilliseconds : ClusterSettings.maxStalenessRange.upperBound
-            guard now - seen.at <= Self.certainlyStale(after: bound) else { return nil }
-            return EffectWaiters.Progress(member: removed.name, index: .zero, refusesWhenStale: goesByThis)
-        }
-    }
-
     func settleEffects(now: MonotonicInstant) {
-        effects.settle(now: now) { effectProgress(now: now) }
+        waiters.effects.settle(now: now) { effectProgress(now: now) }
     }
 
     func effectProgress(now: MonotonicInstant) -> [EffectWaiters.Progress] {
         let refuses = state.settings.stalenessPolicy == .refuse
         let since = state.cluster?.freshnessSince ?? .zero
         return state.members.values.map { member in
-            let index = member.id == identity.id ? appliedIndex : latestReport(of: member.id)?.report.appliedIndex ?? .zero
-            return EffectWaiters.Progress(member: member.name, index: index, refusesWhenStale: refuses && index >= since)
-        }.sorted { $0.member < $1.member } + removedThatMayVouch(now: now, refuses: refuses, since: since)
+            let index =
+                member.id == identity.id ? appliedIndex : news.latest(of: member.id)?.report.appliedIndex ?? .zero
+            return EffectWaiters.Progress(
+                member: member.name, index: index, refusesWhenStale: refuses && index >= since)
+        }.sorted { $0.member < $1.member } + removals.thatMayAcceptTokens(state, now: now)
     }
 
     /// A wait that ends early when the task that waits is cancelled, because its caller hung up.
@@ -85,7 +75,8 @@ extension Node {
         onCancel: @escaping @Sendable (isolated Node) -> Void
     ) async throws(ProposeError) -> Value {
         let answer = await withTaskCancellationHandler {
-            await withCheckedContinuation(isolation: self) { continuation in wait { continuation.resume(returning: $0) } }
+            await withCheckedContinuation(isolation: self) { continuation in wait { continuation.resume(returning: $0) }
+            }
         } onCancel: {
             // Later, on the loop: also when the task was cancelled before it began to wait.
             loop.execute { [weak self] in self?.assumeIsolated { onCancel($0) } }
@@ -95,26 +86,26 @@ extension Node {
 
     /// Barriers that arrive together, or while a question is out, share one question.
     func askBarriers(now: MonotonicInstant) {
-        guard core.leader != nil, let id = reads.takeQuestion(now: now) else { return }
+        guard core.leader != nil, let id = waiters.reads.takeQuestion(now: now) else { return }
         step(.readIndex(id: id))
     }
 
     func confirmed(_ read: ConfirmedRead) {
-        reads.confirm(read)
+        waiters.reads.confirm(read)
         settleReads()
     }
 
     func failedRead(_ id: UInt64) {
-        reads.failed(id)
+        waiters.reads.failed(id)
     }
 
     func settleReads() {
-        let proof = reads.takeProof(applied: appliedIndex)
+        let proof = waiters.reads.takeProof(applied: appliedIndex)
         if let proof, quarantine == nil {
             if let before = box.view.proven.instant { staleness.addAlone(.now() - before) }
             box.view.proven.advance(to: proof)
         }
-        reads.answerBarriers(applied: appliedIndex)
+        waiters.reads.answerBarriers(applied: appliedIndex)
     }
 
     /// Between two questions about freshness. A tenth of the bound: twice the rate the promise needs, so that one lost question
@@ -133,9 +124,10 @@ extension Node {
 
     func keepFresh(now: MonotonicInstant) {
         let age = box.view.freshness(now: now).ageMilliseconds
-        let period = Self.freshnessPeriod(bound: box.view.freshnessRule.maxStalenessMilliseconds, age: age, isReplica: isReplica)
-        if let last = reads.lastFreshnessAskedAt, now - last < period { return }
+        let period = Self.freshnessPeriod(
+            bound: box.view.freshnessRule.maxStalenessMilliseconds, age: age, isReplica: isReplica)
+        if let last = waiters.reads.lastFreshnessAskedAt, now - last < period { return }
         guard core.leader != nil, quarantine == nil else { return }
-        step(.readIndex(id: reads.askFreshness(at: now)))
+        step(.readIndex(id: waiters.reads.askFreshness(at: now)))
     }
 }

@@ -23,7 +23,7 @@ extension Node {
         var round = Round(
             state: state, changed: duties.changed, identity: identity, logger: logger, now: now,
             time: time.roughSeconds, mayForget: mayForget,
-            applied: reports.mapValues(\.report.appliedIndex), heardAt: reports.mapValues(\.at),
+            applied: news.reports.mapValues(\.report.appliedIndex), heardAt: news.reports.mapValues(\.at),
             commonFeatureLevel: state.featureLevel < TrustState.featureLevel
                 ? commonFeatureLevel(now: now) : state.featureLevel,
             proposals: duties.proposals)

@@ -1,0 +1,78 @@
+import EventLoop
+import Logging
+import Raft
+
+/// Keeps the cluster's time on the cluster loop, for all threads to read, and says whose clock is off.
+struct Timekeeper {
+    /// Said of a clock that is further off than this, at most once in so long.
+    private static let errorSaidMilliseconds: Int64 = 2_000
+    private static let saidPeriod: Duration = .seconds(600)
+
+    private(set) var clock: ClusterClock
+    private var watch = ClockWatch()
+    private var warnings: [MemberID: Throttle] = [:]
+    private let own: MemberID
+    private let time: ClusterTime
+    private let logger: Logger
+
+    init(of own: MemberID, telling time: ClusterTime, logger: Logger) {
+        (self.own, self.time, self.logger) = (own, time, logger)
+        clock = ClusterClock(of: own, at: .now())
+    }
+
+    /// In milliseconds; nil while it is not known.
+    func now(at instant: MonotonicInstant) -> Int64? { clock.now(at: instant) }
+
+    /// Milliseconds that a wall clock is ahead of the cluster's time; nil when this member does not know that.
+    func error(ofWall wall: Int64, at instant: MonotonicInstant) -> Int64? {
+        guard let time = now(at: instant) else { return nil }
+        let (error, overflow) = wall.subtractingReportingOverflow(time)
+        return overflow ? (wall < 0 ? .min : .max) : error
+    }
+
+    /// - Parameter distrustAges: called when this machine may have stood still: an age measured over that is too small.
+    mutating func tick(now: MonotonicInstant, voters: [MemberID], isStarting: Bool, distrustAges: () -> Void) {
+        if watch.diverged(boot: now, wallMilliseconds: WallClock.nowMilliseconds()) {
+            distrustAges()
+            logger.warning("the clocks of this machine moved apart; proving the state current again")
+        }
+        let wasKnown = clock.isKnown
+        let leapt = clock.tick(wall: WallClock.nowMilliseconds(), voters: voters, at: now)
+        time.follow(clock)
+        if leapt {
+            distrustAges()
+            logger.warning(
+                "others' time leapt ahead, so this machine may have stood still; proving the state current again")
+        }
+        if wasKnown, !clock.isKnown {
+            logger.error(
+                "the time is in doubt: most voters' clocks have moved; nothing that depends on it is decided here until they agree for \(ClusterClock.doubtMilliseconds / 1_000) s"
+            )
+        } else if !wasKnown, clock.isKnown, !isStarting {
+            logger.notice("the time is known again")
+        }
+    }
+
+    mutating func heard(_ received: ReceivedReport, from member: MemberID) {
+        let report = received.report
+        clock.heard(wall: report.wallClockMilliseconds, time: report.clusterTimeMilliseconds, from: member, at: .now())
+    }
+
+    /// Forgets everybody else.
+    mutating func keep(_ known: Set<MemberID>) {
+        clock.keep(where: known.contains)
+        warnings = warnings.filter { known.contains($0.key) || $0.key == own }
+    }
+
+    /// If there is reason to, and it was not done lately.
+    mutating func warn(ofWall wall: Int64, at instant: MonotonicInstant, of member: MemberID, name: () -> String) {
+        guard let error = error(ofWall: wall, at: instant), error.magnitude >= UInt64(Self.errorSaidMilliseconds),
+            warnings[member, default: Throttle(Self.saidPeriod)].admits(instant)
+        else { return }
+        let message: Logger.Message =
+            member == own
+            ? "this machine's clock is off; the cluster's time does not follow it: timedatectl set-ntp true"
+            : "a member's clock is off; the cluster's time does not follow it: set up NTP there"
+        logger.warning(message, metadata: ["member": "\(name())", "milliseconds": "\(error)"])
+    }
+}
