@@ -56,7 +56,7 @@ struct ContentStreamTests {
         let loops = [try EventLoop(name: "pieces"), try EventLoop(name: "client")]
         defer { for loop in loops { loop.shutdown() } }
         let asked = Pieces.Asked()
-        let server = HTTPServer(loops: [loops[0]], settings: HTTPServerSettings(), onPeer: nil) { _ in Pieces(asked: asked) }
+        let server = HTTPServer(loops: [loops[0]], settings: .patient, onPeer: nil) { _ in Pieces(asked: asked) }
         let address = try await server.listen(.clear(.loopback(port: 0)))
         let result: Result<Void, any Error>
         do {

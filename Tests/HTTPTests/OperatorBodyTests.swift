@@ -7,7 +7,7 @@ import Testing
 struct OperatorBodyTests {
     @Test("are for root and the daemon's user on the Unix socket, whom the kernel names, and for nobody else")
     func limits() {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.operatorUserIDs = [0, 4242]
         func bytesMax(_ kind: ConnectionInfo.Kind) -> Int {
             settings.limits(for: ConnectionInfo(kind: kind, peerAddress: nil)).bodyBytesMax

@@ -18,7 +18,7 @@ import Testing
 
     @Test("a refused request is answered by the handler and the connection ends, although the client goes on sending")
     func refusal() async throws {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.timeouts.linger = .seconds(600)
         try await TestServer.run(settings: settings) { test in
             let client = try await RawClient.connect(to: try await test.listenClear(), on: test.loops[0])
@@ -72,7 +72,7 @@ import Testing
 
     @Test("a wait ends soon after its client hung up, also one that had sent the next request", arguments: ["", "GET /next"])
     func hangUp(more: String) async throws {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.timeouts.gone = .zero
         try await TestServer.run(settings: settings) { test in
             let client = try await RawClient.connect(to: try await test.listenClear(), on: test.loops[0])
@@ -87,7 +87,7 @@ import Testing
 
     @Test("when all places are taken, whoever comes finds that of the client who has been silent for longest; a request under way stays")
     func silentOnesMakeRoom() async throws {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.connectionsMax = 3
         try await TestServer.run(settings: settings) { test in
             let single = HTTPServer(loops: [test.loops[0]], settings: settings) { EchoHandler(loop: $0, gate: test.gate) }
@@ -97,7 +97,7 @@ import Testing
             await test.gate.isReached()
             let silent = try await RawClient.connect(to: address, on: test.loops[1])
             silent.send("GET / HT")
-            while await single.connectionCount < 2 { await Task.yield() }
+            while await single.connectionCount < 2, !Task.isCancelled { await Task.yield() }
             let idle = try await RawClient.connect(to: address, on: test.loops[1])
             idle.send(get("/idle"))
             _ = await idle.received { $0.hasSuffix("GET /idle clear ") }
@@ -118,14 +118,14 @@ import Testing
 
     @Test("clients leave descriptors for members and files", arguments: [(1_048_576, 2, 16_384), (4_096, 2, 1_536), (1_024, 4, 192), (2, 8, 1)])
     func descriptors(openFilesMax: UInt64, loops: Int, connectionsMax: Int) {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.fit(openFilesMax: openFilesMax, loops: loops)
         #expect(settings.connectionsMax == connectionsMax)
     }
 
     @Test("a connection above the bound is closed as it arrives, and its place is free again later")
     func connectionBound() async throws {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.connectionsMax = 1
         try await TestServer.run(settings: settings) { test in
             let path = "/tmp/credence-http-\(test.loops[0].name)-\(MonotonicInstant.now().nanoseconds).sock"
@@ -139,7 +139,7 @@ import Testing
             first.send("GET /2 HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
             _ = await first.receivedUntilEnd()
             first.close()
-            while await test.server.connectionCount > 0 { await Task.yield() }
+            while await test.server.connectionCount > 0, !Task.isCancelled { await Task.yield() }
             let third = try await RawClient.connect(to: address, on: test.loops[1])
             third.send("GET /3 HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
             #expect(await third.receivedUntilEnd().hasSuffix("GET /3 unix true "))
@@ -178,7 +178,7 @@ import Testing
             await test.server.stop(grace: .zero)
             #expect(await client.receivedUntilEnd() == "")
             await test.gate.open()
-            while await test.gate.cancelled == 0 { await Task.yield() }
+            while await test.gate.cancelled == 0, !Task.isCancelled { await Task.yield() }
         }
     }
 
@@ -205,7 +205,7 @@ import Testing
 
     @Test("a request that stays half sent is answered 408 and its connection ends")
     func slowBody() async throws {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.timeouts.body = .zero
         try await TestServer.run(settings: settings) { test in
             let client = try await RawClient.connect(to: try await test.listenClear(), on: test.loops[0])

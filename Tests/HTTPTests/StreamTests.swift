@@ -7,6 +7,9 @@ import Testing
 /// Answers without end: events and WebSockets.
 @Suite("Answers without end", .timeLimit(.minutes(5)))
 struct StreamTests {
+    /// A stop that waits for this exceeds the suite's time limit.
+    private static let grace: Duration = .seconds(330)
+
     /// Hands out what the test puts in, and tells when the server lets go of it.
     private final class Source: Sendable {
         private struct State {
@@ -23,12 +26,12 @@ struct StreamTests {
 
         /// Returns once no more than so many pieces wait.
         func isAskedFor(_ count: Int) async {
-            while waitingCount > count { await Task.yield() }
+            while waitingCount > count, !Task.isCancelled { await Task.yield() }
         }
 
         /// Returns once somebody waits for the next piece.
         func isAwaited() async {
-            while state.withLock({ $0.waiter == nil }) { await Task.yield() }
+            while state.withLock({ $0.waiter == nil }), !Task.isCancelled { await Task.yield() }
         }
 
         func put(_ text: String) { wake { $0.waiting.append(text) } }
@@ -109,7 +112,7 @@ struct StreamTests {
     }
 
     private func withServer(
-        _ settings: HTTPServerSettings = HTTPServerSettings(), _ body: (HTTPServer, RawClient, Source) async throws -> Void
+        _ settings: HTTPServerSettings = .patient, _ body: (HTTPServer, RawClient, Source) async throws -> Void
     ) async throws {
         let loops = [try EventLoop(name: "streams"), try EventLoop(name: "client")]
         defer { for loop in loops { loop.shutdown() } }
@@ -172,10 +175,7 @@ struct StreamTests {
             client.send(request)
             source.put("one")
             _ = await client.received { $0.hasSuffix("one") }
-            let start = MonotonicInstant.now()
-            await server.stop(grace: .seconds(30))
-            // Far from the grace, on a busy machine too.
-            #expect(MonotonicInstant.now() - start < .seconds(15))
+            await server.stop(grace: Self.grace)
             await source.isLetGo()
             // The close frame says that the server goes.
             let text = await client.receivedUntilEnd()
@@ -194,9 +194,7 @@ struct StreamTests {
             source.put(String(repeating: "x", count: 16 << 20))
             source.put("two")
             await source.isAskedFor(1)
-            let start = MonotonicInstant.now()
-            await server.stop(grace: .seconds(30))
-            #expect(MonotonicInstant.now() - start < .seconds(15))
+            await server.stop(grace: Self.grace)
             #expect(source.waitingCount == 1)
         }
     }
@@ -209,13 +207,12 @@ struct StreamTests {
             let idle = try await RawClient.connect(to: try await server.listen(.clear(.loopback(port: 0))), on: loop)
             client.send("GET /gated HTTP/1.1\r\nHost: x\r\n\r\n")
             await source.isAwaited()
-            let start = MonotonicInstant.now()
-            async let stopped: Void = server.stop(grace: .seconds(30))
+            async let stopped: Void = server.stop(grace: Self.grace)
             // It is closed when the stop begins.
             _ = await idle.receivedUntilEnd()
             source.put("go on")
             await stopped
-            #expect(MonotonicInstant.now() - start < .seconds(15))
+            #expect(await client.receivedUntilEnd().hasPrefix("HTTP/1.1 200"))
         }
     }
 

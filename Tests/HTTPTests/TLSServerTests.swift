@@ -78,13 +78,13 @@ import Testing
             let response = try await test.client.send(
                 ClientRequest(method: .get, target: "/"), to: try test.endpoint(address), timeout: .seconds(30))
             #expect(response.status == .ok)
-            while await test.server.connectionCount > 0 { await Task.yield() }
+            while await test.server.connectionCount > 0, !Task.isCancelled { await Task.yield() }
         }
     }
 
     @Test("a handshake that is never finished is ended")
     func slowHandshake() async throws {
-        var settings = HTTPServerSettings()
+        var settings = HTTPServerSettings.patient
         settings.timeouts.handshake = .zero
         try await TestServer.run(settings: settings) { test in
             let client = try await RawClient.connect(to: try await test.listenTLS(), on: test.loops[0])
@@ -118,7 +118,7 @@ import Testing
         try await TestServer.run(onPeer: echo) { test in
             let address = try await test.listenTLS()
             #expect(await peerExchange("ping", with: address, on: peerLoop) == "ping")
-            while await test.server.connectionCount > 0 { await Task.yield() }
+            while await test.server.connectionCount > 0, !Task.isCancelled { await Task.yield() }
         }
     }
 

@@ -92,7 +92,7 @@ struct TestServer {
     let gate = Gate()
     let identity: TLSIdentity
 
-    init(settings: HTTPServerSettings = HTTPServerSettings(), onPeer: (@Sendable (DetachedTLSStream) -> Void)? = nil) throws {
+    init(settings: HTTPServerSettings = .patient, onPeer: (@Sendable (DetachedTLSStream) -> Void)? = nil) throws {
         loops = [try EventLoop(name: "http-1"), try EventLoop(name: "http-2")]
         identity = try Self.makeIdentity("server")
         let gate = gate
@@ -101,7 +101,7 @@ struct TestServer {
 
     /// Runs `body` with the server, then stops it and ends its loops.
     static func run(
-        settings: HTTPServerSettings = HTTPServerSettings(), onPeer: (@Sendable (DetachedTLSStream) -> Void)? = nil,
+        settings: HTTPServerSettings = .patient, onPeer: (@Sendable (DetachedTLSStream) -> Void)? = nil,
         _ body: (TestServer) async throws -> Void
     ) async throws {
         let test = try TestServer(settings: settings, onPeer: onPeer)
