@@ -3,6 +3,7 @@
 #ifndef CREDENCE_CUV_SHIM_H
 #define CREDENCE_CUV_SHIM_H
 
+#include <malloc.h>
 #include <pthread.h>
 #include <sys/eventfd.h>
 #include <sys/types.h>

@@ -85,6 +85,7 @@ extension TrustState {
     ) throws(StateLoadError) -> TrustState {
         var loader = TrustStateLoader()
         for row in rows { try loader.add(collection: row.collection, key: row.key, value: row.value) }
-        return try loader.finish()
+        // A copy would keep all that waits in the loader until the table is made.
+        return try (consume loader).finish()
     }
 }

@@ -1,3 +1,4 @@
+import EventLoop
 import TrustStore
 
 /// Makes a state of checked rows. One batch is read into it on a second thread while the caller fetches and checks the
@@ -15,6 +16,17 @@ final class StateLoading {
             unsafe more.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
             return bytes.count - more.count..<bytes.count
         }
+
+        func add(to loader: inout TrustStateLoader) -> StateLoadError? {
+            do throws(StateLoadError) {
+                for (collection, key, value) in rows {
+                    try loader.add(collection, key: bytes.span.extracting(key), value: bytes.span.extracting(value))
+                }
+                return nil
+            } catch {
+                return error
+            }
+        }
     }
 
     /// Belongs to the thread while there is one.
@@ -22,16 +34,14 @@ final class StateLoading {
         var loader = TrustStateLoader()
         /// The first.
         var failure: StateLoadError?
+        /// Changes places with the one that is being filled, since new memory costs more than the copying.
+        var batch = Batch()
 
-        func read(_ batch: Batch) {
-            let bytes = batch.bytes
-            do throws(StateLoadError) {
-                for (collection, key, value) in batch.rows {
-                    try loader.add(collection, key: bytes.span.extracting(key), value: bytes.span.extracting(value))
-                }
-            } catch {
-                failure = error
-            }
+        /// Leaves the batch empty.
+        func read() {
+            failure = batch.add(to: &loader)
+            batch.bytes.removeAll(keepingCapacity: true)
+            batch.rows.removeAll(keepingCapacity: true)
         }
     }
 
@@ -47,16 +57,17 @@ final class StateLoading {
         batch.rows.append(row)
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         try awaitReader()
-        let full = exchange(&batch, with: Batch())
-        batch.bytes.reserveCapacity(full.bytes.capacity)
-        batch.rows.reserveCapacity(full.rows.capacity)
-        thread = SideThread { [reader] in reader.read(full) }
+        swap(&batch, &reader.batch)
+        thread = SideThread { [reader] in reader.read() }
     }
 
     func finish() throws(StateLoadError) -> TrustState {
         try awaitReader()
-        reader.read(batch)
+        swap(&batch, &reader.batch)
+        reader.read()
         try awaitReader()
+        // Rows wait in the memory of the threads that read them, and the state is made in that of this one.
+        defer { if thread != nil { returnFreeMemory() } }
         return try exchange(&reader.loader, with: TrustStateLoader()).finish()
     }
 
