@@ -96,7 +96,11 @@ extension ClusterTests {
                     try await lxc.succeed("cluster", "show", "T:\(replica)").contains("- database") ? true : nil
                 }
                 try await lxc.succeed("cluster", "role", "remove", "T:\(replica)", "database")
-                let unknown = try await lxc.run("cluster", "role", "add", "T:m4", "king")
+                // lxc reads a member and sends it back: a role that changes in between is a conflict.
+                _ = try await eventually("\(replica) votes no more") {
+                    try await lxc.succeed("cluster", "show", "T:\(replica)").contains("- database") ? nil : true
+                }
+                let unknown = try await lxc.run("cluster", "role", "add", "T:\(replica)", "king")
                 #expect(unknown.exitCode != 0 && unknown.errorOutput.contains("is no role here"), "\(unknown.transcript)")
                 try await lxc.succeed("cluster", "remove", "T:m3")
                 try await lxc.succeed("cluster", "remove", "T:m4", "--force", "--yes")
