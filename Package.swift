@@ -27,8 +27,6 @@ let computing: Set = ["Notation", "Crypto", "HTTP", "JOSE", "Intake", "TrustStor
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
-let sqlite: Target.Dependency = .product(name: "GRDBSQLite", package: "GRDB.swift")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
@@ -49,7 +47,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
     ],
@@ -57,6 +54,7 @@ let package = Package(
         .systemLibrary(name: "CUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+        .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         layer("Notation", []),
         layer("EventLoop", ["CUV"]),
         layer("Crypto", ["COpenSSL", "CSodium", "Notation"]),
@@ -67,7 +65,7 @@ let package = Package(
         .target(name: "Raft", swiftSettings: strict + optimised),
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
         layer("Tokens", ["TrustStore", "Intake", "JOSE", "Crypto", "Raft", "Notation", collections]),
-        layer("Storage", ["Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation", grdb, sqlite], exclude: ["DESIGN.md"]),
+        layer("Storage", ["CSQLite", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
         layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
@@ -93,7 +91,7 @@ let package = Package(
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", "Notation", grdb, arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
             name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", "Notation", collections], path: "Benchmarks/Verification",

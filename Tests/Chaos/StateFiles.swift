@@ -1,5 +1,5 @@
 import Foundation
-import GRDB
+import Storage
 import TrustStore
 
 /// Compares the state files of members that have ended, row by row: what they would start from is the same.
@@ -12,28 +12,28 @@ enum StateFiles {
 
     static func rowCount(_ path: String) throws -> Int {
         try reading(path) { db in
-            try StateCollection.allCases.reduce(0) { try $0 + (Int.fetchOne(db, sql: "SELECT count(*) FROM \($1.rawValue)") ?? 0) }
+            try StateCollection.allCases.reduce(0) { try $0 + count(db, "SELECT count(*) FROM \($1.rawValue)") }
         }
     }
 
     private static func differences(_ path: String, _ otherPath: String) throws -> [String] {
         try reading(path) { db in
-            try db.execute(sql: "ATTACH ? AS other", arguments: [otherPath])
+            try db.execute("ATTACH ? AS other", [.string(otherPath)])
             var found: [String] = []
             // Where both have applied the same entry, one digest stands for all that applying has ever changed.
             let digests = """
                 SELECT count(*) FROM main.applied a JOIN other.applied b USING (idx) WHERE (a.effects, a.chain) <> (b.effects, b.chain)
                 """
-            if try Int.fetchOne(db, sql: digests) != 0 { found.append("the digests of \(otherPath) and \(path) differ") }
+            if try count(db, digests) != 0 { found.append("the digests of \(otherPath) and \(path) differ") }
             for table in StateCollection.allCases.map(\.rawValue) {
-                let count = try Int.fetchOne(
+                let count = try count(
                     db,
-                    sql: """
+                    """
                         SELECT
                             (SELECT count(*) FROM main.\(table) a LEFT JOIN other.\(table) b USING (key)
                                 WHERE b.value IS NOT a.value) +
                             (SELECT count(*) FROM other.\(table) b LEFT JOIN main.\(table) a USING (key) WHERE a.key IS NULL)
-                        """) ?? 0
+                        """)
                 if count > 0 { found.append("\(count) rows of \(table) in \(otherPath) are not those of \(path)") }
             }
             return found
@@ -41,14 +41,14 @@ enum StateFiles {
     }
 
     static func appliedIndex(_ path: String) throws -> Int64? {
-        try reading(path) { try Int64.fetchOne($0, sql: "SELECT idx FROM applied") }
+        try reading(path) { try $0.firstRow("SELECT idx FROM applied")?.integer(0) }
     }
 
     private static func reading<Value>(_ path: String, _ work: (Database) throws -> Value) throws -> Value {
-        let queue = try DatabaseQueue(path: path)
-        defer { try? queue.close() }
-        return try queue.writeWithoutTransaction(work)
+        try work(Database(path: path, isReadOnly: false))
     }
+
+    private static func count(_ db: Database, _ sql: String) throws -> Int { Int(try db.firstRow(sql)?.integer(0) ?? 0) }
 }
 
 extension Fleet {

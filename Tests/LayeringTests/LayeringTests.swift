@@ -30,19 +30,19 @@ struct LayeringTests {
 
     @Test("only EventLoop, TLS, Crypto and Storage import C", arguments: LayerRule.bottomUp)
     func cIsWalledIn(layer: LayerRule) throws {
-        let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "GRDBSQLite", "SwiftShims"]
+        let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "CSQLite", "SwiftShims"]
         for file in try sources.files(of: layer.name) where !LayerRule.filesThatMayImportC.contains(file.name) {
             let found = file.imports.intersection(c)
             #expect(found.isEmpty || layer.mayImportC, "\(file.name) imports \(found.sorted())")
         }
     }
 
-    @Test("no layer but Storage and the executable needs Foundation, and none Dispatch", arguments: LayerRule.bottomUp)
+    @Test("no layer but the executable needs Foundation, and none Dispatch", arguments: LayerRule.bottomUp)
     func noFoundation(layer: LayerRule) throws {
         for file in try sources.files(of: layer.name) {
             #expect(!file.imports.contains("Dispatch"), "\(file.name)")
             let found = file.imports.intersection(["Foundation", "FoundationEssentials"])
-            #expect(found.isEmpty || ["Storage", "credence"].contains(layer.name), "\(file.name) imports \(found.sorted())")
+            #expect(found.isEmpty || layer.name == "credence", "\(file.name) imports \(found.sorted())")
         }
     }
 

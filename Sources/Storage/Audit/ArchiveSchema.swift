@@ -1,6 +1,4 @@
 import Crypto
-import Foundation
-import GRDB
 import Raft
 
 /// The tables of audit.db.
@@ -11,8 +9,8 @@ import Raft
 enum ArchiveSchema {
     static func create(_ db: Database, _ identity: StoreIdentity) throws {
         try FileHeader.write(db, ["cluster_id": identity.clusterID, "member_id": identity.memberID.description])
-        try db.execute(
-            sql: """
+        try db.executeScript(
+            """
                 CREATE TABLE entries (
                     idx INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind INTEGER NOT NULL,
                     payload BLOB NOT NULL, chain BLOB NOT NULL, outcome TEXT, checksum BLOB NOT NULL);
@@ -24,16 +22,16 @@ enum ArchiveSchema {
 
     static func putStart(_ db: Database, _ start: LogTail) throws {
         try db.execute(
-            sql: "INSERT OR REPLACE INTO starts (idx, term, chain, checksum) VALUES (?, ?, ?, ?)",
-            arguments: [
-                Int64(start.position.index.rawValue), Int64(start.position.term.rawValue), Data(start.chain),
-                Data(checksum(of: start)),
+            "INSERT OR REPLACE INTO starts (idx, term, chain, checksum) VALUES (?, ?, ?, ?)",
+            [
+                .counter(start.position.index.rawValue), .counter(start.position.term.rawValue), .blob(start.chain),
+                .blob(checksum(of: start)),
             ])
     }
 
     static func starts(_ db: Database, file: String, upTo index: LogIndex = .max) throws -> [LogTail] {
-        try Row.fetchAll(
-            db, sql: "SELECT idx, term, chain, checksum FROM starts WHERE idx <= ? ORDER BY idx", arguments: [Int64(clamping: index.rawValue)]
+        try db.rows(
+            "SELECT idx, term, chain, checksum FROM starts WHERE idx <= ? ORDER BY idx", [.counter(index.rawValue)]
         ).map { row in
             guard let index = row.counter(0), let term = row.counter(1), let chain = row.blob(2), chain.count == LogChain.byteCount
             else { throw StorageError.corrupt(file: file, index: nil, what: "where a stretch begins is unreadable") }
@@ -47,8 +45,7 @@ enum ArchiveSchema {
 
     /// The row or start at `index`; nil when the archive holds neither.
     static func point(_ db: Database, at index: LogIndex, file: String) throws -> LogTail? {
-        let statement = try db.cachedStatement(sql: "SELECT term, chain FROM entries WHERE idx = ?")
-        if let row = try Row.fetchOne(statement, arguments: [Int64(clamping: index.rawValue)]) {
+        if let row = try db.firstRow("SELECT term, chain FROM entries WHERE idx = ?", [.counter(index.rawValue)]) {
             guard let term = row.counter(0), let chain = row.blob(1), chain.count == LogChain.byteCount else {
                 throw StorageError.corrupt(file: file, index: index, what: "the entry is unreadable")
             }
@@ -59,7 +56,7 @@ enum ArchiveSchema {
 
     /// The end of what is archived; nil in a new archive.
     static func tail(_ db: Database, file: String) throws -> LogTail? {
-        let newest = try Row.fetchOne(db, sql: "SELECT max(idx) FROM (SELECT idx FROM entries UNION ALL SELECT idx FROM starts)")
+        let newest = try db.firstRow("SELECT max(idx) FROM (SELECT idx FROM entries UNION ALL SELECT idx FROM starts)")
         guard let index = newest?.counter(0) else { return nil }
         return try point(db, at: LogIndex(index), file: file)
     }
@@ -69,23 +66,23 @@ enum ArchiveSchema {
     /// - Parameter isHeld: the archive has `start` itself already, so that no new stretch begins.
     static func resume(_ db: Database, at start: LogTail, isHeld: Bool) throws {
         let first = Int64((isHeld ? start.position.index.next : start.position.index).rawValue)
-        try db.execute(
-            sql: """
+        try db.executeScript(
+            """
                 INSERT OR IGNORE INTO set_aside SELECT idx, term, kind, payload, chain FROM entries WHERE idx >= \(first);
                 DELETE FROM entries WHERE idx >= \(first);
                 DELETE FROM starts WHERE idx >= \(first);
                 """)
         guard !isHeld else { return }
         // A stretch in which nothing ever came says nothing.
-        try db.execute(sql: "DELETE FROM starts WHERE NOT EXISTS (SELECT 1 FROM entries WHERE entries.idx > starts.idx)")
+        try db.execute("DELETE FROM starts WHERE NOT EXISTS (SELECT 1 FROM entries WHERE entries.idx > starts.idx)")
         try putStart(db, start)
     }
 
     /// Forgets everything through `end`, after which the record begins from now on.
     static func forget(_ db: Database, through end: LogTail) throws {
         let index = Int64(end.position.index.rawValue)
-        try db.execute(
-            sql: """
+        try db.executeScript(
+            """
                 DELETE FROM entries WHERE idx <= \(index);
                 DELETE FROM starts WHERE idx <= \(index);
                 DELETE FROM set_aside WHERE idx <= \(index);

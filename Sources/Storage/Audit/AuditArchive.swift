@@ -1,4 +1,3 @@
-import GRDB
 package import Raft
 package import TrustStore
 
@@ -134,8 +133,8 @@ package final class AuditArchive {
             try write { db in
                 for row in rows {
                     try db.execute(
-                        sql: "INSERT OR IGNORE INTO set_aside (idx, term, kind, payload, chain) VALUES (?, ?, ?, ?, ?)",
-                        arguments: StatementArguments(row.values))
+                        "INSERT OR IGNORE INTO set_aside (idx, term, kind, payload, chain) VALUES (?, ?, ?, ?, ?)",
+                        row.values)
                 }
             }
             last = newest
@@ -159,9 +158,9 @@ package final class AuditArchive {
             try opened().read { db in
                 // A clock that is wrong by years must not empty the record: what has to go is old by the log's own time too.
                 let now = min(now, try Self.newestStamp(db, file: path) + Self.clockSlackSeconds)
-                let rows = try Row.fetchCursor(
-                    db.cachedStatement(sql: "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx LIMIT ?"),
-                    arguments: [Int64(Self.forgottenMax)])
+                let rows = try db.cursor(
+                    "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx LIMIT ?",
+                    [.counter(Self.forgottenMax)])
                 while let row = try rows.next(), let index = row.counter(0).map({ LogIndex($0) }) {
                     let record = try AuditRows.record(row, at: index, file: path)
                     count += 1
@@ -185,8 +184,8 @@ package final class AuditArchive {
 
     /// Unix seconds; zero when none of the newest entries has a time.
     private static func newestStamp(_ db: Database, file: String) throws -> Int64 {
-        let rows = try Row.fetchCursor(
-            db.cachedStatement(sql: "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx DESC LIMIT ?"), arguments: [Int64(newestLookedAtMax)])
+        let rows = try db.cursor(
+            "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx DESC LIMIT ?", [.counter(newestLookedAtMax)])
         while let row = try rows.next(), let index = row.counter(0).map({ LogIndex($0) }) {
             let entry = try AuditRows.record(row, at: index, file: file).entry
             if entry.kind == .command, let command = try? Command(decoding: entry.payload) { return command.stampedAtMilliseconds / 1_000 }
@@ -221,8 +220,8 @@ package final class AuditArchive {
     ) throws(StorageError) -> AuditRun? {
         try inArchive { () throws(StorageError) in
             try SQLiteFile.reading(path: path) { db in
-                let statement = try db.cachedStatement(sql: "SELECT min(idx) FROM entries WHERE idx > ?")
-                guard let found = try Row.fetchOne(statement, arguments: [Int64(clamping: after.rawValue)])?.counter(0) else { return nil }
+                let sql = "SELECT min(idx) FROM entries WHERE idx > ?"
+                guard let found = try db.firstRow(sql, [.counter(after.rawValue)])?.counter(0) else { return nil }
                 let first = LogIndex(found)
                 guard let base = try ArchiveSchema.point(db, at: first.previous, file: path) else {
                     throw StorageError.corrupt(file: path, index: first.previous, what: "the entry is missing")

@@ -1,4 +1,3 @@
-import GRDB
 import Raft
 
 /// Checks audit.db, log.db and state.db of one member, or copies of some of them, entry by entry. Believes nothing that
@@ -65,7 +64,7 @@ package struct AuditFileCheck {
 
     private mutating func archive(_ db: Database, file: String) throws {
         var starts = try ArchiveSchema.starts(db, file: file)[...]
-        let rows = try Row.fetchCursor(db, sql: "SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx")
+        let rows = try db.cursor("SELECT \(AuditRows.archiveColumns) FROM entries ORDER BY idx")
         while let row = try rows.next() {
             let index = row.counter(0) ?? 0
             while let start = starts.first, start.position.index.rawValue < index {
@@ -79,7 +78,7 @@ package struct AuditFileCheck {
             try advance(to: next)
         }
         for start in starts { try begin(at: ChainWalk(start)) }
-        report.setAsideCount = try Row.fetchOne(db, sql: "SELECT count(*) FROM set_aside")?.counter(0) ?? 0
+        report.setAsideCount = try db.firstRow("SELECT count(*) FROM set_aside")?.counter(0) ?? 0
     }
 
     // MARK: - log.db

@@ -1,5 +1,4 @@
 import Crypto
-import GRDB
 import JOSE
 import Raft
 import TrustStore
@@ -14,9 +13,9 @@ enum AuditRows {
         _ db: Database, columns: String, file: String, from first: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
     ) throws -> [AuditRecord] {
         guard first <= last, countMax > 0 else { return [] }
-        let rows = try Row.fetchCursor(
-            db.cachedStatement(sql: "SELECT \(columns) FROM entries WHERE idx BETWEEN ? AND ? ORDER BY idx LIMIT ?"),
-            arguments: [Int64(clamping: first.rawValue), Int64(clamping: last.rawValue), Int64(countMax)])
+        let rows = try db.cursor(
+            "SELECT \(columns) FROM entries WHERE idx BETWEEN ? AND ? ORDER BY idx LIMIT ?",
+            [.counter(first.rawValue), .counter(last.rawValue), .counter(countMax)])
         var records: [AuditRecord] = []
         var bytes = 0
         var expected = first
@@ -48,8 +47,8 @@ enum AuditRows {
 
     static func insert(_ db: Database, _ record: AuditRecord) throws {
         let outcome = record.outcome?.encodedJSON.encodedString
-        let own: [Statement.Value] = [outcome.map { .text(Array($0.utf8)) } ?? .null, .blob(checksum(outcome: outcome, chain: record.chain))]
-        try db.cachedStatement(sql: insertion).write(LogSchema.values(record.entry, chain: record.chain) + own)
+        let own: [SQLValue] = [.string(outcome), .blob(checksum(outcome: outcome, chain: record.chain))]
+        try db.execute(insertion, LogSchema.values(record.entry, chain: record.chain) + own)
     }
 
     private static let insertion = "INSERT INTO entries (\(archiveColumns)) VALUES (?, ?, ?, ?, ?, ?, ?)"

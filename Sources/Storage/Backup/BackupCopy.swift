@@ -1,6 +1,5 @@
 import Crypto
 import EventLoop
-import GRDB
 import Raft
 import TrustStore
 
@@ -25,12 +24,12 @@ extension SnapshotFiles {
     package func makeBackup() throws(StorageError) -> BackupCopy {
         let path = "\(directory)/\(SnapshotFileName.backup())"
         do throws(StorageError) {
-            try SQLiteFile.reading(path: statePath) { try $0.execute(sql: "VACUUM INTO ?", arguments: [path]) }
+            try SQLiteFile.reading(path: statePath) { try $0.execute("VACUUM INTO ?", [.string(path)]) }
             try onDisk(path) { try PrivateFile.protect(path) }
             let clusterID = clusterID
             let (point, counts) = try SQLiteFile.reading(path: path) { db in
                 try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
-                let finding = try String.fetchOne(db, sql: "PRAGMA integrity_check(1)")
+                let finding = try db.firstRow("PRAGMA integrity_check(1)")?.text(0)
                 guard finding == "ok" else { throw StorageError.corrupt(file: path, index: nil, what: finding ?? "no finding") }
                 var found: [StateCollection: Int] = [:]
                 try StateSchema.rows(db, file: path) { collection, _, _ in

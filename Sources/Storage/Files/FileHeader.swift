@@ -1,4 +1,3 @@
-import GRDB
 import Raft
 
 /// The table that says what a file is, read before anything else in it.
@@ -8,16 +7,16 @@ enum FileHeader {
     static let format = 4
 
     static func write(_ db: Database, _ fields: [String: String]) throws {
-        try db.execute(sql: "CREATE TABLE \(table) (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID")
+        try db.execute("CREATE TABLE \(table) (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID")
         let insert = "INSERT INTO \(table) (name, value) VALUES (?, ?)"
-        try db.execute(sql: insert, arguments: ["format", String(format)])
-        for name in fields.keys.sorted() { try db.execute(sql: insert, arguments: [name, fields[name]]) }
+        try db.execute(insert, [.string("format"), .string(String(format))])
+        for name in fields.keys.sorted() { try db.execute(insert, [.string(name), .string(fields[name])]) }
     }
 
     /// - Throws: `unsupportedVersion` before any other field is looked at.
     static func read(_ db: Database, file: String) throws -> [String: String] {
         var fields: [String: String] = [:]
-        for row in try Row.fetchAll(db, sql: "SELECT name, value FROM \(table)") {
+        for row in try db.rows("SELECT name, value FROM \(table)") {
             guard let name = row.text(0), let value = row.text(1) else {
                 throw StorageError.corrupt(file: file, index: nil, what: "its header is unreadable")
             }

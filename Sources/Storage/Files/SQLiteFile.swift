@@ -1,5 +1,5 @@
+import CSQLite
 import EventLoop
-import GRDB
 import Notation
 import Raft
 
@@ -19,10 +19,10 @@ final class SQLiteFile {
     }
 
     /// So long an opening waits for another program that reads or checkpoints the file: a backup, say.
-    static let otherProgramWaitSeconds = 3.0
+    static let otherProgramWaitSeconds = 3
 
     let path: String
-    private var queue: DatabaseQueue?
+    private var database: Database?
     private var failure: StorageError?
 
     /// Makes the file, or finishes one whose making was cut short, and fills it in one transaction.
@@ -51,12 +51,10 @@ final class SQLiteFile {
 
     /// Reads a file that another connection of this process may be writing, or that nobody writes any more.
     static func reading<Value>(path: String, _ work: (Database) throws -> Value) throws(StorageError) -> Value {
-        var configuration = GRDB.Configuration()
-        configuration.readonly = true
         do {
-            let queue = try DatabaseQueue(path: path, configuration: configuration)
-            defer { try? queue.close() }
-            return try queue.writeWithoutTransaction(work)
+            let db = try Database(path: path, isReadOnly: true)
+            defer { try? db.close() }
+            return try work(db)
         } catch {
             throw .from(error, file: path)
         }
@@ -64,24 +62,21 @@ final class SQLiteFile {
 
     private init(path: String, durability: Durability, letsReadersIn: Bool) throws(StorageError) {
         self.path = path
-        var configuration = GRDB.Configuration()
-        configuration.foreignKeysEnabled = false
-        configuration.busyMode = .timeout(Self.otherProgramWaitSeconds)
-        configuration.prepareDatabase { db in
+        do {
+            let db = try Database(path: Self.exclusiveURI(of: path), isReadOnly: false)
+            try db.execute("PRAGMA busy_timeout = \(Self.otherProgramWaitSeconds * 1_000)")
             // Exclusive before the first access: two processes on one log would each believe their own tail.
-            if !letsReadersIn { try db.execute(sql: "PRAGMA locking_mode = EXCLUSIVE") }
-            guard try String.fetchOne(db, sql: "PRAGMA journal_mode = WAL") == "wal" else {
+            if !letsReadersIn { try db.execute("PRAGMA locking_mode = EXCLUSIVE") }
+            guard try db.firstRow("PRAGMA journal_mode = WAL")?.text(0) == "wal" else {
                 throw StorageError.ioError(file: path, what: "the file system does not allow write-ahead logging")
             }
-            try db.execute(sql: "PRAGMA synchronous = \(durability.rawValue)")
-            try db.execute(sql: "PRAGMA cell_size_check = ON")
+            try db.execute("PRAGMA synchronous = \(durability.rawValue)")
+            try db.execute("PRAGMA cell_size_check = ON")
             // Takes the lock now rather than at the first write.
-            try db.inTransaction(.immediate) { .commit }
+            try db.transaction(writes: true) {}
             // From now on only readers of this process could be in the way, and its loops wait for nobody.
-            try db.execute(sql: "PRAGMA busy_timeout = 0")
-        }
-        do {
-            queue = try DatabaseQueue(path: Self.exclusiveURI(of: path), configuration: configuration)
+            try db.execute("PRAGMA busy_timeout = 0")
+            database = db
         } catch {
             throw .from(error, file: path)
         }
@@ -101,33 +96,13 @@ final class SQLiteFile {
 
     /// All of `work` or nothing of it, durable as promised when this returns.
     func write(_ work: (Database) throws -> Void) throws(StorageError) {
-        try run { db in
-            try db.inTransaction(.immediate) {
-                try work(db)
-                return .commit
-            }
-        }
-    }
-
-    /// As `write`, with statements that are compiled once: that takes as long as storing an entry. `work` must end at the first
-    /// error, since SQLite may have ended the transaction with it.
-    func writeOften(_ work: (Database) throws -> Void) throws(StorageError) {
-        try run { db in
-            try db.cachedStatement(sql: "BEGIN IMMEDIATE").execute()
-            do {
-                try work(db)
-                try db.cachedStatement(sql: "COMMIT").execute()
-            } catch {
-                try? db.rollback()
-                throw error
-            }
-        }
+        try run { db in try db.transaction(writes: true) { try work(db) } }
     }
 
     /// Moves what the WAL holds into the file proper.
     func checkpoint() throws(StorageError) {
         try run { db in
-            _ = try Row.fetchOne(db, sql: "PRAGMA wal_checkpoint(PASSIVE)")
+            _ = try db.firstRow("PRAGMA wal_checkpoint(PASSIVE)")
         }
     }
 
@@ -135,7 +110,7 @@ final class SQLiteFile {
     /// reader stood in the way: try again later.
     func sync() throws(StorageError) -> Bool {
         try run { db in
-            let row = try Row.fetchOne(db, sql: "PRAGMA wal_checkpoint(PASSIVE)")
+            let row = try db.firstRow("PRAGMA wal_checkpoint(PASSIVE)")
             return row?.counter(0) == 0 && row?.counter(1) == row?.counter(2)
         }
     }
@@ -146,7 +121,7 @@ final class SQLiteFile {
     func settle() throws(StorageError) {
         let path = path
         try run { db in
-            let row = try Row.fetchOne(db, sql: "PRAGMA wal_checkpoint(TRUNCATE)")
+            let row = try db.firstRow("PRAGMA wal_checkpoint(TRUNCATE)")
             guard row?.counter(0) == 0 else {
                 throw StorageError.ioError(file: path, what: "what an earlier run wrote cannot be made durable")
             }
@@ -160,7 +135,7 @@ final class SQLiteFile {
     }
 
     static func checkPages(_ db: Database, file: String) throws {
-        let finding = try String.fetchOne(db, sql: "PRAGMA quick_check(1)")
+        let finding = try db.firstRow("PRAGMA quick_check(1)")?.text(0)
         guard finding == "ok" else {
             throw StorageError.corrupt(file: file, index: nil, what: finding ?? "quick_check says nothing")
         }
@@ -168,10 +143,10 @@ final class SQLiteFile {
 
     func close() throws(StorageError) {
         defer {
-            queue = nil
+            database = nil
             failure = failure ?? .closed(file: path)
         }
-        do { try queue?.close() } catch { throw .from(error, file: path) }
+        do { try database?.close() } catch { throw .from(error, file: path) }
     }
 
     /// From now on every call fails with `error`; also for what the owner finds out by itself.
@@ -181,10 +156,10 @@ final class SQLiteFile {
 
     private func run<Value>(_ work: (Database) throws -> Value) throws(StorageError) -> Value {
         if let failure { throw failure }
-        guard let queue else { throw .closed(file: path) }
+        guard let database else { throw .closed(file: path) }
         do {
-            return try queue.writeWithoutTransaction(work)
-        } catch let error as DatabaseError where error.extendedResultCode == .SQLITE_IOERR_WRITE && isSpaceUsedUp {
+            return try work(database)
+        } catch let error as SQLiteError where error.code == Self.writeFailed && isSpaceUsedUp {
             throw .diskFull(file: path)
         } catch {
             let ours = StorageError.from(error, file: path)
@@ -193,6 +168,8 @@ final class SQLiteFile {
         }
     }
 
+    /// SQLITE_IOERR_WRITE, a macro that Swift does not import.
+    private static let writeFailed = SQLITE_IOERR | 3 << 8
     private static let probeBytes: UInt64 = 1 << 20
 
     /// SQLite takes only ENOSPC for a full disk, and keeps no other number of the kernel's. So what it says of a write for which no

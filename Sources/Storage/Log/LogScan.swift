@@ -1,4 +1,3 @@
-import GRDB
 import Raft
 
 /// One walk through the log from its base, checking each against the one before, and keeping

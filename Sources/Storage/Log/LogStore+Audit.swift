@@ -1,4 +1,3 @@
-import GRDB
 package import Raft
 package import TrustStore
 
@@ -62,14 +61,14 @@ extension LogStore {
         if index == .zero { return LogTail() }
         if index == base.tail.position.index { return base.tail }
         if let purged = try file.read({ try LogSchema.purged($0) }), purged.position.index == index { return purged }
-        return try stored(where: "idx = \(index.rawValue)")
+        return try stored(where: "idx = ?", [.counter(index.rawValue)])
     }
 
     private func firstStored() throws(StorageError) -> LogTail? { try stored(where: "idx = (SELECT min(idx) FROM entries)") }
 
-    private func stored(where condition: String) throws(StorageError) -> LogTail? {
+    private func stored(where condition: String, _ values: [SQLValue] = []) throws(StorageError) -> LogTail? {
         try file.read { db in
-            guard let row = try Row.fetchOne(db, sql: "SELECT idx, term, chain FROM entries WHERE \(condition)"),
+            guard let row = try db.firstRow("SELECT idx, term, chain FROM entries WHERE \(condition)", values),
                 let index = row.counter(0), let term = row.counter(1), let chain = row.blob(2), chain.count == LogChain.byteCount
             else { return nil }
             return LogTail(position: LogPosition(term: Term(term), index: LogIndex(index)), chain: chain)
@@ -98,7 +97,7 @@ extension LogStore {
 
     struct RawRow {
         let index: LogIndex
-        let values: [DatabaseValue]
+        let values: [SQLValue]
     }
 
     /// What is stored, as it is.
@@ -107,7 +106,7 @@ extension LogStore {
             let rows = try LogSchema.cursor(db, from: index.next, through: last)
             var found: [RawRow] = []
             while found.count < countMax, let row = try rows.next() {
-                found.append(RawRow(index: LogIndex(row.counter(0) ?? 0), values: Array(row.databaseValues)))
+                found.append(RawRow(index: LogIndex(row.counter(0) ?? 0), values: row.values))
             }
             return found
         }

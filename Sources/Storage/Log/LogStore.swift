@@ -1,4 +1,3 @@
-import GRDB
 package import Raft
 
 /// The log and the hard state of one member, in one SQLite file (`log.db`).
@@ -83,7 +82,7 @@ package final class LogStore {
         try file.settle()
         let markFile = try AckMarkFile.open(path: markPath(path))
         // A checkpoint syncs; it must not happen between writing an entry and acknowledging it.
-        try file.read { try $0.execute(sql: "PRAGMA wal_autocheckpoint = 0") }
+        try file.read { try $0.execute("PRAGMA wal_autocheckpoint = 0") }
         let (base, scan, damage) = try walk(file, markFile.content, applied)
         let hardState = try Self.hardState(file, markFile.content)
         let store = try LogStore(file: file, markFile: markFile, base: base, scan: scan, hardState: hardState)
@@ -201,7 +200,7 @@ package final class LogStore {
         let path = file.path
         var newBase = base
         let cuts = Self.laterCuts(operations)
-        try file.writeOften { db in
+        try file.write { db in
             for (operation, cut) in zip(operations, cuts) {
                 if let snapshot = operation.install {
                     guard let point = installing, point.position == snapshot.position else {

@@ -1,6 +1,5 @@
 import Crypto
 import EventLoop
-import GRDB
 package import Raft
 package import TrustStore
 
@@ -61,7 +60,7 @@ package final class SnapshotFiles {
     package func make() throws(StorageError) -> SnapshotDescriptor {
         let draft = "\(directory)/\(SnapshotFileName.draft)"
         try onDisk(draft) { try PrivateFile.discard(draft) }
-        try SQLiteFile.reading(path: statePath) { try $0.execute(sql: "VACUUM INTO ?", arguments: [draft]) }
+        try SQLiteFile.reading(path: statePath) { try $0.execute("VACUUM INTO ?", [.string(draft)]) }
         let point = try SQLiteFile.reading(path: draft) { try StateSchema.applied($0, file: draft) }
         let hash = try Self.hash(of: draft)
         let id = SnapshotID(position: point.position, hash: hash)
@@ -146,7 +145,7 @@ package final class SnapshotFiles {
         do throws(StorageError) {
             let (point, state) = try SQLiteFile.reading(path: path) { db in
                 try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
-                let finding = try String.fetchOne(db, sql: "PRAGMA integrity_check(1)")
+                let finding = try db.firstRow("PRAGMA integrity_check(1)")?.text(0)
                 guard finding == "ok" else { throw StorageError.corrupt(file: path, index: nil, what: finding ?? "no finding") }
                 return (try StateSchema.applied(db, file: path), try StateStore.load(db, file: path))
             }

@@ -1,6 +1,4 @@
 import Crypto
-import Foundation
-import GRDB
 import JOSE
 import Raft
 import TrustStore
@@ -10,8 +8,8 @@ enum StateSchema {
     static func create(_ db: Database, clusterID: String) throws {
         // No member id: a copy of this file is a snapshot, and must not be able to start as its member.
         try FileHeader.write(db, ["cluster_id": clusterID])
-        try db.execute(
-            sql: """
+        try db.executeScript(
+            """
                 CREATE TABLE applied (
                     id INTEGER PRIMARY KEY CHECK (id = 1), idx INTEGER NOT NULL, term INTEGER NOT NULL,
                     chain BLOB NOT NULL, configuration BLOB NOT NULL, effects BLOB NOT NULL, checksum BLOB NOT NULL)
@@ -20,8 +18,8 @@ enum StateSchema {
     }
 
     private static func createTable(_ db: Database, _ collection: StateCollection) throws {
-        try db.execute(
-            sql: """
+        try db.executeScript(
+            """
                 CREATE TABLE \(collection.rawValue) (
                     key TEXT PRIMARY KEY, value TEXT NOT NULL, checksum BLOB NOT NULL) WITHOUT ROWID
                 """)
@@ -45,18 +43,17 @@ enum StateSchema {
     private static let appliedColumns = "idx, term, chain, configuration, effects, checksum"
 
     static func put(_ db: Database, applied point: AppliedPoint) throws {
-        let statement = try db.cachedStatement(
-            sql: "INSERT OR REPLACE INTO applied (id, \(appliedColumns)) VALUES (1, ?, ?, ?, ?, ?, ?)")
-        try statement.execute(
-            arguments: [
-                Int64(point.position.index.rawValue), Int64(point.position.term.rawValue), Data(point.chain),
-                Data(point.configuration.encoded()), Data(point.effects), Data(checksum(of: point)),
+        try db.execute(
+            "INSERT OR REPLACE INTO applied (id, \(appliedColumns)) VALUES (1, ?, ?, ?, ?, ?, ?)",
+            [
+                .counter(point.position.index.rawValue), .counter(point.position.term.rawValue), .blob(point.chain),
+                .blob(point.configuration.encoded()), .blob(point.effects), .blob(checksum(of: point)),
             ])
     }
 
     static func applied(_ db: Database, file: String) throws -> AppliedPoint {
         let damaged = StorageError.corrupt(file: file, index: nil, what: "the applied index is unreadable")
-        guard let row = try Row.fetchOne(db, sql: "SELECT \(appliedColumns) FROM applied") else { throw damaged }
+        guard let row = try db.firstRow("SELECT \(appliedColumns) FROM applied") else { throw damaged }
         guard let index = row.counter(0), let term = row.counter(1), let chain = row.blob(2),
             let encoded = row.blob(3), let configuration = try? Configuration(decoding: encoded), let effects = row.blob(4)
         else { throw damaged }
@@ -73,18 +70,18 @@ enum StateSchema {
     static func perform(_ db: Database, _ changes: [StateChange]) throws {
         for (collection, changes) in Dictionary(grouping: changes, by: \.collection) {
             let table = collection.rawValue
-            let deletion = try db.cachedStatement(sql: "DELETE FROM \(table) WHERE key = ?")
-            let insertion = try db.cachedStatement(sql: "INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)")
+            let deletion = "DELETE FROM \(table) WHERE key = ?"
+            let insertion = "INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)"
             let last = Dictionary(changes.enumerated().lazy.map { ($1.key, $0) }, uniquingKeysWith: { $1 })
             var checksums = RowChecksum(table: table)
             for (position, change) in changes.enumerated() where last[change.key] == position {
                 let key = Array(change.key.utf8)
                 guard let value = change.value else {
-                    try deletion.write([.text(key)])
+                    try db.execute(deletion, [.text(key)])
                     continue
                 }
                 let checksum = checksums.of(key: key.span, value: value.span)
-                try insertion.write([.text(key), .text(value), .blob(checksum.indices.map { checksum[$0] })])
+                try db.execute(insertion, [.text(key), .text(value), .blob(checksum.indices.map { checksum[$0] })])
             }
         }
     }
@@ -98,10 +95,9 @@ enum StateSchema {
             let table = collection.rawValue
             if isLater(collection), try !db.tableExists(table) { continue }
             var checksums = RowChecksum(table: table)
-            let statement = try db.makeStatement(sql: "SELECT key, value, checksum FROM \(table) ORDER BY key")
-            let rows = try Row.fetchCursor(statement)
-            while try rows.next() != nil {
-                let isWhole = try statement.withKeyValueChecksum { key, value, checksum in
+            let rows = try db.cursor("SELECT key, value, checksum FROM \(table) ORDER BY key")
+            while try rows.advance() {
+                let isWhole = try rows.withKeyValueChecksum { key, value, checksum in
                     guard checksums.matches(checksum, key: key, value: value) else { return false }
                     try body(collection, key, value)
                     return true
@@ -116,9 +112,9 @@ enum StateSchema {
     /// What became of the commands in a range of the log, as far as it is remembered.
     static func outcomes(_ db: Database, in range: ClosedRange<LogIndex>) throws -> [LogIndex: CommandOutcome] {
         let table = StateCollection.requests.rawValue
-        let rows = try Row.fetchCursor(
-            db.cachedStatement(sql: "SELECT key, value, checksum FROM \(table) WHERE key BETWEEN ? AND ?"),
-            arguments: [RequestRowKey.text(range.lowerBound), RequestRowKey.text(range.upperBound)])
+        let rows = try db.cursor(
+            "SELECT key, value, checksum FROM \(table) WHERE key BETWEEN ? AND ?",
+            [.string(RequestRowKey.text(range.lowerBound)), .string(RequestRowKey.text(range.upperBound))])
         var outcomes: [LogIndex: CommandOutcome] = [:]
         var checksums = RowChecksum(table: table)
         while let row = try rows.next() {

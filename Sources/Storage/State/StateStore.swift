@@ -1,4 +1,3 @@
-import GRDB
 package import Raft
 package import TrustStore
 
@@ -83,7 +82,7 @@ package final class StateStore {
     /// Before any row is read: those of a later level may be of kinds that this binary takes for damage.
     private static func checkLevel(_ db: Database, file: String) throws {
         let sql = "SELECT json_extract(value, '$.feature_level') FROM \(StateCollection.meta.rawValue)"
-        guard let level = try Row.fetchOne(db, sql: sql)?.integer(0), level > TrustState.featureLevel else { return }
+        guard let level = try db.firstRow(sql)?.integer(0), level > TrustState.featureLevel else { return }
         throw StorageError.unsupportedVersion(
             file: file, found: "feature level \(level)", supported: Int(TrustState.featureLevel))
     }
@@ -103,10 +102,9 @@ package final class StateStore {
     package static func scrub(path: String) throws(StorageError) {
         try SQLiteFile.reading(path: path) { db in
             // One transaction, so that every row is of one moment.
-            try db.inTransaction(.deferred) {
+            try db.transaction(writes: false) {
                 try SQLiteFile.checkPages(db, file: path)
                 try StateSchema.rows(db, file: path) { _, _, _ in }
-                return .commit
             }
         }
     }

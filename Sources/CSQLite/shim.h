@@ -1,0 +1,12 @@
+// SQLite for Swift, which imports neither a macro with a cast nor a function with a variable number of arguments.
+// No decisions here.
+#ifndef CREDENCE_CSQLITE_SHIM_H
+#define CREDENCE_CSQLITE_SHIM_H
+
+#include <sqlite3.h>
+
+static inline sqlite3_destructor_type credence_sqlite_transient(void) { return SQLITE_TRANSIENT; }
+
+static inline int credence_sqlite_keep_no_statistics(void) { return sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); }
+
+#endif

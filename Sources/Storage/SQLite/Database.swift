@@ -1,0 +1,115 @@
+import CSQLite
+
+/// SQLite's extended result code and its message, which never holds a value that was bound.
+struct SQLiteError: Error {
+    let code: CInt
+    let message: String
+}
+
+/// Owns one connection to an SQLite file, and the statements that were compiled for it. One thread at a time uses it.
+@safe package final class Database {
+    /// So many compiled statements are kept for the next time; a store has fewer than half as many.
+    static let keptStatementsMax = 256
+
+    /// To count its memory, SQLite would take one lock for all threads at each allocation.
+    private static let configured = credence_sqlite_keep_no_statistics()
+
+    private var handle: OpaquePointer?
+    private(set) var keptStatements: [String: Statement] = [:]
+    private var isInTransaction = false
+
+    /// - Parameter path: of a file that exists, or a URI that begins with `file:`.
+    package init(path: String, isReadOnly: Bool) throws {
+        _ = Self.configured
+        let access = isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE
+        let flags = access | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE
+        try check(unsafe sqlite3_open_v2(path, &handle, flags, nil))
+    }
+
+    deinit {
+        keptStatements = [:]
+        unsafe sqlite3_close_v2(handle)
+    }
+
+    func close() throws {
+        keptStatements = [:]
+        try check(unsafe sqlite3_close(handle))
+        unsafe handle = nil
+    }
+
+    /// Any number of statements without parameters, for what is done seldom.
+    func executeScript(_ sql: String) throws {
+        try checkTransaction()
+        try check(unsafe sqlite3_exec(handle, sql, nil, nil, nil))
+    }
+
+    package func execute(_ sql: String, _ values: [SQLValue] = []) throws {
+        let cursor = try cursor(sql, values)
+        while try cursor.advance() {}
+    }
+
+    package func firstRow(_ sql: String, _ values: [SQLValue] = []) throws -> Row? { try cursor(sql, values).next() }
+
+    func rows(_ sql: String, _ values: [SQLValue] = []) throws -> [Row] {
+        let cursor = try cursor(sql, values)
+        var rows: [Row] = []
+        while let row = try cursor.next() { rows.append(row) }
+        return rows
+    }
+
+    /// The rows of one statement, read one at a time. The statement is the cursor's alone for as long as that lives.
+    func cursor(_ sql: String, _ values: [SQLValue] = []) throws -> Cursor {
+        try checkTransaction()
+        let statement = try keptStatements.removeValue(forKey: sql) ?? compile(sql)
+        let cursor = Cursor(of: statement, in: self)
+        try check(statement.bind(values))
+        return cursor
+    }
+
+    /// Without regard to case, as statements name tables: one flipped bit in a name must not hide its rows.
+    func tableExists(_ name: String) throws -> Bool {
+        let sql = "SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = ? COLLATE NOCASE"
+        return try firstRow(sql, [.string(name)]) != nil
+    }
+
+    /// How many rows the last statement changed.
+    var changedRowCount: Int { Int(unsafe sqlite3_changes64(handle)) }
+
+    /// All of `work` or nothing of it. All that it reads is of one moment.
+    func transaction(writes: Bool, _ work: () throws -> Void) throws {
+        try execute(writes ? "BEGIN IMMEDIATE" : "BEGIN")
+        isInTransaction = true
+        defer { isInTransaction = false }
+        do {
+            try work()
+            try execute("COMMIT")
+        } catch {
+            try? execute("ROLLBACK")
+            throw error
+        }
+    }
+
+    /// Some errors end the transaction, a full disk among them. Whoever went on then would write outside of it.
+    private func checkTransaction() throws {
+        guard isInTransaction, unsafe sqlite3_get_autocommit(handle) != 0 else { return }
+        throw SQLiteError(code: SQLITE_ABORT, message: "an earlier error has ended the transaction")
+    }
+
+    private func compile(_ sql: String) throws -> Statement {
+        var compiled: OpaquePointer?
+        try check(unsafe sqlite3_prepare_v2(handle, sql, -1, &compiled, nil))
+        return unsafe Statement(owning: compiled, sql: sql)
+    }
+
+    func takeBack(_ statement: Statement) {
+        statement.reset()
+        // A pragma may do its work while it is compiled.
+        guard keptStatements.count < Self.keptStatementsMax, !statement.sql.hasPrefix("PRAGMA") else { return }
+        keptStatements[statement.sql] = statement
+    }
+
+    func check(_ code: CInt) throws {
+        guard code != SQLITE_OK else { return }
+        throw SQLiteError(code: code, message: unsafe String(cString: sqlite3_errmsg(handle)))
+    }
+}

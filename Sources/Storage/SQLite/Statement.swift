@@ -1,0 +1,101 @@
+import CSQLite
+
+/// Owns one compiled statement.
+@safe final class Statement {
+    let sql: String
+    fileprivate let handle: OpaquePointer?
+
+    init(owning handle: OpaquePointer?, sql: String) {
+        unsafe self.handle = handle
+        self.sql = sql
+    }
+
+    deinit { unsafe sqlite3_finalize(handle) }
+
+    /// What it returns repeats the error of the last step, which was thrown then.
+    func reset() { unsafe sqlite3_reset(handle) }
+
+    /// - Returns: SQLite's result code.
+    func bind(_ values: [SQLValue]) -> CInt {
+        guard values.count == Int(unsafe sqlite3_bind_parameter_count(handle)) else { return SQLITE_RANGE }
+        var parameter: CInt = 0
+        for value in values {
+            parameter += 1
+            let code = bind(value, to: parameter)
+            guard code == SQLITE_OK else { return code }
+        }
+        return SQLITE_OK
+    }
+
+    private func bind(_ value: SQLValue, to parameter: CInt) -> CInt {
+        let copied = unsafe credence_sqlite_transient()
+        return switch value {
+        case .integer(let number): unsafe sqlite3_bind_int64(handle, parameter, number)
+        case .real(let number): unsafe sqlite3_bind_double(handle, parameter, number)
+        case .text(let bytes): unsafe sqlite3_bind_text(handle, parameter, bytes, CInt(bytes.count), copied)
+        case .blob(let bytes): unsafe sqlite3_bind_blob(handle, parameter, bytes, CInt(bytes.count), copied)
+        case .null: unsafe sqlite3_bind_null(handle, parameter)
+        }
+    }
+}
+
+/// A statement that runs. Until it has reached its end or is let go, it holds the file as it was when it began.
+final class Cursor {
+    private let statement: Statement
+    private let database: Database
+    /// One more step would begin the statement anew.
+    private var hasEnded = false
+
+    init(of statement: Statement, in database: Database) {
+        self.statement = statement
+        self.database = database
+    }
+
+    deinit { database.takeBack(statement) }
+
+    /// False when there is no further row.
+    func advance() throws -> Bool {
+        guard !hasEnded else { return false }
+        let code = unsafe sqlite3_step(statement.handle)
+        hasEnded = code != SQLITE_ROW
+        if hasEnded, code != SQLITE_DONE { try database.check(code) }
+        return !hasEnded
+    }
+
+    func next() throws -> Row? {
+        guard try advance() else { return nil }
+        return Row(values: (0..<(unsafe sqlite3_column_count(statement.handle))).map(value))
+    }
+
+    /// Lends the columns of the row that `advance` has reached, where they lie: without a copy and without trust.
+    ///
+    /// - Returns: nil when they are not two texts and a blob, which is how every row of a collection was stored.
+    func withKeyValueChecksum<Result>(
+        _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>, _ checksum: Span<UInt8>) throws -> Result
+    ) rethrows -> Result? {
+        guard type(0) == SQLITE_TEXT, type(1) == SQLITE_TEXT, type(2) == SQLITE_BLOB else { return nil }
+        let key = unsafe bytes(0)
+        let value = unsafe bytes(1)
+        let checksum = unsafe bytes(2)
+        return try unsafe body(key.span, value.span, checksum.span)
+    }
+
+    private func type(_ column: CInt) -> CInt { unsafe sqlite3_column_type(statement.handle, column) }
+
+    private func value(_ column: CInt) -> SQLValue {
+        switch type(column) {
+        case SQLITE_INTEGER: .integer(unsafe sqlite3_column_int64(statement.handle, column))
+        case SQLITE_FLOAT: .real(unsafe sqlite3_column_double(statement.handle, column))
+        case SQLITE_TEXT: .text(unsafe Array(bytes(column)))
+        case SQLITE_BLOB: .blob(unsafe Array(bytes(column)))
+        default: .null
+        }
+    }
+
+    /// Valid until the cursor moves. Asked for as a blob even of a text: then the bytes are those stored.
+    private func bytes(_ column: CInt) -> UnsafeBufferPointer<UInt8> {
+        let start = unsafe sqlite3_column_blob(statement.handle, column)?.assumingMemoryBound(to: UInt8.self)
+        let count = Int(unsafe sqlite3_column_bytes(statement.handle, column))
+        return unsafe UnsafeBufferPointer(start: start, count: start == nil ? 0 : count)
+    }
+}

@@ -1,0 +1,87 @@
+import Testing
+
+@testable import Storage
+
+@Suite("A connection to SQLite")
+struct DatabaseTests {
+    private let db: Database
+
+    init() throws {
+        db = try Database(path: ":memory:", isReadOnly: false)
+        try db.executeScript("CREATE TABLE things (value UNIQUE); INSERT INTO things VALUES (1), (2)")
+    }
+
+    private static let all = "SELECT value FROM things ORDER BY value"
+
+    private func things() throws -> [Int64?] { try db.rows(Self.all).map { $0.integer(0) } }
+
+    @Test("each kind of value comes back as it was given, also empty, damaged or with a zero in it")
+    func values() throws {
+        let values: [SQLValue] = [
+            .integer(.min), .real(0.5), .text([]), .text([0x61, 0, 0xFF]), .blob([]), .blob([0, 1]), .null,
+        ]
+        #expect(try db.firstRow("SELECT ?, ?, ?, ?, ?, ?, ?", values)?.values == values)
+    }
+
+    @Test("a column is nil when it is asked for as what it is not")
+    func mistypedColumns() throws {
+        let row = try #require(try db.firstRow("SELECT '1', -1, x'31'"))
+        #expect(row.integer(0) == nil && row.blob(0) == nil && row.counter(1) == nil && row.text(2) == nil)
+    }
+
+    @Test("a statement with a value too few is refused, and does not run with the one of last time")
+    func missingValue() throws {
+        let deletion = "DELETE FROM things WHERE value = ?"
+        try db.execute(deletion, [.integer(3)])
+        #expect(throws: SQLiteError.self) { try db.execute(deletion) }
+    }
+
+    @Test("two cursors of one statement do not disturb each other, and one that has ended stays there")
+    func cursors() throws {
+        _ = try things()
+        let cursor = try db.cursor(Self.all)
+        #expect(try cursor.next()?.integer(0) == 1)
+        #expect(try things() == [1, 2])
+        #expect(try (0..<3).map { _ in try cursor.next()?.integer(0) } == [2, nil, nil])
+    }
+
+    @Test("a statement that was left half read begins at its first row the next time")
+    func halfRead() throws {
+        #expect(try (0..<2).map { _ in try db.firstRow(Self.all)?.integer(0) } == [1, 1])
+    }
+
+    @Test("a transaction that throws leaves nothing")
+    func rollback() throws {
+        #expect(throws: SQLiteError.self) {
+            try db.transaction(writes: true) {
+                try db.execute("INSERT INTO things VALUES (3)")
+                try db.execute("INSERT INTO things VALUES (1)")
+            }
+        }
+        #expect(try things() == [1, 2])
+    }
+
+    @Test("nothing is written after an error that has ended the transaction, also when that error was ignored")
+    func endedTransaction() throws {
+        #expect(throws: SQLiteError.self) {
+            try db.transaction(writes: true) {
+                try? db.execute("INSERT OR ROLLBACK INTO things VALUES (1)")
+                try db.execute("INSERT INTO things VALUES (3)")
+            }
+        }
+        #expect(try things() == [1, 2])
+    }
+
+    @Test("a table whose name has changed its case still exists")
+    func tableNames() throws {
+        #expect(try db.tableExists("Things"))
+        #expect(try !db.tableExists("thing"))
+    }
+
+    @Test("statements beyond those that are kept run all the same")
+    func manyStatements() throws {
+        let numbers = (0...Int64(Database.keptStatementsMax) * 2).map(Optional.some)
+        #expect(try numbers.map { try db.firstRow("SELECT \($0 ?? 0)")?.integer(0) } == numbers)
+        #expect(db.keptStatements.count == Database.keptStatementsMax)
+    }
+}
