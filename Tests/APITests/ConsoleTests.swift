@@ -9,7 +9,6 @@ import Testing
 import TrustStore
 
 @testable import API
-@testable import credence
 
 @Suite("The console's files", .timeLimit(.minutes(5)))
 struct ConsoleTests {
@@ -76,24 +75,6 @@ struct ConsoleTests {
                 #expect(answer.status == 404, "\(method) \(path): \(answer)")
             }
         }
-    }
-}
-
-@Suite("What serve --console takes")
-struct ConsoleOptionTests {
-    @Test("on, off, or a folder that has a page")
-    func values() throws {
-        #expect(try ConsoleOption("On") == .on && ConsoleOption("off") == .off)
-        let folder = "/tmp/credence-api-test-\(Hex.encode(SecureRandom.bytes(8)))"
-        defer { TemporaryDirectory.remove(folder) }
-        for bad in ["perhaps", folder] { #expect(throws: CommandFailure.self) { try ConsoleOption(bad) } }
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try Data("page".utf8).write(to: URL(filePath: "\(folder)/index.html"))
-        let source = try ConsoleOption(folder).source
-        #expect(ServedConsoleFile.named("index.html", in: source)?.plain == Array("page".utf8))
-        #expect(
-            ServedConsoleFile.named("../index.html", in: source) == nil
-                && ServedConsoleFile.named("other.js", in: source) == nil)
     }
 }
 

@@ -10,7 +10,6 @@ import Raft
 import Testing
 
 @testable import API
-@testable import credence
 
 @Suite("Events", .timeLimit(.minutes(5)))
 struct EventTests {

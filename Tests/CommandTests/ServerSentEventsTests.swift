@@ -1,6 +1,7 @@
 import JOSE
 import Testing
 
+@testable import HTTP
 @testable import credence
 
 @Suite("Server-sent events as the command line reads them")

@@ -1,22 +1,24 @@
 /// Reads a stream of server-sent events (WHATWG HTML §9.2.6): bytes go in as they come, events come out.
-struct ServerSentEvents {
-    struct Event: Equatable {
-        var name: String
-        var data: String
+package struct ServerSentEvents {
+    package struct Event: Equatable {
+        package var name: String
+        package var data: String
     }
 
     /// Of one line. What sends a longer one is no member.
-    static let lineBytesMax = 1 << 20
+    package static let lineBytesMax = 1 << 20
 
     /// What to say to the server when connecting again.
-    private(set) var lastEventID: String?
+    package private(set) var lastEventID: String?
     private var line: [UInt8] = []
     private var name = ""
     private var data: [String] = []
     private var isAfterReturn = false
 
+    package init() {}
+
     /// Nil when a line is too long.
-    mutating func read(_ bytes: [UInt8]) -> [Event]? {
+    package mutating func read(_ bytes: [UInt8]) -> [Event]? {
         var events: [Event] = []
         for byte in bytes {
             // A line ends with CR, LF or both.
@@ -34,7 +36,7 @@ struct ServerSentEvents {
     }
 
     /// What was begun on a connection that broke is no event.
-    mutating func reconnected() {
+    package mutating func reconnected() {
         line = []
         name = ""
         data = []

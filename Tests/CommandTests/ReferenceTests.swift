@@ -25,19 +25,20 @@ struct ReferenceTests {
     @Test("every command has a meaning, every option of it too, and all are in the reference and in a manual page")
     func complete() {
         let pages = Dictionary(uniqueKeysWithValues: ManualPage.all.map { ($0.name, $0.text) })
+        let reference = CommandReference.text
         for noun in CommandDescription.root.subcommands {
             let page = pages["credence-\(noun.name)"] ?? ""
             for verb in noun.verbs {
-                #expect(!verb.abstract.isEmpty && CommandReference.text.contains("    \(verb.line)"), "\(verb.line)")
+                #expect(!verb.abstract.isEmpty && reference.contains("    \(verb.line)"), "\(verb.line)")
                 for argument in verb.ownArguments {
                     #expect(!argument.abstract.isEmpty, "\(verb.line) \(argument.name)")
                     #expect(page.contains(Roff.escaped(argument.abstract)) || page.contains(Roff.escaped(argument.text)), "\(verb.line) \(argument.name)")
                 }
             }
         }
-        #expect(CommandReference.text.contains("credence token verify [--scope SCOPE ...] [--audience AUDIENCE] TOKEN\n"))
+        #expect(reference.contains("credence token verify [--scope SCOPE ...] [--audience AUDIENCE] TOKEN\n"))
         #expect(pages.count == CommandDescription.root.subcommands.count + 1)
-        #expect(!CommandReference.text.contains("credence manual"), "it is for packages")
+        #expect(!reference.contains("credence manual"), "it is for packages")
     }
 
     @Test("a text cannot begin a request of roff, nor end an argument of one")

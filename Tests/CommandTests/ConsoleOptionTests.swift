@@ -1,0 +1,25 @@
+import Crypto
+import FoundationEssentials
+import Notation
+import Testing
+
+@testable import API
+@testable import credence
+
+@Suite("What serve --console takes")
+struct ConsoleOptionTests {
+    @Test("on, off, or a folder that has a page")
+    func values() throws {
+        #expect(try ConsoleOption("On") == .on && ConsoleOption("off") == .off)
+        let folder = "/tmp/credence-api-test-\(Hex.encode(SecureRandom.bytes(8)))"
+        defer { TemporaryDirectory.remove(folder) }
+        for bad in ["perhaps", folder] { #expect(throws: CommandFailure.self) { try ConsoleOption(bad) } }
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try Data("page".utf8).write(to: URL(filePath: "\(folder)/index.html"))
+        let source = try ConsoleOption(folder).source
+        #expect(ServedConsoleFile.named("index.html", in: source)?.plain == Array("page".utf8))
+        #expect(
+            ServedConsoleFile.named("../index.html", in: source) == nil
+                && ServedConsoleFile.named("other.js", in: source) == nil)
+    }
+}
