@@ -28,14 +28,15 @@ struct MemberStart {
     /// Founds, joins or reopens, by what the directory holds.
     mutating func run(onHalt: @escaping @Sendable (String) -> Void) async throws(StartError) -> StartedMember {
         let file = try directory.readMemberFile()
+        var made: Keystore?
         switch (file?.phase, options.joinToken) {
         case (nil, let token?), (.joining, let token?):
-            try await join(file, JoinToken(text: token))
+            made = try await join(file, JoinToken(text: token))
         case (nil, nil), (.founding, nil):
-            try found()
+            made = try found()
         case (.founding, let token?):
             try directory.clear()
-            try await join(nil, JoinToken(text: token))
+            made = try await join(nil, JoinToken(text: token))
         case (.joining, nil):
             throw .joinUnfinished(path: options.dataDirectory)
         case (.ready, _?):
@@ -44,12 +45,12 @@ struct MemberStart {
         case (.restoring, _), (.recovering, _), (.wiping, _):
             throw .unfinished(path: options.dataDirectory, command: file?.phase.command ?? "")
         }
-        return try await reopen(onHalt: onHalt)
+        return try await reopen(keystore: made, onHalt: onHalt)
     }
 
     /// Nothing outside this directory knows of the cluster before `ready` is on disk, so whatever an
     /// earlier, unfinished founding left is thrown away.
-    mutating func found() throws(StartError) {
+    mutating func found() throws(StartError) -> Keystore {
         try directory.clear()
         let lock = try newKeystoreLock()
         let now = WallClock.nowSeconds()
@@ -57,6 +58,7 @@ struct MemberStart {
             phase: .founding, clusterID: nil, memberID: Self.newMemberID(), name: options.name, certificate: nil,
             caCertificate: nil, peers: [])
         try directory.write(file)
+        let keystore: Keystore
         do {
             let founding = try Founding(id: file.memberID, name: file.name, advertise: options.advertise, now: now)
             let stamp = WallClock.nowMilliseconds()
@@ -67,7 +69,7 @@ struct MemberStart {
             try createDatabases(
                 StoreIdentity(clusterID: founding.identity.clusterID, memberID: file.memberID), entries: entries,
                 hardState: HardState(term: Term(1)))
-            _ = try Keystore.create(
+            keystore = try Keystore.create(
                 path: directory.keystorePath, memberID: file.memberID, memberKey: founding.identity.key.pkcs8(),
                 membership: Keystore.Membership(clusterID: founding.identity.clusterID, dataKey: founding.dataKey),
                 lock: lock)
@@ -81,6 +83,7 @@ struct MemberStart {
         try directory.write(file)
         logger.notice("founded a cluster", metadata: ["cluster": "\(file.clusterID ?? "")", "member": "\(file.name)"])
         isFounder = true
+        return keystore
     }
 
     private func createDatabases(
@@ -105,13 +108,14 @@ struct MemberStart {
     }
 
     /// Safe to repeat: id and key are on disk before the secret is shown to anybody.
-    mutating func join(_ earlier: MemberFile?, _ token: JoinToken) async throws(StartError) {
+    mutating func join(_ earlier: MemberFile?, _ token: JoinToken) async throws(StartError) -> Keystore {
         var file = earlier ?? MemberFile(
             phase: .joining, clusterID: nil, memberID: Self.newMemberID(), name: token.serverName, certificate: nil,
             caCertificate: nil, peers: [])
         // A repeat may bring a newer token, made for another name.
         file.name = token.serverName
         try directory.write(file)
+        let settled: Keystore
         do {
             let keystore = try joinersKeystore(file.memberID)
             guard keystore.memberID == file.memberID else { throw StartError.mixedDirectory(path: directory.path) }
@@ -119,7 +123,7 @@ struct MemberStart {
             let answer = try await Joining(
                 token: token, memberID: file.memberID, key: key, advertise: options.advertise, loop: loop, logger: logger
             ).run()
-            try settle(answer, into: keystore)
+            settled = try settle(answer, into: keystore)
             file.clusterID = answer.clusterID
             file.certificate = answer.certificate
             file.caCertificate = answer.caCertificate
@@ -134,6 +138,7 @@ struct MemberStart {
         try directory.write(file)
         logger.notice("joined the cluster", metadata: ["cluster": "\(file.clusterID ?? "")", "member": "\(file.name)"])
         isJoiner = true
+        return settled
     }
 
     /// The one an earlier try made, because the cluster may know its key already.
@@ -148,28 +153,30 @@ struct MemberStart {
 
     /// Databases first, then the keystore's membership; `ready` is written by the caller. A kill in
     /// between repeats the join, which the cluster answers the same way.
-    private func settle(_ answer: JoinResponse, into keystore: Keystore) throws {
+    private func settle(_ answer: JoinResponse, into keystore: Keystore) throws -> Keystore {
         try directory.clearDatabases()
         try createDatabases(
             StoreIdentity(clusterID: answer.clusterID, memberID: keystore.memberID), entries: [], hardState: HardState())
         if let known = keystore.membership {
             guard known.clusterID == answer.clusterID else { throw StartError.alreadyMember(cluster: known.clusterID, path: directory.path) }
-            return
+            return keystore
         }
-        guard let dataKey = answer.dataKey else { return }
-        _ = try Keystore.completeJoin(
+        guard let dataKey = answer.dataKey else { return keystore }
+        return try Keystore.completeJoin(
             path: directory.keystorePath, lock: keystoreLock(),
             membership: Keystore.Membership(clusterID: answer.clusterID, dataKey: dataKey))
     }
 
     /// Opens what is on disk and starts the member.
-    func reopen(onHalt: @escaping @Sendable (String) -> Void) async throws(StartError) -> StartedMember {
+    ///
+    /// - Parameter made: the keystore that this start has just written. Opening it again would take another derivation.
+    func reopen(keystore made: Keystore?, onHalt: @escaping @Sendable (String) -> Void) async throws(StartError) -> StartedMember {
         guard let file = try directory.readMemberFile(), let clusterID = file.clusterID,
             let certificateBytes = file.certificate
         else { throw .notADataDirectory(path: directory.path) }
         let identity: MemberIdentity
         do {
-            let keystore = try Keystore.open(path: directory.keystorePath, lock: keystoreLock())
+            let keystore = try made ?? Keystore.open(path: directory.keystorePath, lock: keystoreLock())
             guard keystore.membership?.clusterID == (file.isVerifier ? nil : clusterID),
                 keystore.memberID == file.memberID
             else { throw StartError.mixedDirectory(path: directory.path) }
