@@ -14,13 +14,15 @@ package final class PublicKey: Sendable {
     private let verifiers: VerifierPool
 
     /// Refuses points outside the curve, compressed points, curves given by parameters, trailing bytes, and
-    /// everything else that would give one key two encodings; and RSA keys whose primes can be found.
+    /// everything else that would give one key two encodings; and keys with which anybody can sign: RSA keys whose
+    /// primes can be found, Ed25519 points of small order.
     package init(spki: [UInt8]) throws(CryptoError) {
         guard spki.count <= Self.spkiBytesMax else { throw .malformed(.publicKey) }
         let handle: KeyHandle
         if let body = SubjectPublicKeyInfo.body(of: spki, after: SubjectPublicKeyInfo.p256Prefix) {
             handle = try KeyHandle(p256Point: [4] + body)
         } else if let body = SubjectPublicKeyInfo.body(of: spki, after: SubjectPublicKeyInfo.ed25519Prefix) {
+            guard Sodium.isEd25519Key(body) else { throw .malformed(.publicKey) }
             handle = try KeyHandle(ed25519: body)
         } else {
             handle = try KeyHandle(decoding: spki)
@@ -81,6 +83,9 @@ package final class PublicKey: Sendable {
         _ signature: Span<UInt8>, for message: Span<UInt8>, algorithm: SignatureAlgorithm
     ) -> Bool {
         guard signature.count == algorithm.signatureByteCount(for: type) else { return false }
+        // libsodium takes half of OpenSSL's time, and accepts nothing that OpenSSL refuses. It also refuses a signature whose
+        // R is the neutral point, which members of earlier versions accept; so its "no" is not the answer, or members would disagree.
+        if let key = ed25519Bytes, Sodium.isValidEd25519(signature, for: message, key: key.span) { return true }
         return verifiers.verify(signature, message, algorithm)
     }
 
