@@ -43,11 +43,11 @@ need_swift() {
 }
 
 # What runs here is what is shipped: linked with the runtime of Swift, which Debian has not. Everything is built this one way,
-# since a build with other flags would make all of it anew.
+# since a build with other flags would make all of it anew. The package would strip debug information, so none is made.
 build_release() { # product...
     local product
     drop_copied_build
-    for product in "$@"; do swift_build -c release --static-swift-stdlib --product "$product"; done
+    for product in "$@"; do swift_build -c release --static-swift-stdlib -debug-info-format none --product "$product"; done
 }
 
 # What the compiler keeps names the folder that it was made in: copied along with a folder, it only gets in the way.
