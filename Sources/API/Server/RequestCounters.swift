@@ -60,9 +60,9 @@ final class RequestCounters: Sendable {
     }
 
     var answersByClass: [(name: String, count: UInt64)] {
-        let ofLoops = acceptances.count
+        let verifications = acceptances.count
         return byClass.enumerated().map {
-            ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? ofLoops : 0))
+            ("\($0.offset + 1)xx", $0.element.value + ($0.offset == 1 ? verifications : 0))
         }
     }
 
