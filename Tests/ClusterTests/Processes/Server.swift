@@ -30,8 +30,10 @@ struct Server: Sendable {
 
     /// False once the process has ended, whoever ended it.
     var isRunning: Bool {
-        let state = Files.text("/proc/\(processID)/stat").split(separator: ")").last?.first { $0.isLetter }
-        return state != nil && state != "Z"
+        // The state follows the name, which is in brackets, and a blank.
+        let line = Files.text("/proc/\(processID)/stat").utf8
+        let state = line.lastIndex(of: UInt8(ascii: ")")).flatMap { line[$0...].dropFirst(2).first }
+        return state != nil && state != UInt8(ascii: "Z")
     }
 
     func send(_ signal: Signal) {

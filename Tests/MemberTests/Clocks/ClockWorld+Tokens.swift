@@ -52,16 +52,17 @@ extension ClockWorld {
         let answer = answer(token, by: machine, time)
         judged()
         guard token.madeAt >= voidUntil, !isExcused(machine, time) else { return }
-        let revoked = revocations.filter { $0.subject == nil || $0.subject == token.subject }.map(\.madeAt)
+        // They stand in the order of their making.
+        let revokedAt = revocations.last { $0.subject == nil || $0.subject == token.subject }?.madeAt ?? -.infinity
         if answer == .accepted {
             if time > token.madeAt + token.life + Self.tolerance { violations.insert("accepted after its end") }
-            if revoked.contains(where: { token.madeAt < $0 }) { violations.insert("revocation weakened") }
+            if token.madeAt < revokedAt { violations.insert("revocation weakened") }
             return
         }
         // A time that was off by less than a minute may have dated a revocation.
         let reach = trouble == .back ? 62.0 : 2
         guard time <= token.madeAt + token.life - Self.tolerance,
-            !revoked.contains(where: { $0 >= token.madeAt - reach }), answer != .unknownKey
+            revokedAt < token.madeAt - reach, answer != .unknownKey
         else { return }
         guard machine.isRight(at: time), areMostRight(at: time), areMostRight(at: time - 0.3),
             time - machine.startedAt >= 2
