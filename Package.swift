@@ -22,7 +22,7 @@ let optimised: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])]
 /// Optimising takes six times as long as compiling, which only the layers earn back that go over bytes or run at every tick. The
 /// others would have their interface made apart, and so their macros expanded twice.
 let plain: [SwiftSetting] = isForTests ? optimised + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])] : []
-let computing: Set = ["Notation", "Crypto", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Cluster"]
+let computing: Set = ["Notation", "EventLoop", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
 
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")

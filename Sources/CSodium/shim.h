@@ -5,6 +5,7 @@
 #include <sodium/core.h>
 #include <sodium/crypto_core_ed25519.h>
 #include <sodium/crypto_pwhash.h>
+#include <sodium/crypto_pwhash_scryptsalsa208sha256.h>
 #include <sodium/crypto_secretbox.h>
 #include <sodium/crypto_sign_ed25519.h>
 

@@ -83,7 +83,7 @@ package final class PublicKey: Sendable {
         _ signature: Span<UInt8>, for message: Span<UInt8>, algorithm: SignatureAlgorithm
     ) -> Bool {
         guard signature.count == algorithm.signatureByteCount(for: type) else { return false }
-        // libsodium takes half of OpenSSL's time, and accepts nothing that OpenSSL refuses. It also refuses a signature whose
+        // libsodium is quicker, and accepts nothing that OpenSSL refuses. It also refuses a signature whose
         // R is the neutral point, which members of earlier versions accept; so its "no" is not the answer, or members would disagree.
         if let key = ed25519Bytes, Sodium.isValidEd25519(signature, for: message, key: key.span) { return true }
         return verifiers.verify(signature, message, algorithm)

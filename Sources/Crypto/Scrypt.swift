@@ -1,4 +1,4 @@
-internal import COpenSSL
+internal import CSodium
 
 /// Keys from passphrases (RFC 7914).
 package enum Scrypt {
@@ -35,14 +35,14 @@ package enum Scrypt {
             (1...saltBytesMax).contains(salt.count), (1...keyBytesMax).contains(count),
             (1...passphraseBytesMax).contains(passphrase.count)
         else { throw .outOfBounds(.derivationParameters) }
-        OpenSSLErrorQueue.clear()
+        Sodium.prepare()
         var done = false
         let key = unsafe SecretBytes(count: count) { key in
             passphrase.withSpan { passphrase in
                 unsafe done = derive(passphrase, salt.span, parameters, into: key)
             }
         }
-        guard done else { throw OpenSSLErrorQueue.drain("scrypt") }
+        guard done else { throw .library(operation: "scrypt", reason: "out of memory") }
         return key
     }
 
@@ -51,12 +51,12 @@ package enum Scrypt {
     ) -> Bool {
         unsafe passphrase.withUnsafeBytes { passphrase in
             unsafe salt.withUnsafeBufferPointer { salt in
-                // Twice the bound: OpenSSL counts its bookkeeping too, and the exact bound was checked above.
-                unsafe EVP_PBE_scrypt(
-                    passphrase.bindMemory(to: CChar.self).baseAddress, passphrase.count,
-                    salt.baseAddress, salt.count,
-                    1 << UInt64(parameters.logN), UInt64(parameters.r), UInt64(parameters.p),
-                    UInt64(memoryBytesMax) * 2, key.bindMemory(to: UInt8.self).baseAddress, key.count) == 1
+                guard let text = unsafe passphrase.bindMemory(to: UInt8.self).baseAddress, let saltStart = salt.baseAddress,
+                    let output = unsafe key.bindMemory(to: UInt8.self).baseAddress
+                else { return false }
+                return unsafe crypto_pwhash_scryptsalsa208sha256_ll(
+                    text, passphrase.count, saltStart, salt.count,
+                    1 << UInt64(parameters.logN), UInt32(parameters.r), UInt32(parameters.p), output, key.count) == 0
             }
         }
     }
