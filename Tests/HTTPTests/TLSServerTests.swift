@@ -97,10 +97,26 @@ import Testing
         try await TestServer.run { test in
             let address = try await test.listenTLS()
             let renewed = try TestServer.makeIdentity("renewed")
-            await test.server.replaceTLSContext(try .server(identity: renewed, peerIdentity: nil, alpn: ["http/1.1"]))
+            let context = try TLSContext.server(identity: renewed, peerIdentity: nil, alpn: ["http/1.1"])
+            await test.server.replaceTLSContext { context }
             let response = try await test.client.send(
                 ClientRequest(method: .get, target: "/"), to: try test.endpoint(address, pinning: renewed), timeout: .seconds(30))
             #expect(response.status == .ok)
+        }
+    }
+
+    @Test("each loop asks for the newest identity in its own turn, so a late replacement brings no old one back")
+    func overtakenRenewal() async throws {
+        try await TestServer.run { test in
+            let identity = try TestServer.makeIdentity("renewed")
+            let context = try TLSContext.server(identity: identity, peerIdentity: nil, alpn: ["http/1.1"])
+            let askers = Mutex<[Int?]>([])
+            await test.server.replaceTLSContext { [loops = test.loops] in
+                askers.withLock { $0.append(loops.firstIndex(where: \.isCurrent)) }
+                return context
+            }
+            let asked = askers.withLock { $0 }
+            #expect(asked == [0, 1])
         }
     }
 

@@ -109,8 +109,7 @@ package final class CredenceServer: Sendable {
         do throws(ServerError) {
             member.onServerTLSChange { identity in
                 logger.notice("the cluster certificate changed", metadata: ["fingerprint": "\(identity.fingerprint ?? "none")"])
-                // The newest at that time, because tasks may run in another order than they were made.
-                Task { await http.replaceTLSContext(member.serverTLS.context) }
+                Task { await http.replaceTLSContext { member.serverTLS.context } }
             }
             member.onCertificatesDistrusted { fingerprints in
                 logger.notice("client certificates are trusted no more; their connections end", metadata: ["count": "\(fingerprints.count)"])
@@ -119,7 +118,7 @@ package final class CredenceServer: Sendable {
             settings.history.keep(member, settings.counters, on: loops[0])
             let address = try await addresses.open(on: http, tls: member.isVerifier ? nil : member.serverTLS.context)
             // A change between the two lines above reached no listener.
-            await http.replaceTLSContext(member.serverTLS.context)
+            await http.replaceTLSContext { member.serverTLS.context }
             return CredenceServer(member, address, loops, http, logger, endNotice)
         } catch {
             await http.stop(grace: .zero)

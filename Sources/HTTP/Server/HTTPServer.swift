@@ -53,8 +53,11 @@ package final class HTTPServer: Sendable {
     }
 
     /// Connections accepted from now on are shown this identity; those that are open keep theirs.
-    package func replaceTLSContext(_ context: TLSContext) async {
-        for part in parts { await part.run { $0.tlsContext = context } }
+    ///
+    /// - Parameter newest: asked by each loop in its own turn. Of two calls the earlier may reach a loop last, and what it had
+    ///   brought along would stay there.
+    package func replaceTLSContext(by newest: @escaping @Sendable () -> TLSContext) async {
+        for part in parts { await part.run { $0.tlsContext = newest() } }
     }
 
     /// Ends the open connections whose client proved to hold one of these certificates, on every loop: idle ones at once,
