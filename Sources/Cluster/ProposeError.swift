@@ -8,8 +8,8 @@ package enum ProposeError: Error, Equatable, Sendable {
     /// The cluster's time is not known here, nor to a leader that could date the change; nothing was changed.
     case clockUnsure
     /// The change was offered to a leader and no answer came in time: it may still happen. Repeating
-    /// it with the same request id is safe.
-    case outcomeUnknown
+    /// it with the same request id is safe. With why this member cannot write, if it cannot.
+    case outcomeUnknown(storageTrouble: String?)
     /// The log took the command and the replicated rules refused it.
     case refused(CommandRefusal)
     /// The view did not reach this index in time.

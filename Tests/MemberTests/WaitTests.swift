@@ -143,7 +143,7 @@ struct WaitTests {
         #expect(proposal.shouldOffer(to: one, now: start + PendingProposal.offerAgainAfter))
         proposal.offered(to: two, now: start)
         #expect(!proposal.wasOfferedOnce)
-        #expect(proposal.ending(.noLeader) == .outcomeUnknown)
+        #expect(proposal.ending(.noLeader) == .outcomeUnknown(storageTrouble: nil))
     }
 }
 

@@ -14,10 +14,11 @@ extension Problem {
             self = .unavailable("no_leader: no leader answered in time and nothing was changed; try again, on any member")
         case .clockUnsure:
             self = .unavailable("clock_unsure: the cluster's time is not known, so a change cannot be dated; nothing was changed. credence doctor says which clock is off")
-        case .outcomeUnknown:
+        case .outcomeUnknown(let storageTrouble):
             self = .unavailable(
                 "outcome_unknown: the change was sent to a leader that did not answer in time; repeat the request "
-                    + "with the same Idempotency-Key to learn what became of it")
+                    + "with the same Idempotency-Key to learn what became of it"
+                    + (storageTrouble.map { "; this member cannot write: \($0)" } ?? ""))
         case .refused(let refusal):
             self.init(refusal)
         case .notApplied(let wanted, let applied):

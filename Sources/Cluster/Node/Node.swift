@@ -339,7 +339,8 @@ actor Node {
     private func expireWaiters(now: MonotonicInstant) {
         for proposal in Array(pending.values) where proposal.deadline <= now {
             pending[proposal.id] = nil
-            proposal.answer(.failure(proposal.ending(timekeeper.clock.isKnown ? .noLeader : .clockUnsure)))
+            let error: ProposeError = timekeeper.clock.isKnown ? .noLeader : .clockUnsure
+            proposal.answer(.failure(proposal.ending(error, storageTrouble: storage.trouble)))
         }
         waiters.expire(now: now, applied: appliedIndex)
         settleEffects(now: now)

@@ -64,7 +64,9 @@ struct PendingProposal {
     }
 
     /// What the waiters are told when waiting ends: `error` only if no leader can have taken the change.
-    func ending(_ error: ProposeError) -> ProposeError { offersCount > 0 ? .outcomeUnknown : error }
+    func ending(_ error: ProposeError, storageTrouble: String? = nil) -> ProposeError {
+        offersCount > 0 ? .outcomeUnknown(storageTrouble: storageTrouble) : error
+    }
 
     func answer(_ answer: Answer) {
         for waiter in waiters { waiter(answer) }
