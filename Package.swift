@@ -22,7 +22,9 @@ let optimised: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])]
 /// Optimising takes six times as long as compiling, which only the layers earn back that go over bytes or run at every tick. The
 /// others would have their interface made apart, and so their macros expanded twice.
 let plain: [SwiftSetting] = isForTests ? optimised + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])] : []
-let computing: Set = ["Notation", "EventLoop", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
+let computing: Set = ["Notation", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
+/// Only an assertion notices a handle that outlives its loop.
+let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
 
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
@@ -56,7 +58,7 @@ let package = Package(
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         layer("Notation", []),
-        layer("EventLoop", ["CUV"]),
+        .target(name: "EventLoop", dependencies: ["CUV"], swiftSettings: strict + optimised + asserting),
         layer("Crypto", ["COpenSSL", "CSodium", "Notation"]),
         layer("TLS", ["COpenSSL", "Crypto", "EventLoop"]),
         layer("HTTP", ["EventLoop", "TLS", "Crypto", "Notation", httpTypes]),
