@@ -22,7 +22,7 @@ let optimised: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])]
 /// Optimising takes six times as long as compiling, which only the layers earn back that go over bytes or run at every tick. The
 /// others would have their interface made apart, and so their macros expanded twice.
 let plain: [SwiftSetting] = isForTests ? optimised + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])] : []
-let computing: Set = ["Notation", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
+let computing: Set = ["Notation", "EventLoop", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
 /// Only an assertion notices a handle that outlives its loop.
 let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
 
@@ -33,8 +33,8 @@ let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "sw
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 
-func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : plain))
+func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], adding: [SwiftSetting] = []) -> Target {
+    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : plain) + adding)
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
@@ -58,7 +58,7 @@ let package = Package(
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         layer("Notation", []),
-        .target(name: "EventLoop", dependencies: ["CUV"], swiftSettings: strict + optimised + asserting),
+        layer("EventLoop", ["CUV"], adding: asserting),
         layer("Crypto", ["COpenSSL", "CSodium", "Notation"]),
         layer("TLS", ["COpenSSL", "Crypto", "EventLoop"]),
         layer("HTTP", ["EventLoop", "TLS", "Crypto", "Notation", httpTypes]),
