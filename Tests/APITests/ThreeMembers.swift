@@ -91,7 +91,7 @@ final class ThreeMembers: Sendable {
     private static let unusedPorts = Mutex<[UInt16]>((28_000..<30_000).shuffled())
 
     /// Ports that nobody listens on, and that no other test of this run was given.
-    private static func freePorts(_ count: Int, on loop: EventLoop) async throws -> [UInt16] {
+    static func freePorts(_ count: Int, on loop: EventLoop) async throws -> [UInt16] {
         var found: [UInt16] = []
         while found.count < count {
             let next: UInt16? = unusedPorts.withLock { $0.popLast() }

@@ -134,7 +134,7 @@ extension APIHandler {
                 caller = exchange.caller
             }
             try authorise(exchange, call.route.endpoint)
-            if call.conditions.isLinearizable {
+            if call.conditions.isLinearizable || isChangeBeforeJoin(call, exchange) {
                 try await askTheLeader(call.conditions)
                 // The newer view may know that this caller's token was revoked.
                 exchange = self.exchange(call, member.view)
@@ -156,6 +156,13 @@ extension APIHandler {
         } catch {
             return encode(error, for: call.request, label: call.label, caller: caller, view: member.view)
         }
+    }
+
+    /// A change is made of what the state holds: the CA, the data key, the members' addresses. A joiner has yet to read them. One
+    /// that is out of service reads nothing, and must still be told to heal.
+    private func isChangeBeforeJoin(_ call: Call, _ exchange: Exchange) -> Bool {
+        call.route.endpoint.method != .get && exchange.caller.isTrusted && member.isBeforeItsJoin(exchange.view)
+            && member.trouble == nil
     }
 
     /// Whether a newer state may have what this member did not find, or not have any more what is in the way: what was made or

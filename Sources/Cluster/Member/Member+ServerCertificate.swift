@@ -25,6 +25,8 @@ extension Member {
 
     /// Goes back to a certificate of the cluster's CA, with a new key and the names of all members' addresses.
     package func resetServerCertificate(by actor: TrustStore.Actor, requestID: RequestID? = nil) async throws(ProposeError) {
+        // It is asked for when a member has just joined, of which this one may not have heard yet.
+        try await readBarrier()
         guard let cluster = view.state.cluster else { throw .noLeader }
         let new: SetServerCertificate
         do {

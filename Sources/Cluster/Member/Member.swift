@@ -52,6 +52,9 @@ package final class Member: Sendable {
 
     package var view: MemberView { node.box.view }
 
+    /// A joiner serves before it has read the log as far as its own join. Until then its state is empty, or of former times.
+    package func isBeforeItsJoin(_ view: MemberView) -> Bool { node.isBeforeItsJoin(view.state) }
+
     /// The cluster's; this machine's own clock is one of those that correct it.
     package var time: ClusterTime { node.time }
 

@@ -21,7 +21,11 @@ extension Node {
 
     /// Until a joiner has read the log as far as its own join, its state names the members of former times, who may all be gone.
     nonisolated func peersOfJoin(beyond state: TrustState) -> [MemberFile.Peer] {
-        state.members[identity.id] == nil && state.removedMembers[identity.id] == nil ? bootstrapPeers : []
+        isBeforeItsJoin(state) ? bootstrapPeers : []
+    }
+
+    nonisolated func isBeforeItsJoin(_ state: TrustState) -> Bool {
+        state.members[identity.id] == nil && state.removedMembers[identity.id] == nil
     }
 
     /// From any thread, by the current view. A removed member's key is known too: it is told so, and nothing else.

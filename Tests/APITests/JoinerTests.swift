@@ -1,0 +1,118 @@
+import Crypto
+import EventLoop
+import JOSE
+import Notation
+import Testing
+import TrustStore
+
+@testable import API
+@testable import Cluster
+
+@Suite("A member that is asked for a change before it has read the log")
+struct JoinerTests {
+    @Test(
+        "as far as its own join reads it first, and makes the change",
+        arguments: [
+            ("DELETE", "/1.0/cluster/certificate", nil), ("POST", "/1.0/cluster/members", ["server_name": "n3"]),
+            ("POST", "/1.0/cluster/authority", [:]), ("POST", "/1.0/cluster/data-key", nil),
+        ] as [(String, String, JSON?)])
+    func ownJoin(method: String, path: String, body: JSON?) async throws {
+        try await Scene.with { scene in
+            try await scene.admit("n2", at: "127.0.0.2")
+            let answer = try await scene.askWhileLeaderIsAway("n2", method, path, body)
+            #expect((200..<300).contains(answer.status), "\(answer)")
+        }
+    }
+
+    @Test("as far as another's join names that one too in the cluster's new certificate")
+    func anothersJoin() async throws {
+        try await Scene.with { scene in
+            try await scene.admit("n2", at: "127.0.0.2", as: Admission(replicas: 1))
+            let replica = try await scene.start("n2")
+            try await replica.readBarrier(timeout: .seconds(60))
+            await replica.stop()
+            try await scene.admit("n3", at: "127.0.0.3")
+            let answer = try await scene.askWhileLeaderIsAway("n2", "DELETE", "/1.0/cluster/certificate", nil)
+            try #require(answer.status == 200, "\(answer)")
+            let leader = try #require(scene.founder).member
+            try await leader.readBarrier(timeout: .seconds(60))
+            let shown = try Certificate(der: #require(leader.view.state.cluster?.serverCertificate.first))
+            #expect(shown.ipAddresses.contains([127, 0, 0, 3]))
+        }
+    }
+
+    /// A founder that listens, and joiners that reach it by their own connections.
+    private final class Scene {
+        private let directory = "/tmp/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
+        private let loop: EventLoop
+        private let port: UInt16
+        private var joiners: [String: MemberOptions] = [:]
+        private(set) var founder: CredenceServer?
+
+        private init() async throws {
+            loop = try EventLoop(name: "api-test")
+            port = try await ThreeMembers.freePorts(1, on: loop)[0]
+        }
+
+        static func with(_ body: (Scene) async throws -> Void) async throws {
+            let scene = try await Scene()
+            defer {
+                scene.loop.shutdown()
+                TemporaryDirectory.remove(scene.directory)
+            }
+            do {
+                try await scene.startFounder()
+                try await body(scene)
+            } catch {
+                Issue.record(error)
+            }
+            await scene.founder?.stop()
+        }
+
+        private func options(_ name: String, at host: String) -> MemberOptions {
+            MemberOptions(
+                dataDirectory: "\(directory)/\(name)", name: name, advertise: ["\(host):\(port)"],
+                encryptsKeystore: false)
+        }
+
+        private func startFounder() async throws {
+            let options = ServerOptions(
+                member: options("n1", at: "127.0.0.1"), listen: "127.0.0.1:\(port)", loopbackPort: nil, requestLoops: 1,
+                ownUserID: ServedMember.ownUserID)
+            founder = try await CredenceServer.start(options, logger: RecordedLog().logger) { _ in }
+        }
+
+        /// The join alone: the member is not started, so it reads nothing.
+        func admit(_ name: String, at host: String, as admission: Admission = Admission()) async throws {
+            let actor = TrustStore.Actor(id: "test", method: "unix", address: nil)
+            let grant = try await #require(founder).member.createJoinToken(for: name, admitting: admission, by: actor)
+            let options = options(name, at: host)
+            joiners[name] = options
+            let directory = try DataDirectory(opening: options.dataDirectory)
+            defer { directory.release() }
+            var start = MemberStart(options: options, directory: directory, loop: loop, logger: RecordedLog().logger)
+            _ = try await start.join(nil, grant.token)
+        }
+
+        func start(_ name: String) async throws -> Member {
+            try await Member.start(#require(joiners[name]), logger: RecordedLog().logger) { _ in }.member
+        }
+
+        /// The founder comes back when the request is under way.
+        func askWhileLeaderIsAway(
+            _ name: String, _ method: String, _ path: String, _ body: JSON?
+        ) async throws -> Reception {
+            await founder?.stop()
+            founder = nil
+            let served = ServedMember(serving: try await start(name), adminToken: "", on: loop)
+            let asking = Task {
+                try await served.send(
+                    method, path, body: body?.encodedString, fields: ["Credence-Timeout: 60"], over: ServedMember.root)
+            }
+            do { try await startFounder() } catch { Issue.record(error) }
+            let answer = await asking.result
+            await served.member.stop()
+            return try answer.get()
+        }
+    }
+}
