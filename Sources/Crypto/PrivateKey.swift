@@ -47,6 +47,26 @@ package final class PrivateKey: Sendable {
 
     /// An unencrypted DER PrivateKeyInfo (RFC 5208) whose public half, if it names one, fits.
     package convenience init(pkcs8: SecretBytes) throws(CryptoError) {
+        try self.init(checking: Self.decode(pkcs8))
+    }
+
+    /// What `pkcs8()` gave, of a key that was made or checked here before.
+    ///
+    /// OpenSSL's check of an RSA key tests its factors for being prime, which takes seconds for a long one, on the loop that keeps the
+    /// heartbeats. That its halves still fit, one signature shows.
+    package convenience init(stored pkcs8: SecretBytes) throws(CryptoError) {
+        let handle = try Self.decode(pkcs8)
+        guard case .rsa? = handle.type() else {
+            try self.init(checking: handle)
+            return
+        }
+        try self.init(handle)
+        let (message, algorithm) = ([UInt8(0)], SignatureAlgorithm.rsaPKCS1(.sha256))
+        guard let signature = try? sign(message.span, algorithm: algorithm), publicKey.isValidSignature(signature.span, for: message.span, algorithm: algorithm)
+        else { throw .malformed(.privateKey) }
+    }
+
+    private static func decode(_ pkcs8: SecretBytes) throws(CryptoError) -> KeyHandle {
         guard pkcs8.count <= Self.pkcs8BytesMax else { throw .malformed(.privateKey) }
         let information = unsafe pkcs8.withSpan { der in
             unsafe derDecoding(der, { unsafe d2i_PKCS8_PRIV_KEY_INFO(nil, $0, $1) }, free: { unsafe PKCS8_PRIV_KEY_INFO_free($0) })
@@ -57,7 +77,7 @@ package final class PrivateKey: Sendable {
             OpenSSLErrorQueue.clear()
             throw .malformed(.privateKey)
         }
-        try unsafe self.init(checking: KeyHandle(owning: pointer))
+        return unsafe KeyHandle(owning: pointer)
     }
 
     /// Of a kind that is used here, and whose halves fit.

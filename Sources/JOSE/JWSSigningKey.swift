@@ -44,7 +44,7 @@ package struct JWSSigningKey: Sendable {
             if algorithm.isSymmetric {
                 try self.init(secret, algorithm, keyID: keyID)
             } else {
-                try self.init(PrivateKey(pkcs8: secret), algorithm, keyID: keyID)
+                try self.init(PrivateKey(stored: secret), algorithm, keyID: keyID)
             }
         } catch {
             throw .unreadable

@@ -96,6 +96,15 @@ struct KeyTests {
         }
     }
 
+    @Test("a stored RSA key is read as it was, and refused when its modulus has changed")
+    func storedRSA() throws {
+        let key = try PrivateKey.generate(.rsa(bits: 2_048))
+        #expect(try PrivateKey(stored: key.pkcs8()).publicKey == key.publicKey)
+        var pkcs8 = key.pkcs8().withSpan { span in span.indices.map { span[$0] } }
+        pkcs8[100] ^= 1  // the modulus is the first long number
+        #expect(throws: CryptoError.malformed(.privateKey)) { try PrivateKey(stored: SecretBytes(pkcs8)) }
+    }
+
     @Test("kinds of key that are not used are named so")
     func unsupported() {
         #expect(throws: CryptoError.unsupported(.privateKey)) { try PrivateKey.generate(.rsa(bits: 2_047)) }
