@@ -23,7 +23,12 @@ struct PermissionTests {
         let needs: [String]
 
         /// Nobody's name: what is let through then finds nothing.
-        var target: String { path.replacing(/\{[a-z_]+\}/, with: "nobody") }
+        let target: String
+
+        init(method: String, path: String, needs: [String]) {
+            (self.method, self.path, self.needs) = (method, path, needs)
+            target = path.replacing(/\{[a-z_]+\}/, with: "nobody")
+        }
 
         /// What is refused only after it was seen who asks: it lacks what the operation needs, or names what there is not.
         var body: (text: String?, fields: [String]) {

@@ -132,7 +132,7 @@ extension ClusterTests {
                 for disk in disks { try await disk.fill() }
                 // One change more than there is room for makes all of them notice.
                 var number = 0
-                _ = try await eventually("every member refuses changes, and says why", within: .seconds(60)) {
+                _ = try await eventually("every member refuses changes, and says why", within: .seconds(60), steadily: true) {
                     var refused = 0
                     for member in members {
                         number += 1
@@ -163,9 +163,16 @@ extension ClusterTests {
         }
 
         @Test(
-            "on a full file system of any kind a member survives, is killed twice, starts, verifies, and goes on when there is space",
-            .enabled("only root can mount the small file systems that this needs") { await SmallDisk.canMount(.btrfs) }, arguments: [SmallDisk.Kind.ext4, .btrfs])
-        func kindsOfDisk(kind: SmallDisk.Kind) async throws {
+            "on a full ext4 a member survives, is killed twice, starts, verifies, and goes on when there is space",
+            .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount(.ext4) })
+        func ext4() async throws { try await survives(on: .ext4) }
+
+        @Test(
+            "so it does on btrfs, which takes half a gibibyte to fill",
+            .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount(.btrfs) })
+        func btrfs() async throws { try await survives(on: .btrfs) }
+
+        private func survives(on kind: SmallDisk.Kind) async throws {
             // Of btrfs the least change takes some MiB while it lasts.
             let reserve = kind == .btrfs ? ["--disk-reserve", "64"] : []
             try await withSmallDisks(["m1"], kind, arguments: reserve) { cluster, disks in
@@ -174,7 +181,7 @@ extension ClusterTests {
                 for round in 0..<3 {
                     try await disks[0].fill()
                     var number = 0
-                    _ = try await eventually("it refuses changes, and says why", within: .seconds(60)) {
+                    _ = try await eventually("it refuses changes, and says why", within: .seconds(60), steadily: true) {
                         number += 1
                         let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "name": .string("\(round) \(number)")]
                         let answer = try await member.callLocally("POST", "/1.0/tokens", wish, options: ["--header", "Credence-Timeout: 300ms"])
@@ -205,7 +212,7 @@ extension ClusterTests {
                 let other = members[(place + 1) % 3]
                 try await disks[place].fill()
                 var number = 0
-                _ = try await eventually("a member with space leads, once there are more changes than fit", within: .seconds(60)) {
+                _ = try await eventually("a member with space leads, once there are more changes than fit", within: .seconds(60), steadily: true) {
                     number += 1
                     _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": .string("\(number)")], token: admin)
                     return try await cluster.leader(accordingTo: other, of: members) != leader ? true : nil
@@ -255,6 +262,7 @@ struct SmallDisk: Sendable {
     /// With what no file system makes smaller, and in ever smaller pieces until nothing fits.
     func fill() async throws {
         let filling = """
+            dd if=/dev/urandom of="$0/filler.most" bs=1M conv=fsync status=none
             for size in 1048576 65536 4096; do
                 while dd if=/dev/urandom of="$0/filler.$size" bs=$size count=1 oflag=append conv=notrunc,fsync status=none; do :; done
             done

@@ -147,7 +147,7 @@ def revoke(desk, cluster):
     page.sees("Refused: revoked")
 
 
-@flow("a laptop is lost: all that it gets in with ends in one go")
+@flow("a laptop is lost: all that it gets in with ends in one go", long=True)
 def lost_laptop(desk, cluster):
     with tempfile.TemporaryDirectory() as folder:
         cluster.members[0].command("trust", "issue", "--name", "laptop", "--out", f"{folder}/laptop")
@@ -163,7 +163,7 @@ def lost_laptop(desk, cluster):
     assert cluster.members[2].post("/1.0/tokens/verify", {"token": token})["valid"] is False
 
 
-@flow("what was made with a lost laptop stays, until somebody says that it ends too")
+@flow("what was made with a lost laptop stays, until somebody says that it ends too", long=True)
 def made_for_others(desk, cluster):
     first = cluster.members[0]
     own = mint(cluster, subject="ivan", scopes=["admin"])
@@ -192,7 +192,7 @@ def refused_by_a_service(desk, cluster):
     page.sees("It is meant for billing", 20)
 
 
-@flow("a token of another issuer that is revoked here is refused")
+@flow("a token of another issuer that is revoked here is refused", long=True)
 def foreign_token(desk, cluster):
     with identity_provider(desk, cluster, seconds=600) as ask:
         token = ask("/tokens")["id_token"]
@@ -238,7 +238,7 @@ def new_token(desk, cluster):
     page.until("the token is gone from the page", f"!document.documentElement.outerHTML.includes('{token}')")
 
 
-@flow("what a reader sees has no button that answers 403")
+@flow("what a reader sees has no button that answers 403", long=True)
 def reader(desk, cluster):
     page = desk.page(token=mint(cluster, subject="bob", scopes=["read"], name="bob looks"))
     for path in PAGES:

@@ -9,9 +9,13 @@ struct SignatureTests {
         (.rsa(bits: 2_048), .rsaPKCS1(.sha256)), (.rsa(bits: 2_048), .rsaPSS(.sha512)),
     ]
 
+    /// Those of RSA are one, because making one takes long.
+    private static func key(_ type: KeyType) throws -> PrivateKey { try type == .rsa(bits: 2_048) ? rsa.get() : .generate(type) }
+    private static let rsa = Result { try PrivateKey.generate(.rsa(bits: 2_048)) }
+
     @Test("a signature verifies for its message and key only", arguments: pairs)
     func roundTrip(type: KeyType, algorithm: SignatureAlgorithm) throws {
-        let key = try PrivateKey.generate(type)
+        let key = try Self.key(type)
         let message = Array("what was said".utf8)
         for _ in 0..<20 {
             let signature = try key.sign(message, algorithm: algorithm)
@@ -27,14 +31,14 @@ struct SignatureTests {
 
     @Test("an empty message can be signed", arguments: pairs)
     func emptyMessage(type: KeyType, algorithm: SignatureAlgorithm) throws {
-        let key = try PrivateKey.generate(type)
+        let key = try Self.key(type)
         let signature = try key.sign([], algorithm: algorithm)
         #expect(key.publicKey.isValidSignature(signature, for: [], algorithm: algorithm))
     }
 
     @Test("every flipped bit of a signature is noticed", arguments: pairs)
     func flippedBits(type: KeyType, algorithm: SignatureAlgorithm) throws {
-        let key = try PrivateKey.generate(type)
+        let key = try Self.key(type)
         let message = Array("message".utf8)
         let signature = try key.sign(message, algorithm: algorithm)
         for bit in 0..<signature.count * 8 {
@@ -47,7 +51,7 @@ struct SignatureTests {
 
     @Test("another length than the algorithm's is refused", arguments: pairs)
     func wrongLength(type: KeyType, algorithm: SignatureAlgorithm) throws {
-        let key = try PrivateKey.generate(type)
+        let key = try Self.key(type)
         let signature = try key.sign([1], algorithm: algorithm)
         for changed in [[], Array(signature.dropLast()), Array(signature.dropFirst()), signature + [0], [0] + signature] {
             #expect(!key.publicKey.isValidSignature(changed, for: [1], algorithm: algorithm))
@@ -93,7 +97,7 @@ struct SignatureTests {
     @Test("a key refuses an algorithm of another key type, both ways")
     func algorithmConfusion() throws {
         for (type, _) in Self.pairs {
-            let key = try PrivateKey.generate(type)
+            let key = try Self.key(type)
             for (otherType, other) in Self.pairs where otherType != type {
                 #expect(throws: CryptoError.unsupported(.privateKey)) { try key.sign([1], algorithm: other) }
                 let signature = [UInt8](repeating: 1, count: try #require(other.signatureByteCount(for: otherType)))
@@ -105,7 +109,7 @@ struct SignatureTests {
     @Test("one key verifies on many tasks at once")
     func concurrentVerification() async throws {
         for (type, algorithm) in Self.pairs {
-            let key = try PrivateKey.generate(type)
+            let key = try Self.key(type)
             let signatures = try (0..<8).map { try key.sign([UInt8($0)], algorithm: algorithm) }
             let verdicts = await withTaskGroup(of: Bool.self) { group in
                 for task in 0..<16 {

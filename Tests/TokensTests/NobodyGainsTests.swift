@@ -142,10 +142,16 @@ struct NobodyGainsTests {
 
     @Test("in no history does a step that takes trust away give somebody more, or a holder's renewal take from others")
     func histories() async throws {
+        let named = ProcessInfo.processInfo.environment["CREDENCE_TRUST_SEED"].flatMap(UInt64.init)
+        try await Self.search(named.map { $0...$0 } ?? 1...15)
+    }
+
+    @Test("nor in many more histories")
+    func withMoreSeeds() async throws { try await Self.search(16...50) }
+
+    private static func search(_ seeds: ClosedRange<UInt64>) async throws {
         let cast = try await TrustCast.make()
         let key = try TestKeys.make(.es256)
-        let seeds =
-            ProcessInfo.processInfo.environment["CREDENCE_TRUST_SEED"].flatMap(UInt64.init).map { $0...$0 } ?? 1...50
         var count = Count()
         for seed in seeds {
             if let gain = try Self.gain(seed: seed, cast: cast, key: key, count: &count) { Issue.record("\(gain)") }

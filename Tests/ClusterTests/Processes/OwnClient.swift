@@ -16,6 +16,12 @@ enum OwnClient {
         .tls(host: "127.0.0.1", port: UInt16(port), try anyServer.get(), serverName: nil)
     }
 
+    /// What a helper of the tests answers on loopback; nil unless that is a success.
+    static func get(_ path: String, _ body: JSON? = nil, fromPort port: Int) async throws -> String? {
+        let answer = try await send("GET", path, body, fields: [:], to: .clear(host: "127.0.0.1", port: UInt16(port)))
+        return (200..<300).contains(answer.status) ? answer.body : nil
+    }
+
     /// The fields that these options of curl name; nil when they ask for anything else.
     static func fields(in options: [String]) -> HTTPFields? {
         var (fields, rest) = (HTTPFields(), options[...])

@@ -6,10 +6,12 @@ enum Python {
     static let program = ProcessInfo.processInfo.environment["CREDENCE_PYTHON"] ?? "/usr/bin/python3"
 
     static var hasPyJWT: Bool {
-        get async {
-            let imported = try? await Command.run(program, ["-c", "import jwt, cryptography"])
-            return imported?.exitCode == 0
-        }
+        get async { await importing.value }
+    }
+
+    private static let importing = Task {
+        let imported = try? await Command.run(program, ["-c", "import jwt, cryptography"])
+        return imported?.exitCode == 0
     }
 
     /// Prints the bit of a token in a status list whose signature is good.

@@ -9,18 +9,20 @@ struct TestFailure: Error, CustomStringConvertible {
 
 /// Asks until the answer is not nil. It never just waits: it ends as soon as the awaited thing is there,
 /// and fails by name when it never comes.
+///
+/// What has taken long is asked for less often, since a question may cost a process; not so when the questions bring it about (`steadily`).
 func eventually<Found>(
-    _ what: String, within limit: Duration = .seconds(180), _ probe: () async throws -> Found?
+    _ what: String, within limit: Duration = .seconds(180), steadily: Bool = false, _ probe: () async throws -> Found?
 ) async throws -> Found {
-    let deadline = ContinuousClock.now + limit
-    while ContinuousClock.now < deadline {
+    let began = ContinuousClock.now
+    while ContinuousClock.now < began + limit {
         if let found = try await probe() { return found }
-        try await betweenQuestions()
+        try await betweenQuestions(longerBy: steadily ? .zero : min((.now - began) / 10, .milliseconds(400)))
     }
     throw TestFailure("\(what): not within \(limit)")
 }
 
 /// For whoever asks again and again, so as not to starve the one who is asked.
-func betweenQuestions() async throws {
-    try await Task.sleep(for: .milliseconds(30))
+func betweenQuestions(longerBy more: Duration = .zero) async throws {
+    try await Task.sleep(for: .milliseconds(30) + more)
 }

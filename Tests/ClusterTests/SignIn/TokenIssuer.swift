@@ -8,7 +8,7 @@ struct TokenIssuer: Sendable {
     let issuer: String
     /// The file of the certificate that its server is known by.
     let certificate: String
-    private let steering: String
+    private let steeringPort: Int
     private let server: Server
 
     /// - Parameter name: that its certificate is for.
@@ -23,7 +23,7 @@ struct TokenIssuer: Sendable {
             ])
         guard made.exitCode == 0 else { throw TestFailure(made.transcript) }
         let issuer = TokenIssuer(
-            issuer: "https://localhost:\(port)", certificate: certificate, steering: "http://127.0.0.1:\(steering)",
+            issuer: "https://localhost:\(port)", certificate: certificate, steeringPort: steering,
             server: try await Server.start(
                 [
                     "\(PythonTool.repository)/Tests/InteropTools/token_issuer.py", "\(port)", "\(steering)",
@@ -33,17 +33,16 @@ struct TokenIssuer: Sendable {
             guard issuer.server.isRunning else {
                 throw TestFailure("the issuer ended: \(Files.tail("\(folder)/issuer.log"))")
             }
-            return try await Command.run("curl", ["--silent", "--fail", "\(issuer.steering)/count"]).exitCode == 0
-                ? true : nil
+            return try await OwnClient.get("/count", fromPort: steering)
         }
         return issuer
     }
 
-    private func ask(_ what: String, _ more: [String] = []) async throws -> String {
-        let answer = try await Command.run(
-            "curl", ["--silent", "--show-error", "--fail", "\(steering)/\(what)"] + more)
-        guard answer.exitCode == 0 else { throw TestFailure(answer.transcript) }
-        return answer.output
+    private func ask(_ what: String, _ body: JSON? = nil) async throws -> String {
+        guard let answer = try await OwnClient.get("/\(what)", body, fromPort: steeringPort) else {
+            throw TestFailure("the issuer does not answer \(what)")
+        }
+        return answer
     }
 
     /// From now on it publishes these.
@@ -66,8 +65,7 @@ struct TokenIssuer: Sendable {
             "iat": .integer(now), "exp": .integer(now + 3_600),
         ]
         for member in changes.members { claims[member.name] = member.value == .null ? nil : member.value }
-        return try await ask(
-            "sign?kid=\(kid)&alg=\(algorithm)", ["--request", "GET", "--data", JSON.object(claims).encodedString])
+        return try await ask("sign?kid=\(kid)&alg=\(algorithm)", .object(claims))
     }
 
     func end() async throws { try await server.end(by: .terminate) }

@@ -6,28 +6,29 @@ import Testing
 
 @Suite("The cluster's time")
 struct ClusterClockTests {
-    private static let seeds = UInt64(0)..<60
+    private static let seeds = UInt64(0)..<12
+    private static let moreSeeds = seeds.upperBound..<60
+    private static let troublesBesideReleased: [ClockWorld.Trouble] = [.one, .pause, .calm]
 
     @Test("whatever is wrong with clocks, verdicts, dates and revocations hold", arguments: ClockWorld.Trouble.allCases)
-    func worlds(trouble: ClockWorld.Trouble) {
-        for seed in Self.seeds {
-            let world = ClockWorld(trouble, seed: seed).run()
-            #expect(
-                world.violations.isEmpty,
-                "\(trouble) seed \(seed), \(world.machines.count) members: \(world.violations.sorted())")
-            #expect(world.verdicts > 100 && world.changes > 20, "\(trouble) seed \(seed)")
-        }
+    func worlds(trouble: ClockWorld.Trouble) { Self.check(trouble, Self.seeds) }
+
+    @Test("the same beside a member of the released version, whose clock is right", arguments: troublesBesideReleased)
+    func worldsBesideReleased(trouble: ClockWorld.Trouble) { Self.check(trouble, Self.seeds, besideReleased: true) }
+
+    @Test("the same in many more worlds", arguments: ClockWorld.Trouble.allCases)
+    func withMoreSeeds(trouble: ClockWorld.Trouble) {
+        Self.check(trouble, Self.moreSeeds)
+        if Self.troublesBesideReleased.contains(trouble) { Self.check(trouble, Self.moreSeeds, besideReleased: true) }
     }
 
-    @Test(
-        "the same beside a member of the released version, whose clock is right",
-        arguments: [ClockWorld.Trouble.one, .pause, .calm])
-    func worldsBesideReleased(trouble: ClockWorld.Trouble) {
-        for seed in Self.seeds {
-            let world = ClockWorld(trouble, seed: seed, besideReleased: true).run()
+    private static func check(_ trouble: ClockWorld.Trouble, _ seeds: Range<UInt64>, besideReleased: Bool = false) {
+        for seed in seeds {
+            let world = ClockWorld(trouble, seed: seed, besideReleased: besideReleased).run()
             #expect(
                 world.violations.isEmpty,
                 "\(trouble) seed \(seed), \(world.machines.count) members: \(world.violations.sorted())")
+            #expect(besideReleased || (world.verdicts > 100 && world.changes > 20), "\(trouble) seed \(seed)")
         }
     }
 
