@@ -14,8 +14,7 @@ extension ClusterTests {
                 try await cluster.found("m1")
                 let member = await cluster[0], admin = await cluster.adminToken
                 let token = try await member.mint("kept", by: admin)
-                var tokens: [String] = []
-                for number in 0..<30 { tokens.append(try await member.mint("victim \(number)", by: admin)) }
+                let tokens = try await member.mint(count: 30)
 
                 try await disk.fill()
                 var acknowledged: [(token: String, index: Int64)] = []
@@ -114,7 +113,7 @@ extension ClusterTests {
         private func expectService(_ members: [Member], of token: String) async throws {
             let end = ContinuousClock.now + .seconds(8)
             while ContinuousClock.now < end {
-                try await betweenQuestions()
+                try await betweenQuestions(longerBy: .milliseconds(170))
                 for member in members {
                     let answer = try await member.call("GET", "/auth/verify", token: token)
                     try #require(answer.status == 200, "\(member.name): \(answer.summary)\n\(Files.tail(member.log))")

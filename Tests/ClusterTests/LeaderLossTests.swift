@@ -11,8 +11,7 @@ extension ClusterTests {
                 let leader = try await cluster.leader(accordingTo: members[0], of: members)
                 let survivors = members.filter { $0 != leader }
                 let steady = try await survivors[0].mint("steady", by: admin)
-                var tokens: [String] = []
-                for number in 0..<60 { tokens.append(try await survivors[0].mint("victim \(number)", by: admin)) }
+                let tokens = try await survivors[0].mint(count: 60)
 
                 let watch = try await VerificationWatch(of: steady, on: survivors)
                 var acknowledged: [(token: String, index: Int64)] = []
@@ -43,8 +42,7 @@ extension ClusterTests {
                 let keys = try await members[0].call("GET", "/.well-known/jwks.json").json
                 try #require(keys["keys"]?.arrayValue?.isEmpty == false)
                 let kept = try await members[0].mint("kept", by: admin)
-                var tokens: [String] = []
-                for number in 0..<40 { tokens.append(try await members[0].mint("victim \(number)", by: admin)) }
+                let tokens = try await members[0].mint(count: 40)
 
                 var acknowledged: [(token: String, index: Int64)] = []
                 for token in tokens.prefix(30) {

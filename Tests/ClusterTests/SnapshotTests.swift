@@ -9,12 +9,11 @@ extension ClusterTests {
         private static let keep = ["--log-keep", "20"]
 
         /// Enough changes that the log of each member begins later.
-        private func fill(_ member: Member, by admin: String, count: Int) async throws -> [String] {
-            var tokens: [String] = []
-            for number in 0..<count {
-                let token = try await member.mint("victim \(number)", by: admin)
-                try #require(try await member.revoke(token, by: admin) != nil)
-                tokens.append(token)
+        private func fill(_ member: Member, count: Int) async throws -> [String] {
+            let tokens = try await member.mint(count: count)
+            for token in tokens {
+                let answer = try await member.callLocally("POST", "/1.0/revocations", ["token": .string(token), "wait": "committed"])
+                try #require(answer.metadata["index"] != nil, "\(answer.summary)")
             }
             return tokens
         }
@@ -26,7 +25,7 @@ extension ClusterTests {
                 try await cluster.found("m1", arguments: Self.keep)
                 let first = await cluster[0], admin = await cluster.adminToken
                 let good = try await first.mint("good", by: admin)
-                let revoked = try await fill(first, by: admin, count: 80)
+                let revoked = try await fill(first, count: 80)
                 _ = try await eventually("the log is cut") { Files.text(first.log).contains("the log was cut") ? true : nil }
 
                 let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: first))
@@ -130,10 +129,10 @@ extension ClusterTests {
         @Test("a member whose state's file rots while it runs finds it, leaves service, and heals from a snapshot")
         func rottenFileHeals() async throws {
             try await withCluster { cluster in
-                let members = await cluster.members, admin = await cluster.adminToken
+                let members = await cluster.members
                 let leader = try await cluster.leader(accordingTo: members[0], of: members)
                 let victim = try #require(members.first { $0 != leader })
-                let tokens = try await fill(leader, by: admin, count: 3)
+                let tokens = try await fill(leader, count: 3)
                 _ = try await eventually("the member has applied them") {
                     try await victim.verdict(on: tokens[2])["reason"] == "token_revoked" ? true : nil
                 }

@@ -191,7 +191,7 @@ struct StreamTests {
             _ = await client.received { $0.hasSuffix("one") }
             client.stopReading()
             // More than the kernel takes on both sides of a loopback connection; the piece behind it is not asked for.
-            source.put(String(repeating: "x", count: 16 << 20))
+            source.put(String(decoding: [UInt8](repeating: 0x78, count: 16 << 20), as: UTF8.self))
             source.put("two")
             await source.isAskedFor(1)
             await server.stop(grace: Self.grace)

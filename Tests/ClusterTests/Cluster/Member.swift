@@ -83,6 +83,17 @@ extension Member {
         return token
     }
 
+    /// As a local operator, which takes no handshake for each.
+    func mint(count: Int) async throws -> [String] {
+        var tokens: [String] = []
+        for number in 0..<count {
+            let answer = try await callLocally("POST", "/1.0/tokens", ["subject": .string("victim \(number)"), "scopes": ["read"], "expires_in": 3600])
+            guard let token = answer.metadata["token"]?.stringValue else { throw TestFailure("\(name) minted nothing: \(answer.summary)") }
+            tokens.append(token)
+        }
+        return tokens
+    }
+
     /// The index of the revocation; nil when this member did not acknowledge it.
     func revoke(_ token: String, by admin: String) async throws -> Int64? {
         let body: JSON = ["token": .string(token), "wait": "committed"]

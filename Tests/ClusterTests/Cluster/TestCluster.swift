@@ -1,5 +1,6 @@
 import FoundationEssentials
 import JOSE
+import Notation
 import Subprocess
 
 /// Real members on loopback, with their data below one temporary folder. Made by `withCluster`, which also ends it.
@@ -159,6 +160,18 @@ extension TestCluster {
         }
     }
 
+    /// Put together from the operation, as Incus's client does; for the many members that a test only needs to be there.
+    fileprivate func joinTokenByAPI(for name: String, madeOn member: Member) async throws -> String {
+        let made = try await untilAnswered("a join token for \(name)") { _ in
+            try await member.callLocally("POST", "/1.0/cluster/members", ["server_name": .string(name)])
+        }
+        guard made.status == 202, let parts = made.metadata["metadata"] else { throw TestFailure("no join token from \(member.name): \(made.summary)") }
+        var token: JSONObject = ["server_name": .string(name)]
+        token["expires_at"] = parts["expiresAt"]
+        for field in ["secret", "fingerprint", "addresses"] { token[field] = parts[field] }
+        return Base64.encode(JSON.object(token).encoded())
+    }
+
     /// It answers in clear on the port that another member would speak TLS on.
     @discardableResult
     func joinVerifier(_ name: String, port: Int? = nil) async throws -> Member {
@@ -204,7 +217,7 @@ func withCluster(
         try await cluster.found(names[0], arguments: arguments + firstArguments)
         let first = await cluster[0]
         for name in names.dropFirst() {
-            try await cluster.join(name, with: cluster.joinToken(for: name, madeOn: first), arguments: arguments)
+            try await cluster.join(name, with: cluster.joinTokenByAPI(for: name, madeOn: first), arguments: arguments)
         }
         try await cluster.awaitVoters(min(names.count, 3), accordingTo: first)
         try await body(cluster)

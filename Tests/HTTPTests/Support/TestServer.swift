@@ -42,7 +42,7 @@ struct EchoHandler: RequestHandler {
         }
         let size = request.head.path == "/large" ? request.head.query.flatMap { Int($0) } ?? 0 : 0
         let text = "\(request.method.rawValue) \(request.head.target) \(caller) " + String(decoding: request.body, as: UTF8.self)
-        return OutgoingResponse(status: .ok, contentType: "text/plain", text: text + String(repeating: "x", count: size))
+        return OutgoingResponse(status: .ok, contentType: "text/plain", text: text + String(decoding: [UInt8](repeating: 0x78, count: size), as: UTF8.self))
     }
 
     func refusal(_ error: HTTPParseError) -> OutgoingResponse {
