@@ -17,7 +17,6 @@ struct StreamTests {
             var isEnded = false
             var waiter: CheckedContinuation<Void, Never>?
             var cancelled = 0
-            var watchers: [CheckedContinuation<Void, Never>] = []
         }
 
         private let state = Mutex(State())
@@ -63,24 +62,13 @@ struct StreamTests {
                     wake { _ in }
                 }
             }
-            let watchers = state.withLock { state in
-                state.cancelled += 1
-                defer { state.watchers = [] }
-                return state.watchers
-            }
-            for watcher in watchers { watcher.resume() }
+            state.withLock { $0.cancelled += 1 }
             return nil
         }
 
-        /// Returns once the server has given up asking.
+        /// Returns once the server has given up asking. It must have been asking (`isAwaited`): between two pieces it just stops.
         func isLetGo() async {
-            await withCheckedContinuation { continuation in
-                let isOver = state.withLock { state in
-                    if state.cancelled == 0 { state.watchers.append(continuation) }
-                    return state.cancelled > 0
-                }
-                if isOver { continuation.resume() }
-            }
+            while state.withLock({ $0.cancelled == 0 }), !Task.isCancelled { await Task.yield() }
         }
     }
 
@@ -164,6 +152,7 @@ struct StreamTests {
             client.send("GET / HTTP/1.1\r\nHost: x\r\n\r\n")
             source.put("one")
             _ = await client.received { $0.hasSuffix("one") }
+            await source.isAwaited()
             if halfCloses { client.finishSending() } else { client.close() }
             await source.isLetGo()
         }
@@ -175,6 +164,7 @@ struct StreamTests {
             client.send(request)
             source.put("one")
             _ = await client.received { $0.hasSuffix("one") }
+            await source.isAwaited()
             await server.stop(grace: Self.grace)
             await source.isLetGo()
             // The close frame says that the server goes.
@@ -235,6 +225,7 @@ struct StreamTests {
             _ = await client.received { $0.hasSuffix("first") }
             client.send(Self.frame(0x81, Array("ignored".utf8)) + Self.frame(0x89, Array("second".utf8)))
             _ = await client.received { $0.hasSuffix("second") }
+            await source.isAwaited()
             client.send(Self.frame(0x88, [0x03, 0xE8]))
             let text = await client.receivedUntilEnd()
             #expect(!text.contains("ignored"))
@@ -261,6 +252,7 @@ struct StreamTests {
             client.send(Self.upgrade)
             source.put("ready")
             _ = await client.received { $0.hasSuffix("ready") }
+            await source.isAwaited()
             for _ in 0..<2_000 { client.send(Self.frame(0x89, [UInt8](repeating: 0x61, count: 125))) }
             client.send(Self.frame(0x88))
             _ = await client.receivedUntilEnd()
