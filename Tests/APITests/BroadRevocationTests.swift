@@ -84,7 +84,7 @@ struct BroadRevocationTests {
             let pem = PEM.encode(label: "PRIVATE KEY", try PrivateKey.generate(.p256).pkcs8().withSpan { bytes in (0..<bytes.count).map { bytes[$0] } })
             _ = try await served.operate("POST", "/1.0/keys/import", ["kind": "pem", "pem": .string(pem), "kid": .string(kid), "activate_in": 0])
             // One that never signed here is forgotten a second after it is retired.
-            while served.member.view.state.signingKeys[kid]?.state != .active { try await served.member.readBarrier() }
+            while served.member.view.state.signingKeys[kid]?.state != .active { try await served.betweenQuestions() }
             _ = try await served.operate("POST", "/1.0/revocations", ["key_id": .string(kid)])
             #expect(try await served.operate("GET", "/1.0/keys/\(kid)")["state"] == "retired")
             let client = try TestClient()

@@ -45,7 +45,7 @@ struct DoctorTests {
                 {
                     break
                 }
-                try await asked.member.readBarrier()
+                try await asked.betweenQuestions()
             }
             let findings = try await asked.operate("GET", "/1.0/doctor").arrayValue ?? []
             #expect(

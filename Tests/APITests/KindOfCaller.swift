@@ -85,7 +85,9 @@ extension KindOfCaller {
             "a token for another service", try await served.mint("a", ["admin"], ["audience": "https://elsewhere"]))
         foreign.isMeantForOthers = true
         kinds += [custom, foreign]
-        while try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(expiring)])["valid"] == true {}
+        while try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(expiring)])["valid"] == true {
+            try await served.betweenQuestions()
+        }
         return kinds + [withToken("an expired token", expiring)]
     }
 

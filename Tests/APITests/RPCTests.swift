@@ -102,7 +102,7 @@ struct RPCTests {
             _ = try await served.operate("POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
             _ = try await served.operate("PATCH", "/1.0/cluster/settings", ["max_staleness_milliseconds": 1000])
             for position in 1...2 { await members.end(position) }
-            while try await served.send("GET", "/readyz").status == 200 {}
+            while try await served.send("GET", "/readyz").status == 200 { try await Task.sleep(for: .milliseconds(20)) }
             for channel in [ServedMember.Channel.tls, .tlsWith(client.certificate)] {
                 #expect(try await send(served, Self.call("Filecoin.Version"), over: channel).json["result"]?["BlockDelay"] == 0)
             }

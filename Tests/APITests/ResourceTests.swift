@@ -201,7 +201,7 @@ struct ResourceTests {
                 // The leader activates it as soon as every member has it.
                 minted = try await served.send("POST", "/1.0/tokens", request, over: ServedMember.root).metadata
                 if minted["token"] != nil { break }
-                try await served.member.readBarrier()
+                try await served.betweenQuestions()
             }
             #expect(minted["key_id"] == id, "\(minted)")
             let verdict = try await served.operate("POST", "/1.0/tokens/verify", ["token": minted["token"] ?? .null])

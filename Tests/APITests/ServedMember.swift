@@ -88,7 +88,13 @@ final class ServedMember: Sendable {
     }
 
     func untilFresh() async throws {
-        while !member.freshness(of: member.view).isFresh { try await member.readBarrier() }
+        while !member.freshness(of: member.view).isFresh { try await betweenQuestions() }
+    }
+
+    /// For whoever asks again and again. Without the pause he would take a processor for as long as he waits.
+    func betweenQuestions() async throws {
+        try await member.readBarrier()
+        try await Task.sleep(for: .milliseconds(10))
     }
 }
 

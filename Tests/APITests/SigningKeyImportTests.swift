@@ -35,7 +35,7 @@ struct SigningKeyImportTests {
             let verdict = try await served.operate(
                 "POST", "/1.0/tokens/verify", ["token": .string(try Self.token(key, kid: "2024-05", issuer: issuer))])
             #expect(verdict["valid"] == true && verdict["method"] == "cluster", "\(verdict)")
-            while served.member.view.state.signingKeys["2024-05"]?.state != .active { try await served.member.readBarrier() }
+            while served.member.view.state.signingKeys["2024-05"]?.state != .active { try await served.betweenQuestions() }
             let minted = try await served.operate(
                 "POST", "/1.0/tokens", ["subject": "a", "scopes": ["read"], "algorithm": .string(algorithm.rawValue)])
             #expect(minted["key_id"] == "2024-05")

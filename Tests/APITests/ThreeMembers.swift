@@ -79,7 +79,7 @@ final class ThreeMembers: Sendable {
     /// Until every member votes, has what the first one has, and vouches.
     func settle() async throws {
         while await served[0].member.status().members.count(where: { $0.role == .voter }) < served.count {
-            try await served[0].member.readBarrier()
+            try await served[0].betweenQuestions()
         }
         for member in served {
             try await member.member.waitUntilApplied(served[0].member.view.index)

@@ -259,7 +259,7 @@ def markup(desk, cluster):
     assert page.run("document.querySelectorAll('img').length") == 0
 
 
-@flow("the record of changes is verified in the browser")
+@flow("the record of changes is verified in the browser", long=True)
 def verify(desk, cluster):
     page = desk.admin("changes")
     page.press("Verify")

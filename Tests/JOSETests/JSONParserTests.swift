@@ -61,8 +61,8 @@ struct JSONParserTests {
     /// Half a megabyte of marks took half a minute to compare with a letter, before anybody was asked who he is.
     @Test("text that would take long to compare is refused, in names and values, in bytes and escapes; the own files are read", .timeLimit(.minutes(5)))
     func marks() throws {
-        func text(_ marks: Int) -> String { "k" + (0..<marks).map { $0.isMultiple(of: 2) ? "\u{301}" : "\u{316}" }.joined() }
-        func escaped(_ marks: Int) -> String { "k" + (0..<marks).map { $0.isMultiple(of: 2) ? "\\u0301" : "\\u0316" }.joined() }
+        func text(_ marks: Int) -> String { "k" + String(repeating: "\u{301}\u{316}", count: marks / 2) + (marks.isMultiple(of: 2) ? "" : "\u{301}") }
+        func escaped(_ marks: Int) -> String { "k" + String(repeating: "\\u0301\\u0316", count: marks / 2) + (marks.isMultiple(of: 2) ? "" : "\\u0301") }
         for write in [text, escaped] {
             for wrap in [{ #"{"kx":1,"\#($0)":1}"# }, { #"["\#($0)"]"# }, { #"{"a":{"b":"\#($0)"}}"# }] as [(String) -> String] {
                 #expect(throws: Never.self) { try JSON(parsing: wrap(write(30))) }

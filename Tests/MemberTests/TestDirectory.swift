@@ -64,9 +64,11 @@ extension Member {
 
     /// Waits for a state of the view, at the pace of the log itself.
     func until(_ condition: (MemberView) -> Bool) async throws {
-        for _ in 0..<100_000 {
+        for _ in 0..<20_000 {
             if condition(view) { return }
             try await readBarrier()
+            // Or it would take a processor for as long as it waits.
+            try await Task.sleep(for: .milliseconds(5))
         }
         Issue.record("the state did not come")
     }

@@ -31,10 +31,16 @@ actor ReleasedCluster {
         }
     }
 
+    /// The program takes seconds, so it is kept beside that of the tests.
     private static func unpack(into directory: String) async throws {
-        let script =
-            #"tar -xzf "$0/cluster.tar.gz" -C "$1" && xz -dc "$0/credence.xz" >"$1/credence" && chmod 755 "$1/credence""#
-        let unpacked = try await Command.run("sh", ["-c", script, Released.folder, directory])
+        let script = """
+            set -e
+            tar -xzf "$0/cluster.tar.gz" -C "$1"
+            if [ ! "$2" -nt "$0/credence.xz" ]; then xz -dc "$0/credence.xz" >"$2.$$"; mv "$2.$$" "$2"; fi
+            install -m 755 "$2" "$1/credence"
+            """
+        let kept = "\(Binary.folderOfTests)/credence-\(Released.commit)"
+        let unpacked = try await Command.run("bash", ["-c", script, Released.folder, directory, kept])
         guard unpacked.exitCode == 0 else { throw TestFailure(unpacked.transcript) }
     }
 
