@@ -78,7 +78,7 @@ let package = Package(
             swiftSettings: strict + plain),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", ["Crypto", "Notation", subprocess]),
-        tests("TLSTests", ["TLS", "Crypto", "EventLoop"]),
+        tests("TLSTests", ["TLS", "COpenSSL", "Crypto", "EventLoop"]),
         tests("HTTPTests", ["HTTP", "TLS", "Crypto", "EventLoop", httpTypes]),
         tests("JOSETests", ["JOSE", "Crypto", "Notation"]),
         tests("IntakeTests", ["Intake", "JOSE", "Crypto", "Notation", subprocess]),

@@ -39,7 +39,7 @@ private func rules(_ pointer: UnsafeMutableRawPointer?) -> HandshakeRules? {
 /// Replaces OpenSSL's chain building on both sides. Must return exactly 0 or 1: anything above is taken for an error reason.
 func judgePeerChain(_ store: OpaquePointer?, _ pointer: UnsafeMutableRawPointer?) -> CInt {
     guard let store = unsafe store, let rules = unsafe rules(pointer) else { return 0 }
-    if unsafe hasQuickKey(store) {
+    if unsafe hasQuickKey(store), unsafe !hasAnybodysKey(store) {
         guard let verification = rules.verification else { return 1 }
         if let chain = unsafe receivedChain(store), verification.accepts(chain) { return 1 }
     }
@@ -57,6 +57,15 @@ private func hasQuickKey(_ store: OpaquePointer) -> Bool {
     guard unsafe EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_RSA_E, &exponent) == 1, let exponent = unsafe exponent else { return false }
     defer { unsafe BN_free(exponent) }
     return unsafe EVP_PKEY_get_bits(key) <= rsaBitsMax && BN_num_bits(exponent) <= rsaExponentBitsMax
+}
+
+/// OpenSSL takes any 32 bytes for an Ed25519 key. For a point of small order anybody can prove that he holds it.
+private func hasAnybodysKey(_ store: OpaquePointer) -> Bool {
+    guard let leaf = unsafe X509_STORE_CTX_get0_cert(store), let key = unsafe X509_get0_pubkey(leaf) else { return true }
+    guard unsafe EVP_PKEY_get_base_id(key) == EVP_PKEY_ED25519 else { return false }
+    var point = [UInt8](repeating: 0, count: 32)
+    var count = point.count
+    return unsafe EVP_PKEY_get_raw_public_key(key, &point, &count) != 1 || (try? PublicKey(ed25519: point)) == nil
 }
 
 private let rsaBitsMax: CInt = 8192
