@@ -52,7 +52,7 @@ package final class PrivateKey: Sendable {
 
     /// What `pkcs8()` gave, of a key that was made or checked here before.
     ///
-    /// OpenSSL's check of an RSA key tests its factors for being prime, which takes seconds for a long one, on the loop that keeps the
+    /// OpenSSL's check of an RSA key tests its factors for being prime, which takes half a second at 4,096 bits, on the loop that keeps the
     /// heartbeats. That its halves still fit, one signature shows.
     package convenience init(stored pkcs8: SecretBytes) throws(CryptoError) {
         let handle = try Self.decode(pkcs8)
