@@ -16,7 +16,8 @@ struct GatheringTests {
     @Test("wait for it together, and go on without it when it does not answer")
     func stuckDisk() async throws {
         let home = try TestDirectory()
-        let member = try await home.start().member
+        // A leader whose disk is stuck for half of this leaves office, and takes no changes.
+        let member = try await home.start(electionTicks: 6_000).member
         try await member.readBarrier()
         try await member.untilFresh()
         let gate = Gate()
@@ -37,11 +38,14 @@ struct GatheringTests {
 
     /// On the cluster's loop, whose ticks are all that could end the leader's office meanwhile.
     private static func propose(on node: isolated Node, behind gate: Gate) async -> (isHeld: Bool, hasGoneOn: Bool) {
-        while !gate.isReached.load(ordering: .relaxed) { await node.pause(for: .milliseconds(1)) }
+        while !gate.isReached.load(ordering: .relaxed) || node.timekeeper.now(at: .now()) == nil {
+            await node.pause(for: .milliseconds(1))
+        }
         node.proposeAsLeader(RevokeToken(tokenID: "first", expiresAt: nil, reason: nil))
         repeat { await node.pause(for: .milliseconds(1)) } while !node.offers.batch.isEmpty
         let first = node.core.lastIndex
         for id in ["second", "third"] { node.proposeAsLeader(RevokeToken(tokenID: id, expiresAt: nil, reason: nil)) }
+        if !node.isWriteUnderWay { Issue.record("no write waits for the disk: \(node.core.status)") }
         let isHeld = node.offers.batch.count == 2 && node.gatheringTimer?.isScheduled == true
         while node.core.isLeader, node.core.lastIndex == first { await node.pause(for: .milliseconds(1)) }
         return (isHeld, first.distance(to: node.core.lastIndex) >= 2)
