@@ -77,7 +77,7 @@ let package = Package(
             dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, arguments, yams],
             swiftSettings: strict + plain),
         tests("EventLoopTests", ["EventLoop"]),
-        tests("CryptoTests", ["Crypto", "Notation", subprocess]),
+        tests("CryptoTests", ["Crypto", "COpenSSL", "Notation", subprocess]),
         tests("TLSTests", ["TLS", "COpenSSL", "Crypto", "EventLoop"]),
         tests("HTTPTests", ["HTTP", "TLS", "Crypto", "EventLoop", httpTypes]),
         tests("JOSETests", ["JOSE", "Crypto", "Notation"]),

@@ -10,7 +10,7 @@ package enum ServerCertificateFlaw: Error, Equatable, Sendable {
     case expired
     /// It, or one above it, is not valid yet; or the clock here is wrong.
     case notYetValid
-    /// Anything else, in the words of OpenSSL.
+    /// Anything else, mostly in the words of OpenSSL.
     case refused(reason: String)
 }
 
@@ -44,7 +44,11 @@ extension TrustAnchors {
         guard unsafe leaf.withHandle({ unsafe X509_STORE_CTX_init(context, store, $0, untrusted) == 1 }),
             unsafe configure(context, server: host, at: now)
         else { return .refused(reason: "the check could not begin") }
-        return unsafe X509_verify_cert(context) == 1 ? nil : unsafe Self.flaw(of: context)
+        guard unsafe X509_verify_cert(context) == 1 else { return unsafe Self.flaw(of: context) }
+        guard unsafe AnybodysKey.depth(inChainOf: context) == nil else {
+            return .refused(reason: "anybody can sign for a key in its chain")
+        }
+        return nil
     }
 
     /// Not X509_V_FLAG_X509_STRICT, as for clients: many companies' CAs lack an extension that it wants.

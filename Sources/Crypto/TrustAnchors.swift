@@ -8,6 +8,8 @@ package enum PathError: Error, Equatable, Sendable {
     case refused(reason: String, depth: Int)
     /// A certificate of an authority is no client's.
     case isAuthority
+    /// See `AnybodysKey`.
+    case anybodysKey(depth: Int)
 }
 
 /// Certificates of authorities, and the rules by which a client's certificate is traced back to one (RFC 5280 §6, as OpenSSL
@@ -60,6 +62,7 @@ package enum PathError: Error, Equatable, Sendable {
             unsafe configure(context, at: now)
         else { throw .refused(reason: "the check could not begin", depth: 0) }
         guard unsafe X509_verify_cert(context) == 1 else { throw unsafe Self.error(of: context) }
+        if let depth = unsafe AnybodysKey.depth(inChainOf: context) { throw .anybodysKey(depth: depth) }
         guard let chain = unsafe X509_STORE_CTX_get0_chain(context) else { throw .refused(reason: "no chain", depth: 0) }
         var path: [Certificate] = []
         for index in 0..<max(0, unsafe cossl_certificates_count(chain)) {

@@ -59,13 +59,8 @@ private func hasQuickKey(_ store: OpaquePointer) -> Bool {
     return unsafe EVP_PKEY_get_bits(key) <= rsaBitsMax && BN_num_bits(exponent) <= rsaExponentBitsMax
 }
 
-/// OpenSSL takes any 32 bytes for an Ed25519 key. For a point of small order anybody can prove that he holds it.
 private func hasAnybodysKey(_ store: OpaquePointer) -> Bool {
-    guard let leaf = unsafe X509_STORE_CTX_get0_cert(store), let key = unsafe X509_get0_pubkey(leaf) else { return true }
-    guard unsafe EVP_PKEY_get_base_id(key) == EVP_PKEY_ED25519 else { return false }
-    var point = [UInt8](repeating: 0, count: 32)
-    var count = point.count
-    return unsafe EVP_PKEY_get_raw_public_key(key, &point, &count) != 1 || (try? PublicKey(ed25519: point)) == nil
+    unsafe X509_STORE_CTX_get0_cert(store).map { unsafe AnybodysKey.isIn($0) } ?? true
 }
 
 private let rsaBitsMax: CInt = 8192

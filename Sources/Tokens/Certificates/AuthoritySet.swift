@@ -174,7 +174,7 @@ package final class AuthoritySet: Sendable {
         } catch {
             switch error {
             case .expired: throw .certificateExpired
-            case .refused, .isAuthority: throw .unknownCertificate
+            case .refused, .isAuthority, .anybodysKey: throw .unknownCertificate
             }
         }
         guard let path = VouchedPath(chain, in: self) else { throw .unknownCertificate }

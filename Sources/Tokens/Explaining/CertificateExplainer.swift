@@ -155,6 +155,12 @@ private struct CertificateWalk {
                 .authority, .fail, "it is the certificate of a CA, not of a client",
                 hint: own + "to trust its clients: credence authority add FILE")
             skip([.validity, .revocation, .crl])
+        case .anybodysKey(let depth)?:
+            let key = depth == 0 ? "its key" : "the key of the CA \(depth) above it"
+            add(
+                .authority, .fail, "anybody can sign for \(key)",
+                hint: "replace that key by a newly generated one, and revoke its certificate")
+            skip([.validity, .revocation, .crl])
         case .refused(let reason, let depth)?:
             let whose = depth == 0 ? "" : ", of the CA \(depth) above it"
             add(.authority, .fail, "OpenSSL says\(whose): \(reason)", hint: hint(for: reason, depth: depth))

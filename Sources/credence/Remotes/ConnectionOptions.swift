@@ -178,7 +178,7 @@ extension ConnectionOptions {
         let now = WallClock.nowSeconds()
         return .custom { chain in
             guard let leaf = chain.first, leaf.mayServe, leaf.isValid(at: now) else { return false }
-            return authorities.contains { leaf.isIssued(by: $0) && $0.isValid(at: now) }
+            return authorities.contains { leaf.isIssued(by: $0) && $0.isValid(at: now) && !$0.hasAnybodysKey }
                 && (leaf.names(host: host) || leaf.names(host: Self.clusterName))
         }
     }
