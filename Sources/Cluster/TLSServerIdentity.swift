@@ -4,5 +4,9 @@ package import TLS
 package struct TLSServerIdentity: Sendable {
     package let context: TLSContext
     /// SHA-256 of the certificate that clients see, lower-case hex; nil until the cluster's has arrived.
-    package let fingerprint: String?
+    package var fingerprint: String? { chain.first }
+    /// The same of each certificate that clients see, leaf first.
+    let chain: [String]
+    /// The same of the one that members see.
+    let own: String
 }

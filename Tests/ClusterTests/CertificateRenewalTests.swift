@@ -25,6 +25,7 @@ extension ClusterTests {
                     let now = try await expiries(accordingTo: members[2])
                     return ["m1", "m2"].allSatisfy { now[$0] ?? "" > before[$0] ?? "" } ? true : nil
                 }
+                try await awaitShown(ownCertificate(of: "m1", accordingTo: members[2]), by: members[0], to: "credence-peer/4")
                 #expect(try await expiries(accordingTo: members[2])["m3"] == before["m3"], "a revoked one ends")
                 #expect(try await self.fingerprint(accordingTo: members[1]) == fingerprint, "what clients pinned holds for ten years")
                 // It serves: a client with the right time gets and verifies a token on any member.
@@ -64,6 +65,25 @@ extension ClusterTests {
             }
         }
 
+        @Test("the same certificate, given again with the CA that was forgotten, is shown with it")
+        func longerChain() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let issuer = try await certificate(in: cluster.directory, name: "ca", subject: "CA")
+                let own = try await certificate(in: cluster.directory, name: "own", issuer: issuer)
+                let alone = try await member.operate("cluster", "update-certificate", own.certificate, own.key)
+                try await awaitShown(alone.line, by: member)
+                let both = try await Command.run("cat", [own.certificate, issuer.certificate])
+                try Files.write(both.output, to: "\(cluster.directory)/both.crt")
+                let again = try await member.operate("cluster", "update-certificate", "\(cluster.directory)/both.crt", own.key)
+                #expect(again.exitCode == 0 && again.line == alone.line, "\(again.transcript)")
+                _ = try await eventually("m1 shows the CA") {
+                    let shown = try await Command.run("openssl", ["s_client", "-connect", member.address], input: "")
+                    return shown.output.contains(" 1 s:CN") ? true : nil
+                }
+            }
+        }
+
         @Test("what clients would turn away is refused, and says why", arguments: [
             ("another key", "no certificate of the key"), ("no names", "subjectAltName"), ("a client's", "serverAuth"),
             ("no certificate", "holds"),
@@ -88,22 +108,24 @@ extension ClusterTests {
         }
 
         private func certificate(
-            in directory: String, name: String, names: String? = "DNS:auth.example,IP:127.0.0.1", usage: String = "serverAuth"
+            in directory: String, name: String, names: String? = "DNS:auth.example,IP:127.0.0.1", usage: String = "serverAuth",
+            subject: String = "auth.example", issuer: (certificate: String, key: String)? = nil
         ) async throws -> (certificate: String, key: String) {
             let (certificate, key) = ("\(directory)/\(name).crt", "\(directory)/\(name).key")
             var arguments = [
                 "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key, "-out", certificate,
-                "-subj", "/CN=auth.example", "-addext", "extendedKeyUsage=\(usage)", "-days", "30",
+                "-subj", "/CN=\(subject)", "-addext", "extendedKeyUsage=\(usage)", "-days", "30",
             ]
+            if let issuer { arguments += ["-CA", issuer.certificate, "-CAkey", issuer.key] }
             if let names { arguments += ["-addext", "subjectAltName=\(names)"] }
             let made = try await Command.run("openssl", arguments)
             guard made.exitCode == 0 else { throw TestFailure(made.transcript) }
             return (certificate, key)
         }
 
-        private func awaitShown(_ fingerprint: String, by member: Member) async throws {
+        private func awaitShown(_ fingerprint: String, by member: Member, to speaker: String = "http/1.1") async throws {
             _ = try await eventually("\(member.name) shows \(fingerprint)") {
-                let shown = try await Command.run("openssl", ["s_client", "-connect", member.address, "-showcerts"], input: "")
+                let shown = try await Command.run("openssl", ["s_client", "-connect", member.address, "-alpn", speaker, "-showcerts"], input: "")
                 let digest = try await Command.run("openssl", ["x509", "-noout", "-fingerprint", "-sha256"], input: shown.output)
                 return digest.line.replacing(":", with: "").lowercased().hasSuffix(fingerprint) ? true : nil
             }

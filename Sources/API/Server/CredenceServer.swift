@@ -107,8 +107,10 @@ package final class CredenceServer: Sendable {
             },
             handler: { [settings] in APIHandler(member: member, loop: $0, settings: settings, logger: logger) })
         do throws(ServerError) {
-            member.onServerTLSChange { identity in
-                logger.notice("the cluster certificate changed", metadata: ["fingerprint": "\(identity.fingerprint ?? "none")"])
+            member.onServerTLSChange { isForClients in
+                if isForClients {
+                    logger.notice("the cluster certificate changed", metadata: ["fingerprint": "\(member.serverTLS.fingerprint ?? "none")"])
+                }
                 Task { await http.replaceTLSContext { member.serverTLS.context } }
             }
             member.onCertificatesDistrusted { fingerprints in

@@ -26,7 +26,7 @@ package final class Member: Sendable {
     /// The cluster's own imported key, in the version that is known to be everywhere.
     let settledImportedKey = Mutex(LogIndex.zero)
     let backupsRunning = BackupPlace.Register()
-    private let onTLSChange = HandlerBox<TLSServerIdentity>()
+    private let onTLSChange = HandlerBox<Bool>()
 
     init(node: Node, storage: StorageThread, directory: DataDirectory) async throws(StartError) {
         self.node = node
@@ -155,7 +155,7 @@ package final class Member: Sendable {
     package var serverTLS: TLSServerIdentity { tlsIdentity.withLock { $0 } }
 
     /// Called whenever the listeners must present something new; at most one handler.
-    package func onServerTLSChange(_ handler: @escaping @Sendable (TLSServerIdentity) -> Void) {
+    package func onServerTLSChange(_ handler: @escaping @Sendable (_ isForClients: Bool) -> Void) {
         onTLSChange.set(handler)
     }
 
@@ -177,12 +177,10 @@ package final class Member: Sendable {
     }
 
     private func replaceTLS(_ identity: TLSServerIdentity) {
-        let isNew = tlsIdentity.withLock { held in
-            defer { held = identity }
-            return held.fingerprint != identity.fingerprint
-        }
+        let former = tlsIdentity.withLock { exchange(&$0, with: identity) }
         // Every change of a setting touches the record that it stands in.
-        if isNew { onTLSChange.call(identity) }
+        guard former.chain != identity.chain || former.own != identity.own else { return }
+        onTLSChange.call(former.chain != identity.chain)
     }
 
     /// Takes over a connection whose ALPN chose the members' protocol. From any loop.

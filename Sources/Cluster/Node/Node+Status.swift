@@ -78,11 +78,11 @@ extension Node {
         guard let cluster = state.cluster, let secret = openServerKey(of: cluster) else {
             // A joiner before its first entries, or before those that lead to its data key: members reach it, clients do not
             // trust it yet. It must start with them, or one that is killed there never starts again.
-            return TLSServerIdentity(context: try serverContext(identity.tls), fingerprint: nil)
+            return TLSServerIdentity(context: try serverContext(identity.tls), chain: [], own: identity.certificate.fingerprint)
         }
         let chain = try cluster.serverCertificate.map { try Certificate(der: $0) }
         let shared = TLSIdentity(chain: chain, key: try PrivateKey(pkcs8: secret))
-        return TLSServerIdentity(context: try serverContext(shared), fingerprint: chain.first?.fingerprint)
+        return TLSServerIdentity(context: try serverContext(shared), chain: chain.map(\.fingerprint), own: identity.certificate.fingerprint)
     }
 
     func openServerKey(of cluster: ClusterRecord) -> SecretBytes? { try? identity.custody.open(cluster.sealedServerKey, for: .serverKey) }
