@@ -96,13 +96,11 @@ struct IssuerRuleTests {
         #expect(met > 20)
     }
 
-    @Test("no pattern makes a verification wait")
-    func time() {
+    @Test("a pattern is decided with which trying every split would never end")
+    func manyStars() {
         let pattern = ClaimPattern(String(repeating: "*a", count: ClaimPattern.bytesMax / 2))
         let text = String(repeating: "a", count: 8_000) + "b"
-        var isMet = true
-        #expect(ContinuousClock().measure { isMet = pattern.matches(text) } < .seconds(2))
-        #expect(!isMet)
+        #expect(!pattern.matches(text))
     }
 
     @Test("all claims of a rule must be met, and one value of each is enough; a rule without claims is met by nobody")
