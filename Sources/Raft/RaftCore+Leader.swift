@@ -19,9 +19,12 @@ extension RaftCore {
         startHeartbeatRound()
     }
 
+    /// Nobody else could be elected, and without a leader no member proves its state current.
+    private var isOnlyVoter: Bool { configuration.voters.count == 1 && configuration.isVoter(id) }
+
     mutating func tickAsLeader() {
         // A leader that cannot write must not keep the others from electing one that can (hashicorp#503).
-        if disk.oldestWriteAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks / 2) {
+        if disk.oldestWriteAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks / 2), !isOnlyVoter {
             return stepDown(.diskStalled)
         }
         guard hasActiveMajority(of: configuration) else { return stepDown(.quorumLost) }

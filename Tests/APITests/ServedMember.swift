@@ -81,8 +81,6 @@ final class ServedMember: Sendable {
     static func options(_ directory: String) -> MemberOptions {
         var options = MemberOptions(
             dataDirectory: directory, name: "n1", advertise: ["127.0.0.1:8443"], encryptsKeystore: false)
-        // Alone it leads at once; a disk that is busy for a moment must not make it lead anew, which is an entry more.
-        options.timing.electionTicks = 100
         options.timing.heartbeatTicks = 2
         return options
     }

@@ -16,8 +16,7 @@ struct GatheringTests {
     @Test("wait for it together, and go on without it when it does not answer")
     func stuckDisk() async throws {
         let home = try TestDirectory()
-        // A leader whose disk is stuck for half of this leaves office, and takes no changes.
-        let member = try await home.start(electionTicks: 6_000).member
+        let member = try await home.start().member
         try await member.readBarrier()
         try await member.untilFresh()
         let gate = Gate()
@@ -36,7 +35,7 @@ struct GatheringTests {
         await member.stop()
     }
 
-    /// On the cluster's loop, whose ticks are all that could end the leader's office meanwhile.
+    /// On the cluster's loop.
     private static func propose(on node: isolated Node, behind gate: Gate) async -> (isHeld: Bool, hasGoneOn: Bool) {
         while !gate.isReached.load(ordering: .relaxed) || node.timekeeper.now(at: .now()) == nil {
             await node.pause(for: .milliseconds(1))
@@ -47,7 +46,8 @@ struct GatheringTests {
         for id in ["second", "third"] { node.proposeAsLeader(RevokeToken(tokenID: id, expiresAt: nil, reason: nil)) }
         if !node.isWriteUnderWay { Issue.record("no write waits for the disk: \(node.core.status)") }
         let isHeld = node.offers.batch.count == 2 && node.gatheringTimer?.isScheduled == true
-        while node.core.isLeader, node.core.lastIndex == first { await node.pause(for: .milliseconds(1)) }
+        // By the same loop as the timer that is waited for, so that no load comes between them.
+        for _ in 0..<1_000 where node.core.lastIndex == first { await node.pause(for: .milliseconds(1)) }
         return (isHeld, first.distance(to: node.core.lastIndex) >= 2)
     }
 }

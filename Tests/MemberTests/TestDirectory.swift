@@ -19,8 +19,7 @@ final class TestDirectory: Sendable {
     }
 
     func start(
-        joinToken: String? = nil, passphrase other: String?? = nil, logKept: Int? = nil, holdsFeatureLevel: Bool = false,
-        electionTicks: Int = 100
+        joinToken: String? = nil, passphrase other: String?? = nil, logKept: Int? = nil, holdsFeatureLevel: Bool = false
     ) async throws -> StartedMember {
         let passphrase = other ?? self.passphrase
         var logger = Logger(label: "test")
@@ -30,8 +29,6 @@ final class TestDirectory: Sendable {
             encryptsKeystore: self.passphrase != nil, passphrase: passphrase.map { SecretBytes(Array($0.utf8)) })
         if let logKept { options.logKeptEntries = logKept }
         options.holdsFeatureLevel = holdsFeatureLevel
-        // Alone it leads at once; a disk that is busy for a moment must not make it lead anew, which is an entry more.
-        options.timing.electionTicks = electionTicks
         options.timing.heartbeatTicks = 2
         return try await Member.start(options, logger: logger) { reason in Issue.record("halted: \(reason)") }
     }
