@@ -17,7 +17,7 @@ extension ClusterTests {
                 _ = try await cluster.end(members[2], by: .terminate)
                 try await cluster.launch(members[2], environment: clock.environment)
                 try await cluster.awaitReady(members[2])
-                let transferred = try await members[0].operate("cluster", "transfer", "m3")
+                let transferred = try await members[0].transfer(to: members[2])
                 #expect(transferred.exitCode == 0, "\(transferred.transcript)")
                 let old = try await members[0].mint("alice", by: admin)
                 for (round, offset) in ["+365d", "-365d", "+0"].enumerated() {
@@ -29,8 +29,9 @@ extension ClusterTests {
                         #expect(try await member.verdict(on: old)["valid"] == true, "\(offset) on \(member.name)")
                         let subject = "bob\(round)-\(member.name)"
                         let before = try await member.mint(subject, by: admin)
-                        let revoked = try await member.operate("revoke", "subject", subject)
+                        let revoked = try await member.operate("revoke", "subject", subject, "--wait", "everywhere")
                         #expect(revoked.exitCode == 0, "\(offset): \(revoked.transcript)")
+                        let began = Int64(Date().timeIntervalSince1970)
                         let after = try await member.mint(subject, by: admin)
                         let now = Int64(Date().timeIntervalSince1970)
                         for judge in members {
@@ -40,7 +41,7 @@ extension ClusterTests {
                             let verdict = try await judge.verdict(on: after)
                             let issuedAt = verdict["claims"]?["iat"]?.integerValue ?? 0
                             #expect(
-                                verdict["valid"] == true && abs(issuedAt - now) <= 2,
+                                verdict["valid"] == true && (began - 2...now + 2).contains(issuedAt),
                                 "\(offset) on \(judge.name): \(verdict), now \(now)")
                         }
                     }

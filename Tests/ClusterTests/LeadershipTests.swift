@@ -13,7 +13,7 @@ extension ClusterTests {
                     let asked = try #require(members.first { $0 != target })
                     let before = try await cluster.leader(accordingTo: asked, of: members)
                     if before == target { continue }
-                    let command = try await asked.operate("cluster", "transfer", target.name)
+                    let command = try await asked.transfer(to: target)
                     #expect(command.exitCode == 0, "\(command.transcript)")
                     let now = try await cluster.leader(accordingTo: target, of: members)
                     #expect(now == target)

@@ -93,7 +93,7 @@ extension ClusterTests {
                 let status = try await victim.callLocally("GET", "/1.0/cluster/status").metadata
                 #expect(status["out_of_service"]?.stringValue?.contains("credence member heal") == true)
                 #expect(try await victim.revoke(token, by: admin) == nil, "it takes no changes either")
-                let transferred = try await leader.operate("cluster", "transfer", victim.name)
+                let transferred = try await leader.transfer(to: victim)
                 #expect(transferred.exitCode == 0, "\(transferred.transcript)")
                 _ = try await eventually("it does not lead on", within: .seconds(30)) {
                     try await cluster.leader(accordingTo: leader, of: members) == leader ? true : nil

@@ -54,6 +54,14 @@ extension Member {
         try await callLocally("GET", "/readyz").status == 200
     }
 
+    /// `credence cluster transfer`, and again when a slow disk lets its second pass.
+    func transfer(to heir: Member) async throws -> Command {
+        try await eventually("\(heir.name) takes over in time") {
+            let command = try await operate("cluster", "transfer", heir.name)
+            return command.errorOutput.contains("not_taken_over") ? nil : command
+        }
+    }
+
     /// The verdict of `POST /1.0/tokens/verify`: `valid`, `reason`, `claims` and so on. Asked as a local operator, or over
     /// TLS by `caller`: a stranger is told less. With `index` the member answers once it has applied that entry.
     func verdict(on token: String, from index: Int64? = nil, by caller: String? = nil) async throws -> JSON {
