@@ -52,7 +52,11 @@ struct SigningKeyImportTests {
         let k = JSON.string(Base64URL.encode(secret))
         try await ServedMember.with { served async throws in
             let named = try await served.operate("POST", "/1.0/keys/import", ["kind": "jwk", "jwk": ["kty": "oct", "k": k, "kid": "shared"]])
-            #expect(named["id"] == "shared" && named["state"] == "pending", "\(named)")
+            // Nothing holds it back, so it may be active by the time of the answer.
+            #expect(named["id"] == "shared" && ["pending", "active"].contains(named["state"]?.stringValue), "\(named)")
+            while served.member.view.state.signingKeys["shared"]?.state != .active { try await served.betweenQuestions() }
+            let minted = try await served.operate("POST", "/1.0/tokens", ["subject": "a", "scopes": ["read"], "algorithm": "HS256"])
+            #expect(minted["key_id"] == "shared")
             let node = Node(9).readToken
             #expect(try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(node)])["reason"] == "unknown_key")
             let bare = try await served.operate("POST", "/1.0/keys/import", ["kind": "jwk", "jwk": ["kty": "oct", "k": k], "name": "n"])
