@@ -17,11 +17,11 @@ let strict: [SwiftSetting] = [
 /// `cluster/test` builds for release, in a folder of its own: in a debug build the libraries check themselves, which is most of
 /// what a command costs. Tests reach into all of our targets.
 let isForTests = Context.environment["CREDENCE_FOR_TESTS"] != nil
-let optimised: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : []
+let plain: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : []
 
-/// Optimising takes six times as long as compiling, which only the layers earn back that go over bytes or run at every tick. The
-/// others would have their interface made apart, and so their macros expanded twice.
-let plain: [SwiftSetting] = isForTests ? optimised + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])] : []
+/// Optimising takes five times as long as compiling, which only the layers earn back that go over bytes or run at every tick.
+/// `cluster/test` turns it off for all, since no manifest reaches the libraries; only a flag for the frontend comes after that one.
+let optimised: [SwiftSetting] = isForTests ? plain + [.unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"])] : []
 let computing: Set = ["Notation", "EventLoop", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
 /// Only an assertion notices a handle that outlives its loop.
 let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
