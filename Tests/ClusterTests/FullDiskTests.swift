@@ -211,12 +211,15 @@ extension ClusterTests {
                 let other = members[(place + 1) % 3]
                 try await disks[place].fill()
                 var number = 0
-                _ = try await eventually("a member with space leads, once there are more changes than fit", within: .seconds(60), steadily: true) {
+                let _: Bool = try await eventually("a member with space leads, once there are more changes than fit", within: .seconds(60), steadily: true) {
                     number += 1
                     _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": .string("\(number)")], token: admin)
-                    return try await cluster.leader(accordingTo: other, of: members) != leader ? true : nil
+                    guard try await cluster.leader(accordingTo: other, of: members) != leader else { return nil }
+                    if Files.text(leader.log).contains("no space left") { return true }
+                    // A slow disk costs the office too, before the disk is full.
+                    _ = try await other.operate("cluster", "transfer", leader.name)
+                    return nil
                 }
-                #expect(Files.text(leader.log).contains("no space left"), "\(Files.tail(leader.log))")
                 let token = try await other.mint("later", by: admin)
                 let index = try #require(try await other.revoke(token, by: admin))
                 #expect(try await leader.verdict(on: token, from: index)["reason"] == "token_revoked", "its reserve holds what is committed")
