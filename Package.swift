@@ -89,7 +89,7 @@ let package = Package(
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"]),
         tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation", collections, logging]),
         tests("APITests", ["API", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections]),
-        tests("CommandTests", ["credence", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "Crypto", "EventLoop", "Notation", logging, arguments]),
+        tests("CommandTests", ["credence", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", logging, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", httpTypes, subprocess]),
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict + optimised),

@@ -150,7 +150,7 @@ extension ConnectionOptions {
     }
 
     /// No pin, no connection: a token sent to whoever answers is a token given away.
-    private func pin(_ address: String) throws(CommandFailure) -> PeerVerification {
+    func pin(_ address: String) throws(CommandFailure) -> PeerVerification {
         if let ca { return try authority(ca, address) }
         guard let text = fingerprint ?? Terminal.environment("CREDENCE_FINGERPRINT") else {
             throw .usage(

@@ -1,0 +1,25 @@
+import Crypto
+import Testing
+import Tokens
+
+@Suite("A client of a CA for whose key anybody can sign", .timeLimit(.minutes(5)))
+struct ForgedClientTests {
+    @Test("is refused, and the explanation names the key")
+    func explained() async throws {
+        let shop = try OpenSSLWorkshop()
+        try await shop.root("root", key: OpenSSLWorkshop.ed25519)
+        try await shop.issue("leaf", by: "root", extensions: OpenSSLWorkshop.client)
+        let (root, leaf) = try (shop.certificate("root"), shop.certificate("leaf"))
+        let neutral: [UInt8] = [1] + [UInt8](repeating: 0, count: 31)
+        let broken = try Certificate(der: root.der.replacing(root.subjectPublicKeyInfo.suffix(32), with: neutral))
+        // For the neutral point this is a signature of everything.
+        let forged = try Certificate(der: leaf.der.dropLast(64) + neutral + [UInt8](repeating: 0, count: 32))
+
+        var world = AuthorityWorld(now: leaf.notBeforeAt + 60)
+        world.trust(broken)
+        #expect(world.refusal(forged) == .unknownCertificate)
+        let explanation = CertificateExplainer.explain(forged, sent: [], in: world.view, now: world.now)
+        let failed = try #require(explanation.steps.first { $0.outcome == .fail })
+        #expect(failed.detail == "anybody can sign for the key of the CA 1 above it")
+    }
+}
