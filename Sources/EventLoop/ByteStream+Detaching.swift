@@ -7,6 +7,7 @@ extension ByteStream {
     /// more, not even `onClose`. On an error the stream is as before.
     package func detachDescriptor() throws(EventLoopError) -> DetachedDescriptor {
         loop.preconditionOnLoop()
+        sendHeldAnswer()
         guard isOpen, writeSide == .open, let descriptor else { throw .streamNotOpen }
         guard queuedBytes == 0 else { throw .writesPending(bytes: queuedBytes) }
         // A duplicate, because libuv closes the descriptor that it knows with the handle.

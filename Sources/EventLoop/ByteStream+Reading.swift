@@ -20,7 +20,11 @@ extension ByteStream {
 
     fileprivate func received(_ count: Int, _ bytes: UnsafePointer<UInt8>) {
         let buffer = unsafe UnsafeBufferPointer(start: bytes, count: count)
+        // What others read may take long: a handshake, say.
+        if holdsAnswers { loop.heldAnswers.sendIfDue(at: .now()) } else { loop.heldAnswers.send() }
+        isDelivering = true
         onBytes?(unsafe buffer.span)
+        isDelivering = false
     }
 
     fileprivate func readFailed(_ status: Int32) {

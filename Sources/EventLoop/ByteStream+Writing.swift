@@ -3,7 +3,21 @@ internal import CUV
 extension ByteStream {
     package func write(_ bytes: borrowing Span<UInt8>) {
         loop.preconditionOnLoop()
+        let isFirst = !hasHeldAnswer
+        sendHeldAnswer()
         guard isOpen, writeSide == .open, !bytes.isEmpty else { return }
+        guard holdsAnswers, isDelivering, isFirst, queue.byteCount == 0, bytes.count <= HeldAnswers.answerBytesMax else {
+            return writeAtOnce(bytes)
+        }
+        loop.heldAnswers.hold(bytes, of: self)
+    }
+
+    /// Before anything else happens to what is written.
+    func sendHeldAnswer() {
+        if hasHeldAnswer { loop.heldAnswers.send() }
+    }
+
+    func writeAtOnce(_ bytes: borrowing Span<UInt8>) {
         let taken = queue.byteCount == 0 ? tryWrite(bytes) : 0
         guard taken >= 0 else {
             fail(.from(status: Int32(taken), operation: "write to", target: peerName))
@@ -65,6 +79,7 @@ extension ByteStream {
 
     package func shutdownWrite() {
         loop.preconditionOnLoop()
+        sendHeldAnswer()
         guard isOpen, writeSide == .open else { return }
         writeSide = .shutsDownAfterFlush
         if queue.byteCount == 0 { startShutdown() }
@@ -85,6 +100,7 @@ extension ByteStream {
 
     package func closeAfterFlush() {
         loop.preconditionOnLoop()
+        sendHeldAnswer()
         guard isOpen else { return }
         writeSide = .closesAfterFlush
         unsafe uv_read_stop(stream)

@@ -29,11 +29,15 @@ package final class ByteStream: LoopHandle, Transport {
     package var onDrain: (() -> Void)?
     package var onClose: (((any Error)?) -> Void)?
     package var writeQueueBytesMax = ByteStream.defaultWriteQueueBytesMax
+    package var holdsAnswers = false
 
     let kind: Kind
     var state: State
     var writeSide = WriteSide.open
     var queue = WriteQueue()
+    /// `onBytes` is running, so that what is written is an answer.
+    var isDelivering = false
+    var hasHeldAnswer = false
     var attempt: ConnectAttempt?
     /// Read once, when connected: after a reset the kernel no longer tells, and errors name the peer.
     package private(set) var peerAddress: SocketAddress?
@@ -87,6 +91,7 @@ package final class ByteStream: LoopHandle, Transport {
 
     private func end(because reason: EventLoopError?) {
         loop.preconditionOnLoop()
+        sendHeldAnswer()
         switch state {
         case .closing, .detached, .closed: return
         case .connecting, .open: break

@@ -29,6 +29,7 @@ internal import Synchronization
     /// Active only while work waits that the current turn did not get to: keeps the poll from sleeping.
     let moreWork: UnsafeMutablePointer<uv_idle_t>
     let readBuffer: UnsafeMutableRawBufferPointer
+    let heldAnswers = HeldAnswers()
 
     /// The loop's thread as `pthread_self()` gives it, zero when it does not run.
     private let threadID = Atomic<UInt>(0)
@@ -217,6 +218,7 @@ extension EventLoop {
     /// Called once per turn, before the poll. What these jobs enqueue runs in the next turns, so that
     /// tasks that keep each other busy cannot keep the sockets waiting.
     private func runInbox() {
+        heldAnswers.send()
         let roundsMax = 4
         for _ in 0..<roundsMax {
             inbox.take(into: &batch)

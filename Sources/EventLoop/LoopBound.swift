@@ -2,10 +2,10 @@
 ///
 /// Safe to send: every access to `value` first traps unless it runs on `loop`'s thread, and the
 /// value is released there as well.
-package final class LoopBound<Value>: @unchecked Sendable {
+@usableFromInline package final class LoopBound<Value>: @unchecked Sendable {
     package let loop: EventLoop
     /// Nil only once `deinit` has handed it to the loop.
-    private var stored: Value?
+    @usableFromInline var stored: Value?
 
     /// May be made on any thread: `sending` proves that nothing else still reaches the value.
     package init(_ value: sending Value, on loop: EventLoop) {
@@ -26,17 +26,20 @@ package final class LoopBound<Value>: @unchecked Sendable {
         self.loop = loop
     }
 
-    package var value: Value {
+    /// Inlined, since code for any `Value` would look its type up at each access.
+    @inlinable package var value: Value {
         get {
-            loop.preconditionOnLoop()
+            preconditionOnLoop()
             guard let stored else { preconditionFailure("read after its end") }
             return stored
         }
         set {
-            loop.preconditionOnLoop()
+            preconditionOnLoop()
             stored = newValue
         }
     }
+
+    @usableFromInline func preconditionOnLoop() { loop.preconditionOnLoop() }
 
     deinit {
         if loop.isCurrent { return }

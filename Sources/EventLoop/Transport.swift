@@ -24,6 +24,9 @@ package protocol Transport: AnyObject {
     var queuedBytes: Int { get }
     /// More queued bytes than this end the stream with ``EventLoopError/writeQueueFull(peer:bytesMax:)``.
     var writeQueueBytesMax: Int { get set }
+    /// Whether a short write inside `onBytes` may wait until the loop has read what other streams have (`HeldAnswers`).
+    /// In all else it is as if the kernel had taken it: it keeps its place, is not counted as queued, and no close loses it.
+    var holdsAnswers: Bool { get set }
     var peerAddress: SocketAddress? { get }
     /// Who is at the other end of a Unix socket; nil for every other kind.
     var peerCredentials: PeerCredentials? { get }

@@ -97,6 +97,11 @@ package final class TLSStream: Transport {
         set { stream.writeQueueBytesMax = newValue }
     }
 
+    package var holdsAnswers: Bool {
+        get { stream.holdsAnswers }
+        set { stream.holdsAnswers = newValue }
+    }
+
     /// Ciphertext, which is a little more than what was written.
     package var queuedBytes: Int {
         if case .gone = state { return 0 }

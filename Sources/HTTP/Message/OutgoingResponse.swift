@@ -17,7 +17,7 @@ package struct OutgoingResponse: Sendable {
     package var closesConnection = false
 
     package init(
-        status: HTTPResponse.Status, fields: HTTPFields = [:], preencodedFields: [UInt8] = [], body: [UInt8] = []
+        status: HTTPResponse.Status, fields: HTTPFields = HTTPFields(), preencodedFields: [UInt8] = [], body: [UInt8] = []
     ) {
         self.status = status
         self.fields = fields

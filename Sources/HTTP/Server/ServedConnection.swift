@@ -52,6 +52,7 @@ final class ServedConnection {
         transport.onEnd = { [self] in ended() }
         transport.onDrain = { [self] in drained() }
         transport.onClose = { [self] _ in closed() }
+        transport.holdsAnswers = true
         transport.resumeReading()
     }
 
