@@ -20,6 +20,7 @@
 #include <openssl/provider.h>
 #include <openssl/rand.h>
 #include <openssl/rsa.h>
+#include <openssl/sha.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 #include <openssl/x509_vfy.h>
@@ -129,6 +130,17 @@ static inline long cossl_bio_contents(BIO *bio, unsigned char **start) {
     *start = (unsigned char *)contents;
     return count;
 }
+
+// SHA-256 in the caller's own memory. OpenSSL 3 calls these deprecated, which Swift takes for an error.
+
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wdeprecated-declarations"
+static inline int cossl_sha256_begin(SHA256_CTX *state) { return SHA256_Init(state); }
+static inline int cossl_sha256_add(SHA256_CTX *state, const void *bytes, size_t count) {
+    return SHA256_Update(state, bytes, count);
+}
+static inline int cossl_sha256_end(SHA256_CTX *state, unsigned char *digest) { return SHA256_Final(digest, state); }
+#pragma clang diagnostic pop
 
 // Macros of the TLS interface.
 

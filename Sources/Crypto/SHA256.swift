@@ -28,26 +28,16 @@ package enum SHA256 {
     }
 }
 
-/// SHA-256 over pieces.
-@safe package struct SHA256Stream: ~Copyable {
-    /// +1 from `EVP_MD_CTX_new`, returned in `deinit`.
-    private let context: OpaquePointer
+/// SHA-256 over pieces. Not through `EVP`, which allocates for each message: that takes longer than to hash a row or an entry.
+package struct SHA256Stream: ~Copyable {
+    private var state = SHA256_CTX()
 
     package init() {
-        let context = unsafe EVP_MD_CTX_new()
-        guard let context = unsafe context, unsafe EVP_DigestInit_ex(context, FetchedAlgorithms.shared.sha256, nil) == 1 else {
-            preconditionFailure("SHA-256 failed: out of memory")
-        }
-        unsafe self.context = context
-    }
-
-    deinit {
-        unsafe EVP_MD_CTX_free(context)
+        unsafe Self.check(cossl_sha256_begin(&state))
     }
 
     package mutating func update(_ bytes: Span<UInt8>) {
-        let done = unsafe bytes.withUnsafeBytes { unsafe EVP_DigestUpdate(context, $0.baseAddress, $0.count) }
-        precondition(done == 1, "SHA-256 update after the end")
+        unsafe Self.check(bytes.withUnsafeBytes { unsafe cossl_sha256_add(&state, $0.baseAddress, $0.count) })
     }
 
     package mutating func update(_ bytes: [UInt8]) {
@@ -60,29 +50,24 @@ package enum SHA256 {
 
     /// Big-endian, as every number in a hashed record.
     package mutating func update(_ number: UInt64) {
-        unsafe withUnsafeBytes(of: number.bigEndian) { bytes in
-            let done = unsafe EVP_DigestUpdate(context, bytes.baseAddress, bytes.count)
-            precondition(done == 1, "SHA-256 update after the end")
-        }
+        unsafe Self.check(withUnsafeBytes(of: number.bigEndian) { unsafe cossl_sha256_add(&state, $0.baseAddress, $0.count) })
     }
 
-    /// The hash so far, after which the stream begins anew: cheaper than another stream for each of many short messages.
+    /// The hash so far, after which the stream begins anew.
     package mutating func finalizeAndRestart() -> InlineArray<32, UInt8> {
         var digest = InlineArray<32, UInt8>(repeating: 0)
         var bytes = digest.mutableSpan
-        let done = unsafe bytes.withUnsafeMutableBufferPointer { buffer in
-            unsafe EVP_DigestFinal_ex(context, buffer.baseAddress, nil) == 1
-                && EVP_DigestInit_ex(context, FetchedAlgorithms.shared.sha256, nil) == 1
-        }
-        precondition(done, "SHA-256 failed: out of memory")
+        unsafe Self.check(bytes.withUnsafeMutableBufferPointer { unsafe cossl_sha256_end(&state, $0.baseAddress) })
+        unsafe Self.check(cossl_sha256_begin(&state))
         return digest
     }
 
     package consuming func finalize() -> [UInt8] {
-        unsafe [UInt8](unsafeUninitializedCapacity: SHA256.byteCount) { buffer, initialized in
-            let done = unsafe EVP_DigestFinal_ex(context, buffer.baseAddress, nil)
-            precondition(done == 1, "SHA-256 ended twice")
-            initialized = SHA256.byteCount
-        }
+        let digest = finalizeAndRestart()
+        var bytes: [UInt8] = []
+        bytes.append(addingCapacity: digest.count) { for place in digest.indices { $0.append(digest[place]) } }
+        return bytes
     }
+
+    private static func check(_ status: CInt) { precondition(status == 1, "SHA-256 failed") }
 }

@@ -5,8 +5,7 @@ package struct JOSEHeader: Equatable, Sendable {
     package let algorithmName: String
     package let keyID: String?
     package let type: String?
-
-    package var algorithm: JWSAlgorithm? { JWSAlgorithm(exactName: algorithmName) }
+    package let algorithm: JWSAlgorithm?
 
     package init(parsing bytes: [UInt8]) throws(JWSError) {
         let json: JSON
@@ -24,6 +23,7 @@ package struct JOSEHeader: Equatable, Sendable {
         guard object["b64"] == nil else { throw .unencodedPayload }
         guard let name = object["alg"]?.stringValue else { throw .invalidHeaderField("alg") }
         algorithmName = name
+        algorithm = JWSAlgorithm(exactName: name)
         keyID = try Self.optionalString("kid", of: object)
         type = try Self.optionalString("typ", of: object)
     }

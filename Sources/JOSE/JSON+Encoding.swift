@@ -21,7 +21,7 @@ extension JSON {
         switch self {
         case .null: output.append(contentsOf: "null".utf8)
         case .bool(let value): output.append(contentsOf: value ? "true".utf8 : "false".utf8)
-        case .integer(let value): output.append(contentsOf: String(value).utf8)
+        case .integer(let value): Self.encode(value, into: &output)
         case .double(let value):
             precondition(value.isFinite, "JSON has no infinity and no NaN")
             output.append(contentsOf: value.description.utf8)
@@ -34,25 +34,53 @@ extension JSON {
             }
             output.append(UInt8(ascii: "]"))
         case .object(let object):
-            output.append(UInt8(ascii: "{"))
-            for (index, member) in object.members.enumerated() {
-                if index > 0 { output.append(UInt8(ascii: ",")) }
-                Self.encode(member.name, into: &output)
-                output.append(UInt8(ascii: ":"))
-                member.value.encode(into: &output)
+            let members = object.members
+            if members.isEmpty { output.append(UInt8(ascii: "{")) }
+            for place in members.indices {
+                Self.encode(members[place].name, after: place == 0 ? "{" : ",", before: ":", into: &output)
+                members[place].value.encode(into: &output)
             }
             output.append(UInt8(ascii: "}"))
         }
     }
 
+    private static func encode(_ integer: Int64, into output: inout [UInt8]) {
+        var digits = InlineArray<20, UInt8>(repeating: UInt8(ascii: "-"))
+        var (start, rest) = (digits.count, integer.magnitude)
+        repeat {
+            start -= 1
+            digits[start] = UInt8(ascii: "0") + UInt8(rest % 10)
+            rest /= 10
+        } while rest > 0
+        if integer < 0 { start -= 1 }
+        output.append(addingCapacity: digits.count - start) { for place in start..<digits.count { $0.append(digits[place]) } }
+    }
+
     /// Appends a string with its quotes.
     package static func encode(_ string: String, into output: inout [UInt8]) {
-        output.append(UInt8(ascii: "\""))
+        encode(string, after: nil, before: nil, into: &output)
+    }
+
+    /// With the marks around it, since to append costs more than to copy a name.
+    private static func encode(_ string: String, after first: Unicode.Scalar?, before last: Unicode.Scalar?, into output: inout [UInt8]) {
         let bytes = string.utf8.span
-        if bytes.endOfPlainText(from: 0) == bytes.count {
-            unsafe bytes.withUnsafeBufferPointer { unsafe output.append(contentsOf: $0) }
-            return output.append(UInt8(ascii: "\""))
+        guard bytes.endOfPlainText(from: 0) == bytes.count else {
+            if let first { output.append(UInt8(ascii: first)) }
+            escape(string, into: &output)
+            if let last { output.append(UInt8(ascii: last)) }
+            return
         }
+        output.append(addingCapacity: bytes.count + 4) { (output: inout OutputSpan<UInt8>) in
+            if let first { output.append(UInt8(ascii: first)) }
+            output.append(UInt8(ascii: "\""))
+            for place in bytes.indices { output.append(bytes[place]) }
+            output.append(UInt8(ascii: "\""))
+            if let last { output.append(UInt8(ascii: last)) }
+        }
+    }
+
+    private static func escape(_ string: String, into output: inout [UInt8]) {
+        output.append(UInt8(ascii: "\""))
         for byte in string.utf8 {
             switch byte {
             case UInt8(ascii: "\""), UInt8(ascii: "\\"):

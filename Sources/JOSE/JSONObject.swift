@@ -45,9 +45,8 @@ package struct JSONObject: Equatable, Sendable {
     }
 
     func position(of name: String) -> Int? {
-        let wanted = name.utf8.span
         // By place, since a closure would be given copies of all members, which count references.
-        for place in members.indices where members[place].name.hasBytes(wanted) { return place }
+        for place in members.indices where members[place].name.hasSameBytes(as: name) { return place }
         return nil
     }
 }

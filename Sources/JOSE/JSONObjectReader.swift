@@ -12,7 +12,19 @@ package struct JSONObjectReader: Sendable {
 
     private let object: JSONObject
     private let context: String
-    private var consumed: [Bool]
+    private var consumed = Places()
+
+    /// Places of members. Few objects have more than a word has bits, so this seldom allocates.
+    private struct Places {
+        private var first: UInt64 = 0
+        private var others: Set<Int>?
+
+        func contains(_ place: Int) -> Bool { place < first.bitWidth ? first >> place & 1 == 1 : others?.contains(place) == true }
+
+        mutating func insert(_ place: Int) {
+            if place < first.bitWidth { first |= 1 << place } else if others?.insert(place) == nil { others = [place] }
+        }
+    }
 
     /// - Parameter context: the path of this object in the body, empty for the body itself.
     package init(_ json: JSON, context: String = "") throws(JSONFieldError) {
@@ -25,7 +37,6 @@ package struct JSONObjectReader: Sendable {
     init(_ object: JSONObject, context: String = "") {
         self.object = object
         self.context = context
-        consumed = Array(repeating: false, count: object.members.count)
     }
 
     /// The path of a member, for errors of the caller's own rules.
@@ -41,14 +52,14 @@ package struct JSONObjectReader: Sendable {
     package mutating func has(_ name: String) -> Bool {
         guard let position = object.position(of: name) else { return false }
         guard case .null = object.members[position].value else { return true }
-        consumed[position] = true
+        consumed.insert(position)
         return false
     }
 
     /// Any value but null, marked as read.
     package mutating func optionalValue(_ name: String) -> JSON? {
         guard let position = object.position(of: name) else { return nil }
-        consumed[position] = true
+        consumed.insert(position)
         let value = object.members[position].value
         if case .null = value { return nil }
         return value
@@ -65,7 +76,7 @@ package struct JSONObjectReader: Sendable {
 
     /// Ends the reading. Call it before acting on anything read.
     package func finish(unknown: UnknownMembers = .refuse) throws(JSONFieldError) {
-        guard unknown == .refuse, let position = consumed.firstIndex(of: false) else { return }
+        guard unknown == .refuse, let position = object.members.indices.first(where: { !consumed.contains($0) }) else { return }
         throw JSONFieldError(unknownField: path(object.members[position].name))
     }
 }
@@ -117,10 +128,9 @@ extension JSONObjectReader {
 
     /// Bytes written as unpadded base64url.
     package mutating func optionalBase64URL(_ name: String, maxBytes: Int) throws(JSONFieldError) -> [UInt8]? {
-        let rule = "must be at most \(maxBytes) bytes in unpadded base64url"
         guard let value = optionalValue(name) else { return nil }
         guard case .string(let text) = value, let bytes = Base64URL.decode(text), bytes.count <= maxBytes else {
-            throw error(name, rule)
+            throw error(name, "must be at most \(maxBytes) bytes in unpadded base64url")
         }
         return bytes
     }

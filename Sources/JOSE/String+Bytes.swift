@@ -1,14 +1,22 @@
 extension String {
+    /// So many bytes a string holds in itself. Two such are compared in a few instructions, and slowly by their spans.
+    private static var inlineBytesMax: Int { 15 }
+
     /// Equality of bytes. `==` is equality of characters, to which U+212A KELVIN SIGN is a K: right
     /// for people's text, wrong for names that were signed.
+    @inline(__always)
     package func hasSameBytes(as other: String) -> Bool {
-        hasBytes(other.utf8.span)
+        guard utf8.count == other.utf8.count else { return false }
+        if _isIdentical(to: other) { return true }
+        // Other characters are other bytes; the same ones need not be the same.
+        return (utf8.count > Self.inlineBytesMax || self == other) && hasEachByte(of: other)
     }
 
-    func hasBytes(_ bytes: Span<UInt8>) -> Bool {
-        guard utf8.count == bytes.count else { return false }
+    @inline(never)
+    private func hasEachByte(of other: String) -> Bool {
         let mine = utf8.span
-        for index in 0..<bytes.count where mine[index] != bytes[index] { return false }
+        let theirs = other.utf8.span
+        for index in mine.indices where mine[index] != theirs[index] { return false }
         return true
     }
 }

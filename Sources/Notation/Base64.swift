@@ -24,18 +24,20 @@ enum Base64Coding {
     typealias LastDigits = (UInt8, UInt8)
 
     static func encode(_ bytes: Span<UInt8>, last: LastDigits, into output: inout [UInt8]) {
-        var pending: UInt32 = 0
-        var bits = 0
-        for index in 0..<bytes.count {
-            pending = pending << 8 | UInt32(bytes[index])
-            bits += 8
-            while bits >= 6 {
-                bits -= 6
-                output.append(digit(for: UInt8(truncatingIfNeeded: pending >> bits) & 63, last))
+        output.append(addingCapacity: (bytes.count * 4 + 2) / 3) { (output: inout OutputSpan<UInt8>) in
+            var pending: UInt32 = 0
+            var bits = 0
+            for index in 0..<bytes.count {
+                pending = pending << 8 | UInt32(bytes[index])
+                bits += 8
+                while bits >= 6 {
+                    bits -= 6
+                    output.append(digit(for: UInt8(truncatingIfNeeded: pending >> bits) & 63, last))
+                }
             }
-        }
-        if bits > 0 {
-            output.append(digit(for: UInt8(truncatingIfNeeded: pending << (6 - bits)) & 63, last))
+            if bits > 0 {
+                output.append(digit(for: UInt8(truncatingIfNeeded: pending << (6 - bits)) & 63, last))
+            }
         }
     }
 
@@ -61,7 +63,8 @@ enum Base64Coding {
             return word
         }
         var spareBits: UInt32 = 0
-        let bytes = [UInt8](capacity: digits.count * 3 / 4) { (output: inout OutputSpan<UInt8>) in
+        var bytes: [UInt8] = []
+        bytes.append(addingCapacity: digits.count * 3 / 4) { (output: inout OutputSpan<UInt8>) in
             for index in stride(from: 0, to: wholeCount, by: 4) {
                 let word = word(4, at: index)
                 output.append(UInt8(truncatingIfNeeded: word >> 16))

@@ -12,7 +12,23 @@ package enum Hex {
 
     /// Sixteen digits, so that text order is number order.
     package static func digits(_ value: UInt64) -> String {
-        encode((0..<UInt64(8)).map { UInt8(truncatingIfNeeded: value >> (56 - 8 * $0)) })
+        text(count: 16) { digit(of: value, at: $0) }
+    }
+
+    /// Thirty-two digits.
+    package static func digits(high: UInt64, low: UInt64) -> String {
+        text(count: 32) { digit(of: $0 < 16 ? high : low, at: $0 % 16) }
+    }
+
+    private static func text(count: Int, digitAt: (Int) -> UInt8) -> String {
+        unsafe String(unsafeUninitializedCapacity: count) { buffer in
+            for place in 0..<count { unsafe buffer[place] = digitAt(place) }
+            return count
+        }
+    }
+
+    private static func digit(of value: UInt64, at place: Int) -> UInt8 {
+        digit(UInt8(truncatingIfNeeded: value >> (60 - 4 * place)) & 15)
     }
 
     /// Either case; nil for an odd length or any other character.

@@ -15,7 +15,7 @@ package struct ScopeSet: Sendable, Equatable {
 
     package init(_ names: [String]) {
         self.names = names
-        rank = names.compactMap(Self.ladder.firstIndex(of:)).max() ?? -1
+        rank = Self.ladder.lastIndex(where: names.contains) ?? -1
     }
 
     /// The `scope` claim's form.

@@ -84,9 +84,10 @@ package final class VerifiedToken: Sendable {
             issuer = claims.issuer
             subject = claims.subject ?? ""
             // Without an end, a name to revoke it by, and a subject it would escape the cluster's promises.
-            let missing = [("sub", subject.isEmpty), ("jti", tokenID.isEmpty), ("exp", claims.expiresAt == nil)].filter(
-                \.1
-            ).map(\.0)
+            var missing: [String] = []
+            if subject.isEmpty { missing.append("sub") }
+            if tokenID.isEmpty { missing.append("jti") }
+            if claims.expiresAt == nil { missing.append("exp") }
             if !missing.isEmpty { faults.append(.missing(missing)) }
             scopes = Self.scopes(of: claims, &faults)
             if !Self.canBeRevoked(tokenID) { faults.append(.idNotRevocable) }
@@ -97,10 +98,10 @@ package final class VerifiedToken: Sendable {
             }
             // A certificate that signed one of its parents is among their keys too, and among nothing else in tokens of early versions.
             var names: [String] = []
-            for name in [client, subject].compactMap(\.self) + lineage.clients + lineage.keyIDs
-            where Fingerprint.isValid(name) && !names.contains(name) {
-                names.append(name)
-            }
+            func note(_ name: String) { if Fingerprint.isValid(name), !names.contains(name) { names.append(name) } }
+            if let client { note(client) }
+            note(subject)
+            for name in lineage.clients + lineage.keyIDs { note(name) }
             certificates = names
         case .certificate(let record, let validity, let strangeID):
             method = .certificate
@@ -155,7 +156,7 @@ package final class VerifiedToken: Sendable {
         self.lineage = lineage
         self.foreign = foreign
         self.client = client
-        secretClients = (lineage.clients + [client].compactMap(\.self)).filter(OAuthClientID.isValid)
+        secretClients = (client.map { lineage.clients + [$0] } ?? lineage.clients).filter(OAuthClientID.isValid)
         self.authorityClient = authorityClient
         subjectRevocationName = RevocationTarget.name(ofSubject: subject)
         let issuerName = foreign?.issuer ?? lineage.issuer

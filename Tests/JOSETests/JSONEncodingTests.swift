@@ -22,4 +22,23 @@ struct JSONEncodingTests {
         object["b"] = nil
         #expect(JSON.object(object).encodedString == #"{"a":3,"c":"x"}"#)
     }
+
+    @Test("integers are written as Swift writes them", arguments: [0, 9, 10, -1, -10, 1_700_000_000, .max, .min] as [Int64])
+    func integers(value: Int64) {
+        #expect(JSON.integer(value).encodedString == String(value))
+    }
+
+    @Test("what is empty, and a name that needs an escape, have their marks")
+    func marks() {
+        let json: JSON = ["\n": [:], "": "", "\"": []]
+        #expect(json.encodedString == #"{"\n":{},"":"","\"":[]}"#)
+    }
+
+    @Test("names of the same characters and as many other bytes are other names", arguments: ["", "longer than fifteen bytes "])
+    func sameCharacters(start: String) {
+        let (one, other) = (start + "a\u{323}\u{307}", start + "a\u{307}\u{323}")
+        #expect(one == other && !one.hasSameBytes(as: other))
+        #expect(one.hasSameBytes(as: String(decoding: Array(one.utf8), as: UTF8.self)))
+        #expect(JSONObject([(one, 1)])[other] == nil)
+    }
 }

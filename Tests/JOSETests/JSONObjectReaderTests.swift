@@ -86,4 +86,13 @@ struct JSONObjectReaderTests {
         #expect(message.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F })
         #expect(!message.contains("hunter2"))
     }
+
+    @Test("among many members the one that nobody read is named", arguments: [0, 63, 64, 65, 129])
+    func manyMembers(unread: Int) throws {
+        var reader = try JSONObjectReader(.object(JSONObject((0..<130).map { ("m\($0)", 1) })))
+        for place in 0..<130 where place != unread { _ = try reader.integer("m\(place)") }
+        #expect(throws: JSONFieldError.self) { try reader.finish() }
+        _ = try reader.integer("m\(unread)")
+        try reader.finish()
+    }
 }

@@ -35,4 +35,9 @@ struct RFC3339Tests {
     func refused(text: String) {
         #expect(RFC3339.seconds(text) == nil)
     }
+
+    @Test("milliseconds have three digits", arguments: [(0, "000"), (7, "007"), (120, "120"), (999, "999")] as [(Int64, String)])
+    func milliseconds(beyond: Int64, digits: String) {
+        #expect(RFC3339.exactText(milliseconds: 1_800_000_000_000 + beyond) == "2027-01-15T08:00:00.\(digits)Z")
+    }
 }

@@ -71,7 +71,7 @@ extension TokenView {
 
     /// Claims with scopes only where they are the cluster's.
     func claims(_ payload: [UInt8]) throws(JWTClaimsError) -> JWTClaims {
-        try JWTClaims(parsing: payload) { issuer in issuer.flatMap(state.issuer(of:)) == nil }
+        try JWTClaims(parsing: payload) { issuer in state.issuers.isEmpty || issuer.flatMap(state.issuer(of:)) == nil }
     }
 }
 

@@ -59,7 +59,9 @@ package enum RevocationTarget: Sendable, Hashable {
     /// Subjects are any text. Encoded, because Swift compares strings by Unicode equivalence, and two subjects that look
     /// alike are two.
     package static func name(ofSubject subject: String) -> String {
-        var name = Array("subject:".utf8)
+        var name: [UInt8] = []
+        name.reserveCapacity(12 + subject.utf8.count * 4 / 3)
+        name += "subject:".utf8
         Base64URL.encode(subject.utf8.span, into: &name)
         return String(decoding: name, as: UTF8.self)
     }
