@@ -123,4 +123,22 @@ struct RequestWindowTests {
         #expect(log.state.rememberedRequestsCount == 1)
         #expect(try log.reloaded() == log.state)
     }
+
+    @Test("as the window moves on entry by entry, each forgets one answer, once, as a member that starts anew does")
+    func moving() throws {
+        var log = Log.founded()
+        let requests = (0..<50).map { _ in log.nextRequest() }
+        for request in requests { log.apply(revocation, request: request) }
+        log.index = window
+        log.apply(revocation)
+        for (place, request) in requests.enumerated() {
+            let proposal = TrustStore.Proposal(requestID: request, proposedAfter: .zero, actor: Fixtures.actor, change: revocation)
+            let (command, index) = (Command(proposal, stampedAtMilliseconds: 0), LogIndex(UInt64(2 + place)))
+            #expect(log.state.answer(to: request, kind: revocation.kind) != nil && log.state.outcome(of: command, at: index) != nil)
+            let removed = log.apply(revocation).changes.filter { $0.value == nil }
+            #expect(removed.map(\.key) == [RequestRowKey.text(index)])
+            #expect(log.state.answer(to: request, kind: revocation.kind) == nil && log.state.outcome(of: command, at: index) == nil)
+            #expect(try log.reloaded() == log.state)
+        }
+    }
 }

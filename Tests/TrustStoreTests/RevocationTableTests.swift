@@ -186,4 +186,27 @@ struct RevocationTableTests {
         }
         #expect(!table.contains("k") && table.contains("K"))
     }
+
+    @Test("each record is there once, around the number of recent ones that go to their parts", arguments: -1...3)
+    func recent(beyond: Int) {
+        var random = SeededRandom(seed: 9)
+        var records = (0..<RecentRevocations.countMax + beyond).map { record(id(&random), index: UInt64($0)) }
+        var table = RevocationTable()
+        for record in records { table.insert(record) }
+        let (earlier, earlierRecords) = (table, records)
+        // Stored anew, in the same form and in the other; and removed.
+        for (back, expiresAt) in [(1, 5), (2, -1)] as [(Int, Int64)] {
+            var changed = earlier
+            var last = records[records.count - back]
+            last.expiresAt = expiresAt
+            changed.insert(last)
+            #expect(changed[last.tokenID] == last && changed.count == records.count && changed.sorted().count == records.count)
+        }
+        let removed = records.removeLast()
+        table.remove(removed.tokenID)
+        #expect(!table.contains(removed.tokenID) && table.count == records.count && table.sorted() == records)
+        #expect(earlier.sorted() == earlierRecords && earlier.count == earlierRecords.count)
+        #expect(earlierRecords.allSatisfy { earlier.mayContain(RevocationKey($0.tokenID)) && earlier.contains($0.tokenID) })
+        #expect(earlierRecords.allSatisfy { earlier[$0.tokenID] == $0 })
+    }
 }

@@ -15,8 +15,9 @@ extension Node {
     ///
     /// A member that is out of service applies nothing: its state is to be replaced.
     func apply(_ entries: [Entry]) {
-        guard quarantine == nil else { return }
+        guard !entries.isEmpty, quarantine == nil else { return }
         var batch = AppliedBatch()
+        batch.commands.reserveCapacity(entries.count)
         var problem: CommandError?
         for entry in entries {
             do throws(CommandError) {
@@ -41,24 +42,30 @@ extension Node {
         var touchedCertificates = Set<String>()
         var distrusted = Set<String>()
         var finding: AppliedTrail.Finding?
+
+        mutating func note(_ change: StateChange) {
+            // Every command changes these, and nobody follows them.
+            guard change.collection != .meta, change.collection != .requests else { return }
+            touched.insert(change.collection)
+            if change.collection == .certificates { touchedCertificates.insert(change.key) }
+            if let fingerprint = change.distrustedCertificate { distrusted.insert(fingerprint) }
+        }
     }
 
     private func apply(_ entry: Entry, to batch: inout AppliedBatch) throws(CommandError) {
         var changes: [StateChange] = []
         if entry.kind == .command {
             let command = try Command(decoding: entry.payload)
-            if let level = (command.change as? RaiseFeatureLevel)?.level, level > TrustState.featureLevel {
+            if let level = command.proposal.change(RaiseFeatureLevel.self)?.level, level > TrustState.featureLevel {
                 throw .featureLevel(level)
             }
             let transition = state.apply(command, at: entry.index)
-            if command.change is SetTime, case .done = transition.outcome {
+            if command.proposal.change(SetTime.self) != nil, case .done = transition.outcome {
                 stamps.appliedSetting()
                 logger.notice("the log's time is set right; all tokens of before have ended")
             }
             changes = transition.changes
-            batch.touched.formUnion(changes.map(\.collection))
-            for change in changes where change.collection == .certificates { batch.touchedCertificates.insert(change.key) }
-            batch.distrusted.formUnion(changes.compactMap(\.distrustedCertificate))
+            for change in changes { batch.note(change) }
             batch.commands.append(AppliedCommand(index: entry.index, command: command, outcome: transition.outcome))
         }
         advance(past: entry, changes)

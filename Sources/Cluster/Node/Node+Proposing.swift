@@ -14,10 +14,11 @@ extension Node {
         _ body: any Change, by actor: TrustStore.Actor, requestID: RequestID, timeout: Duration
     ) async throws(ProposeError) -> Committed {
         try checkRunning()
-        if let outcome = state.answer(to: requestID, kind: body.kind) {
+        let kind = body.kind
+        if let outcome = state.answer(to: requestID, kind: kind) {
             return try Self.answer(outcome).get()
         }
-        if let underWay = pending[requestID], underWay.kind != body.kind {
+        if let underWay = pending[requestID], underWay.kind != kind {
             throw .refused(
                 CommandRefusal(.requestReused, "this request id is in use for \(underWay.kind.name); use a new one"))
         }
@@ -31,7 +32,7 @@ extension Node {
         ).encode()
         guard encoded.count <= TrustStore.Proposal.encodedBytesMax else { throw .tooLarge }
         let answer = await withCheckedContinuation(isolation: self) { continuation in
-            wait(for: requestID, kind: body.kind, encoded: encoded, deadline: deadline) { continuation.resume(returning: $0) }
+            wait(for: requestID, kind: kind, encoded: encoded, deadline: deadline) { continuation.resume(returning: $0) }
         }
         return try answer.get()
     }
@@ -96,7 +97,7 @@ extension Node {
         guard core.role == .leader else { return reject(proposal.requestID, origin, .notLeader) }
         // Offered again by a member that waits for a slow disk, or is behind. It is answered by the entry that there is: a second
         // one each second would add to what the disk is slow with.
-        guard !offers.underWay.contains(proposal.requestID), state.answer(to: proposal.requestID, kind: proposal.change.kind) == nil
+        guard !offers.underWay.contains(proposal.requestID), state.answer(to: proposal.requestID, kind: proposal.kind) == nil
         else { return }
         // A member that is ahead may believe in a level that this leader has not applied yet, or never will.
         guard proposal.change.isKnown(at: state.featureLevel) else {
@@ -106,7 +107,7 @@ extension Node {
         guard let stamp = stamp(), let dated = dated(proposal) else {
             return reject(proposal.requestID, origin, .notLeader)
         }
-        if let new = proposal.change as? SetTime { stamps.proposed(new, in: core.term) }
+        if let new = proposal.change(SetTime.self) { stamps.proposed(new, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
         guard offer.isFirst else { return }
@@ -122,7 +123,7 @@ extension Node {
 
     /// The times of all members are looked through only for a change that goes by them.
     private func dated(_ proposal: TrustStore.Proposal) -> TrustStore.Proposal? {
-        guard proposal.change is Revoke else { return proposal }
+        guard proposal.change(Revoke.self) != nil else { return proposal }
         return timekeeper.clock.latestIssueSeconds(at: .now()).map(proposal.revoking)
     }
 

@@ -18,6 +18,7 @@ package struct Command: Sendable, Equatable {
     package var proposedAfter: LogIndex { proposal.proposedAfter }
     package var actor: Actor { proposal.actor }
     package var change: any Change { proposal.change }
+    package var kind: ChangeKind { proposal.kind }
 
     /// A clock outside 1970 to 9999 is brought to the nearer end: the entry must stay readable.
     package init(_ proposal: Proposal, stampedAtMilliseconds: Int64) {

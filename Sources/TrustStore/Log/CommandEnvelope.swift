@@ -5,12 +5,12 @@ enum CommandEnvelope {
     static func encode(_ proposal: Proposal, stampedAtMilliseconds stamp: Int64? = nil) -> [UInt8] {
         var writer = RecordWriter()
         writer.put("v", Command.version)
-        writer.put("kind", proposal.change.kind.name)
+        writer.put("kind", proposal.kind.name)
         writer.put("stamped_at_milliseconds", stamp)
         writer.put("request_id", proposal.requestID)
         writer.put("proposed_after", proposal.proposedAfter)
         writer.put("actor", proposal.actor)
-        writer.put("body", proposal.change.applied)
+        writer.put("body", proposal.applied)
         return JSON.object(JSONObject(uniqueMembers: writer.members)).encoded()
     }
 
@@ -42,7 +42,7 @@ enum CommandEnvelope {
                 requestID: try .read("request_id", max: nil, from: &reader),
                 proposedAfter: try .read("proposed_after", max: nil, from: &reader),
                 actor: try .read("actor", max: nil, from: &reader),
-                change: try change.init(json: try reader.value("body"), context: "body"))
+                applied: try change.init(json: try reader.value("body"), context: "body"))
             try reader.finish()
             return (proposal, stamp)
         } catch {

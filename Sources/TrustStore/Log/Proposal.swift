@@ -10,18 +10,29 @@ package struct Proposal: Sendable, Equatable {
     /// proposal may wander: far beyond it the answer might be forgotten, and the command run twice.
     package let proposedAfter: LogIndex
     package let actor: Actor
-    package let change: any Change
+    /// Kept as this, since to find out that a change is one takes long.
+    let applied: any AppliedChange
+
+    package var change: any Change { applied }
+    package var kind: ChangeKind { type(of: applied).kind }
+
+    /// Nil for a change of another kind, sooner than `as?` says so.
+    package func change<Kind: Change>(_ kind: Kind.Type) -> Kind? { type(of: applied) == kind ? applied as? Kind : nil }
 
     package init(requestID: RequestID, proposedAfter: LogIndex, actor: Actor, change: any Change) {
+        self.init(requestID: requestID, proposedAfter: proposedAfter, actor: actor, applied: change.applied)
+    }
+
+    init(requestID: RequestID, proposedAfter: LogIndex, actor: Actor, applied: any AppliedChange) {
         self.requestID = requestID
         self.proposedAfter = proposedAfter
         self.actor = actor
-        self.change = change
+        self.applied = applied
     }
 
     package static func == (one: Proposal, other: Proposal) -> Bool {
         one.requestID == other.requestID && one.proposedAfter == other.proposedAfter && one.actor == other.actor
-            && one.change.applied.isEqual(other.change)
+            && one.applied.isEqual(other.change)
     }
 
     /// A proposal longer than this is turned down by every decoder. 256 KiB holds the largest
@@ -39,7 +50,7 @@ package struct Proposal: Sendable, Equatable {
     ///
     /// - Parameter latest: Unix seconds; nobody can have dated anything later.
     package func revoking(upTo latest: Int64) -> Proposal {
-        guard let revocation = change as? Revoke, let dated = revocation.dated(latest) else { return self }
+        guard let revocation = change(Revoke.self), let dated = revocation.dated(latest) else { return self }
         return Proposal(requestID: requestID, proposedAfter: proposedAfter, actor: actor, change: dated)
     }
 }

@@ -28,6 +28,6 @@ package struct RequestID: Hashable, Sendable {
 
 extension RequestID: CustomStringConvertible {
     package var description: String {
-        Hex.digits(high) + Hex.digits(low)
+        Hex.digits(high: high, low: low)
     }
 }

@@ -3,14 +3,17 @@ import Notation
 package import Raft
 
 /// The answers given within the last `StateLimits.requestWindowEntries` entries.
-struct RequestWindow: Sendable, Equatable {
-    /// Answers of neighbouring entries lie together: each state that a reader keeps costs a copy of the oldest and of
-    /// the newest page, however many entries came since the one before.
+struct RequestWindow: Sendable {
+    /// Answers of neighbouring entries lie together, and a page enters and leaves the tree whole: mostly, a state that a reader
+    /// keeps costs a copy of the newest page and no more.
     private static let entriesPerPage: UInt64 = 16
 
     private var indexes: TreeDictionary<RequestID, LogIndex> = .init()
-    /// Each in the order of the log, and none empty.
+    /// All but the newest. Each in the order of the log, and none empty.
     private var pages: TreeDictionary<UInt64, [RequestRecord]> = .init()
+    private var newest: (number: UInt64, page: [RequestRecord]) = (0, [])
+    /// Answers up to here may still lie in the oldest page, and do not count.
+    private var forgottenThrough = LogIndex.zero
 
     private var isForReaders = false
 
@@ -29,7 +32,11 @@ struct RequestWindow: Sendable, Equatable {
         let newest = index.rawValue / Self.entriesPerPage
         let first = max(command.proposedAfter.rawValue, oldest) / Self.entriesPerPage
         for number in (min(first, newest)...newest).reversed() {
-            if let record = pages[number]?.first(where: { $0.requestID == command.requestID }) { return record }
+            if let record = page(number)?.first(where: {
+                $0.requestID == command.requestID && $0.index > forgottenThrough
+            }) {
+                return record
+            }
         }
         return nil
     }
@@ -37,15 +44,24 @@ struct RequestWindow: Sendable, Equatable {
     subscript(requestID: RequestID) -> RequestRecord? {
         precondition(!isForReaders, "a state for readers would take a repeated request for a new one")
         guard let index = indexes[requestID] else { return nil }
-        return pages[index.rawValue / Self.entriesPerPage]?.first { $0.index == index }
+        return page(index.rawValue / Self.entriesPerPage)?.first { $0.index == index }
     }
+
+    private func page(_ number: UInt64) -> [RequestRecord]? { number == newest.number ? newest.page : pages[number] }
 
     /// In any order: rows are loaded so.
     mutating func insert(_ record: RequestRecord) {
         indexes[record.requestID] = record.index
-        pages.updateValue(forKey: record.index.rawValue / Self.entriesPerPage, default: []) { page in
-            page.insert(record, at: page.firstIndex { $0.index > record.index } ?? page.count)
+        let number = record.index.rawValue / Self.entriesPerPage
+        func insert(into page: inout [RequestRecord]) {
+            page.insert(record, at: page.indices.last { page[$0].index < record.index }.map { $0 + 1 } ?? 0)
         }
+        guard number >= newest.number else { return pages.updateValue(forKey: number, default: [], with: insert) }
+        if number > newest.number {
+            if !newest.page.isEmpty { pages[newest.number] = newest.page }
+            newest = (number, [])
+        }
+        insert(into: &newest.page)
     }
 
     /// Forgets what has left the window now that `index` is being applied, the newest applied entry
@@ -60,17 +76,37 @@ struct RequestWindow: Sendable, Equatable {
         let last = min(index.rawValue - width, previous.rawValue)
         guard first <= last else { return [] }
         let span = first / Self.entriesPerPage...last / Self.entriesPerPage
-        let numbers = span.count < pages.count ? Array(span) : pages.keys.filter { $0 <= span.upperBound }.sorted()
         var leaving: [LogIndex] = []
-        for number in numbers {
-            guard var page = pages.removeValue(forKey: number) else { continue }
-            while let oldest = page.first, oldest.index.rawValue <= last {
-                indexes.removeValue(forKey: page.removeFirst().requestID)
-                leaving.append(oldest.index)
+        if span.count <= pages.count {
+            for number in span { forget(inPage: number, through: LogIndex(last), &leaving) }
+        } else {
+            for number in pages.keys.sorted() + [newest.number] where number <= span.upperBound {
+                forget(inPage: number, through: LogIndex(last), &leaving)
             }
-            if !page.isEmpty { pages[number] = page }
         }
+        forgottenThrough = LogIndex(last)
         return leaving
+    }
+
+    private mutating func forget(inPage number: UInt64, through last: LogIndex, _ leaving: inout [LogIndex]) {
+        guard let page = page(number) else { return }
+        for place in page.indices where page[place].index > forgottenThrough && page[place].index <= last {
+            indexes.removeValue(forKey: page[place].requestID)
+            leaving.append(page[place].index)
+        }
+        guard let end = page.last?.index, end <= last else { return }
+        if number == newest.number { newest.page = [] } else { pages[number] = nil }
+    }
+}
+
+extension RequestWindow: Equatable {
+    /// By the answers that count: a state that was loaded has no others.
+    static func == (one: RequestWindow, other: RequestWindow) -> Bool {
+        one.isForReaders == other.isForReaders && one.indexes == other.indexes && one.records == other.records
+    }
+
+    private var records: [RequestRecord] {
+        (pages.sorted { $0.key < $1.key }.flatMap(\.value) + newest.page).filter { $0.index > forgottenThrough }
     }
 }
 

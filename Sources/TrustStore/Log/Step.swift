@@ -12,11 +12,15 @@ struct Step {
     let command: Command
     let index: LogIndex
 
-    init(state: TrustState, command: Command, index: LogIndex) {
+    init(state: consuming TrustState, command: Command, index: LogIndex) {
         self.state = state
         self.command = command
         self.index = index
+        changes.reserveCapacity(Self.changesCountUsual)
     }
+
+    /// One row, and those that every command changes.
+    private static let changesCountUsual = 4
 
     /// The command's time in whole seconds: never before that of an earlier entry.
     var now: Int64 { state.appliedAtMilliseconds / 1_000 }
@@ -84,16 +88,15 @@ struct Step {
     }
 
     mutating func remember(_ outcome: CommandOutcome) {
-        put(RequestRecord(requestID: command.requestID, index: index, kind: command.change.kind.name, outcome: outcome))
+        put(RequestRecord(requestID: command.requestID, index: index, kind: command.kind.name, outcome: outcome))
     }
 
-    func finished(with outcome: CommandOutcome, isRepeat: Bool) -> Transition {
-        Transition(state: state, changes: changes, outcome: outcome, isRepeat: isRepeat)
-    }
+    /// Gives the state back without a copy, which would count one more reference for each of its tables.
+    mutating func finish(into state: inout TrustState) { swap(&state, &self.state) }
 
     /// Carries the command out, or says why not. A refusal half-way leaves nothing of the first half.
     mutating func attempt() -> CommandOutcome {
-        let change = command.change.applied
+        let change = command.proposal.applied
         let before = (state: type(of: change).refusesFirst ? nil : state, count: changes.count)
         do throws(CommandRefusal) {
             return .done(try perform(change))
@@ -109,7 +112,7 @@ struct Step {
         try checkAge()
         try command.actor.checkFields()
         try change.checkFields()
-        if !(change is FoundCluster) { _ = try cluster() }
+        if state.cluster == nil, !(change is FoundCluster) { _ = try cluster() }
         return try change.apply(to: &self)
     }
 

@@ -7,21 +7,24 @@ extension TrustState {
     /// The caller applies entries in order, each once.
     package func applying(_ command: Command, at index: LogIndex) -> Transition {
         var state = self
-        return state.apply(command, at: index)
+        let effects = state.apply(command, at: index)
+        return Transition(state: state, changes: effects.changes, outcome: effects.outcome, isRepeat: effects.isRepeat)
     }
 
     /// The same in place. The answers of many entries then go into one copy of the table of answers, and not each into its own.
-    package mutating func apply(_ command: Command, at index: LogIndex) -> Transition {
+    package mutating func apply(
+        _ command: Command, at index: LogIndex
+    ) -> (changes: [StateChange], outcome: CommandOutcome, isRepeat: Bool) {
         precondition(index > lastCommandIndex, "entry \(index) applied after \(lastCommandIndex)")
         var step = Step(state: exchange(&self, with: TrustState()), command: command, index: index)
-        defer { self = step.state }
+        defer { step.finish(into: &self) }
         step.advance()
         if let earlier = step.state.requests[command.requestID] {
-            return step.finished(with: Self.answer(to: command.change.kind, from: earlier), isRepeat: true)
+            return (step.changes, Self.answer(to: command.kind, from: earlier), true)
         }
         let outcome = step.attempt()
         step.remember(outcome)
-        return step.finished(with: outcome, isRepeat: false)
+        return (step.changes, outcome, false)
     }
 
     /// What a request with this id has been answered, if it still is remembered; a refusal when the id

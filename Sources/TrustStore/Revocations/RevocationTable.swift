@@ -9,7 +9,7 @@ import Raft
 ///
 /// Nearly every id that is looked up is not revoked, and each verification asks: `RevocationFilter` says so with one look. The
 /// ids lie in many parts, each with a filter of its own, so that none takes long to make anew when it is full, and a change copies
-/// little.
+/// little. The newest wait in `RecentRevocations`, and go to their parts together.
 package struct RevocationTable: Sendable {
     /// A power of two. Few enough to stay in the processor's own memory, and many enough that one of them, which has 160,000 of the
     /// ten million that are stored at most (`StateLimits`), is made anew in some milliseconds.
@@ -17,6 +17,8 @@ package struct RevocationTable: Sendable {
 
     /// Made with the first record, since most states have none.
     private var parts: [RevocationPart] = []
+    /// Of ids that no part has.
+    private var recent = RecentRevocations()
     private var causes = RevocationCauses()
     package private(set) var count = 0
     private var wholeCount = 0
@@ -28,6 +30,8 @@ package struct RevocationTable: Sendable {
     package subscript(tokenID: String) -> RevocationRecord? {
         guard !isEmpty else { return nil }
         let key = RevocationKey(tokenID)
+        guard mayContain(key) else { return nil }
+        if let id = key.compact, let entry = recent[key] { return record(id, entry) }
         let part = parts[Self.place(key.hash)]
         if let id = key.compact, let entry = part.compact[id] { return record(id, entry) }
         return part.whole[tokenID]
@@ -35,19 +39,21 @@ package struct RevocationTable: Sendable {
 
     package func contains(_ tokenID: String) -> Bool { !isEmpty && contains(RevocationKey(tokenID)) }
 
-    package func contains(_ key: RevocationKey) -> Bool { mayContain(key) && parts[Self.place(key.hash)].contains(key) }
+    package func contains(_ key: RevocationKey) -> Bool {
+        mayContain(key) && (recent[key] != nil || parts[Self.place(key.hash)].contains(key))
+    }
 
     /// False when it is certain that this token is not revoked; true says nothing.
     package func mayContain(_ key: RevocationKey) -> Bool {
         // An id of another form is only among the records kept whole, and mostly there are none.
         guard !isEmpty, key.compact != nil || wholeCount > 0 else { return false }
         // Through a span, since a part that is copied out for this has its references counted, each somewhere else in memory.
-        return parts.span[Self.place(key.hash)].mayContain(key)
+        return parts.span[Self.place(key.hash)].mayContain(key) || recent.mayContain(key)
     }
 
     /// All of them, oldest first. Takes time and memory in proportion: not for the verification path.
     package func sorted() -> [RevocationRecord] {
-        parts.flatMap { part in part.compact.map { record($0.key, $0.value) } + Array(part.whole.values) }
+        settledParts.flatMap { part in part.compact.map { record($0.key, $0.value) } + Array(part.whole.values) }
             .sorted { ($0.index, $0.ordinal) < ($1.index, $1.ordinal) }
     }
 
@@ -64,7 +70,7 @@ package struct RevocationTable: Sendable {
             found.append((new, compact, record))
             if found.count >= 2 * max { trim() }
         }
-        for part in parts {
+        for part in settledParts {
             for (id, entry) in part.compact { note(RevocationPlace(index: LogIndex(entry.index), ordinal: entry.ordinal), (id, entry), nil) }
             for record in part.whole.values { note(record.place, nil, record) }
         }
@@ -93,7 +99,7 @@ package struct RevocationTable: Sendable {
             trim()
             edge = found.last?.place
         }
-        for part in parts {
+        for part in settledParts {
             for (id, entry) in part.compact { note(RevocationPlace(index: LogIndex(entry.index), ordinal: entry.ordinal)) { record(id, entry) } }
             for record in part.whole.values { note(record.place) { record } }
         }
@@ -104,7 +110,7 @@ package struct RevocationTable: Sendable {
     /// Up to `max` ids of tokens that ended before `time`, in the order of their revocation. Takes time in proportion to all.
     package func ended(before time: Int64, max: Int) -> [String] {
         func hasEnded(_ end: Int64?) -> Bool { end.map { $0 < time } ?? false }
-        let found = parts.flatMap { part in
+        let found = settledParts.flatMap { part in
             part.compact.filter { hasEnded($0.value.expiresAt) }.map { (index: $0.value.index, ordinal: $0.value.ordinal, id: $0.key.text) }
                 + part.whole.values.filter { hasEnded($0.expiresAt) }.map { (index: $0.index.rawValue, ordinal: $0.ordinal, id: $0.tokenID) }
         }
@@ -113,15 +119,33 @@ package struct RevocationTable: Sendable {
 
     mutating func insert(_ record: RevocationRecord) {
         let key = RevocationKey(record.tokenID)
-        if let id = key.compact, let entry = compact(record) {
-            change(Self.place(key.hash)) { $0.insert(id, entry, hash: key.hash) }
-        } else {
-            change(Self.place(key.hash)) { $0.insert(record, key) }
+        if recent.isFull || recent[key] != nil { settle() }
+        guard let id = key.compact, let entry = compact(record) else { return change(Self.place(key.hash)) { $0.insert(record, key) } }
+        guard !isEmpty, !contains(key) else { return change(Self.place(key.hash)) { $0.insert(id, entry, hash: key.hash) } }
+        recent.append(id, entry, hash: key.hash)
+        count += 1
+    }
+
+    /// Brings the recent ones to their parts.
+    private mutating func settle() {
+        let elements = exchange(&recent, with: RecentRevocations()).elements
+        count -= elements.count
+        for (id, entry) in elements {
+            let hash = RevocationKey.hash(id)
+            change(Self.place(hash)) { $0.insert(id, entry, hash: hash) }
         }
+    }
+
+    /// With all records in them.
+    private var settledParts: [RevocationPart] {
+        var table = self
+        table.settle()
+        return table.parts
     }
 
     /// See `RevocationPart.fill`.
     mutating func fill(_ place: Int, with elements: [CompactRevocations.Element]) {
+        precondition(recent.elements.isEmpty, "parts are filled before anything compact is inserted")
         change(place) { $0.fill(with: elements) }
     }
 
@@ -141,6 +165,7 @@ package struct RevocationTable: Sendable {
     mutating func remove(_ tokenID: String) {
         guard !isEmpty else { return }
         let key = RevocationKey(tokenID)
+        if recent[key] != nil { settle() }
         change(Self.place(key.hash)) { $0.remove(key) }
     }
 
@@ -159,7 +184,7 @@ extension RevocationTable: Equatable {
     /// By what they say: causes may be numbered in another order in a state that was loaded.
     package static func == (first: RevocationTable, second: RevocationTable) -> Bool {
         guard first.count == second.count else { return false }
-        return zip(first.parts, second.parts).allSatisfy { one, other in
+        return zip(first.settledParts, second.settledParts).allSatisfy { one, other in
             guard one.compact.count == other.compact.count, one.whole == other.whole else { return false }
             return one.compact.allSatisfy { id, entry in
                 other.compact[id].map { second.record(id, $0) == first.record(id, entry) } ?? false
