@@ -23,6 +23,23 @@ struct DatabaseTests {
         #expect(try db.firstRow("SELECT ?, ?, ?, ?, ?, ?, ?", values)?.values == values)
     }
 
+    @Test("a repeated statement stores each row, empty bytes as such, and nothing after its transaction has ended")
+    func repeated() throws {
+        try db.executeScript("CREATE TABLE rows (key UNIQUE ON CONFLICT ROLLBACK, value, checksum)")
+        let insertion = try db.repeated("INSERT INTO rows VALUES (?, ?, ?)")
+        let (empty, one, two): ([UInt8], [UInt8], [UInt8]) = ([], [0x31], [0x32])
+        try insertion.execute(key: empty.span, value: empty.span, checksum: empty.span)
+        try insertion.execute(key: one.span, value: two.span, checksum: one.span)
+        #expect(throws: SQLiteError.self) {
+            try db.transaction(writes: true) {
+                try? insertion.execute([.text(one), .null, .null])
+                try insertion.execute([.text(two), .null, .null])
+            }
+        }
+        let rows = try db.rows("SELECT * FROM rows ORDER BY key").map(\.values)
+        #expect(rows == [[.text([]), .text([]), .blob([])], [.text(one), .text(two), .blob(one)]])
+    }
+
     @Test("a column is nil when it is asked for as what it is not")
     func mistypedColumns() throws {
         let row = try #require(try db.firstRow("SELECT '1', -1, x'31'"))

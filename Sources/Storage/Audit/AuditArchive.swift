@@ -80,12 +80,8 @@ package final class AuditArchive {
             return try setAside(from: log, after: end.position.index, through: limit)
         }
         let answers = try outcomes(first.entry.index...last.entry.index)
-        try write { db in
-            for record in copied {
-                try AuditRows.insert(
-                    db, AuditRecord(entry: record.entry, chain: record.chain, outcome: answers[record.entry.index]))
-            }
-        }
+        let records = copied.map { AuditRecord(entry: $0.entry, chain: $0.chain, outcome: answers[$0.entry.index]) }
+        try write { try AuditRows.insert($0, records) }
         tail = LogTail(position: last.entry.position, chain: last.chain)
         archivedThrough = last.entry.index
         return archivedThrough < limit

@@ -45,10 +45,13 @@ enum AuditRows {
         return AuditRecord(entry: entry, chain: chain, outcome: outcome)
     }
 
-    static func insert(_ db: Database, _ record: AuditRecord) throws {
-        let outcome = record.outcome?.encodedJSON.encodedString
-        let own: [SQLValue] = [.string(outcome), .blob(checksum(outcome: outcome, chain: record.chain))]
-        try db.execute(insertion, LogSchema.values(record.entry, chain: record.chain) + own)
+    static func insert(_ db: Database, _ records: [AuditRecord]) throws {
+        let statement = try db.repeated(insertion)
+        for record in records {
+            let outcome = record.outcome?.encodedJSON.encodedString
+            let own: [SQLValue] = [.string(outcome), .blob(checksum(outcome: outcome, chain: record.chain))]
+            try statement.execute(LogSchema.values(record.entry, chain: record.chain) + own)
+        }
     }
 
     private static let insertion = "INSERT INTO entries (\(archiveColumns)) VALUES (?, ?, ?, ?, ?, ?, ?)"

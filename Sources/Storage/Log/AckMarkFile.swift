@@ -66,10 +66,14 @@ final class AckMarkFile {
             content.mark.term.rawValue, content.hardState.term.rawValue, vote == nil ? 0 : 1, vote?.high ?? 0, vote?.low ?? 0,
         ]
         var bytes: [UInt8] = []
+        bytes.reserveCapacity(encodedBytes)
         for field in fields {
             for shift in stride(from: UInt64(56), through: 0, by: -8) { bytes.append(UInt8(truncatingIfNeeded: field >> shift)) }
         }
-        return bytes + SHA256.hash(bytes)
+        var hash = SHA256Stream()
+        hash.update(bytes)
+        bytes += hash.finalize()
+        return bytes
     }
 
     private static func decode(_ slot: ArraySlice<UInt8>) -> (sequence: UInt64, content: Content)? {

@@ -22,11 +22,8 @@ enum LogSchema {
 
     static let columns = "idx, term, kind, payload, chain"
 
-    static func insert(_ db: Database, _ entry: Entry, chain: [UInt8]) throws {
-        try db.execute(insertion, values(entry, chain: chain))
-    }
-
-    private static let insertion = "INSERT INTO entries (\(columns)) VALUES (?, ?, ?, ?, ?)"
+    /// Takes `values`.
+    static let insertion = "INSERT INTO entries (\(columns)) VALUES (?, ?, ?, ?, ?)"
 
     /// For `columns`.
     static func values(_ entry: Entry, chain: [UInt8]) -> [SQLValue] {

@@ -59,7 +59,8 @@ package final class LogStore {
             try LogSchema.create(db, identity)
             var tail = LogTail(position: start.position, chain: start.chain)
             try LogSchema.put(db, StoredBase(tail: tail, configuration: start.configuration))
-            for entry in entries { try append(db, entry, to: &tail) }
+            let insertion = try db.repeated(LogSchema.insertion)
+            for entry in entries { try append(insertion, entry, to: &tail) }
             try LogSchema.put(db, hardState)
         }.close()
         return try open(path: path, identity: identity)
@@ -201,6 +202,7 @@ package final class LogStore {
         var newBase = base
         let cuts = Self.laterCuts(operations)
         try file.write { db in
+            let insertion = try db.repeated(LogSchema.insertion)
             for (operation, cut) in zip(operations, cuts) {
                 if let snapshot = operation.install {
                     guard let point = installing, point.position == snapshot.position else {
@@ -216,7 +218,7 @@ package final class LogStore {
                     newTail = try LogSchema.tail(db, at: first.previous, file: path)
                 }
                 for entry in operation.entries where entry.index < cut {
-                    try Self.append(db, entry, to: &newTail)
+                    try Self.append(insertion, entry, to: &newTail)
                     bytes += entry.payload.count + Self.rowBytes
                 }
                 if let state = operation.hardState {
@@ -333,12 +335,12 @@ package final class LogStore {
     /// Each transaction writes the last page again, however little it adds to it.
     private static let pageBytes = 4_096
 
-    private static func append(_ db: Database, _ entry: Entry, to tail: inout LogTail) throws {
+    private static func append(_ insertion: Cursor, _ entry: Entry, to tail: inout LogTail) throws {
         guard entry.index == tail.position.index.next, entry.term >= tail.position.term else {
             throw StorageError.outOfOrder(expected: tail.position.index.next, found: entry.index)
         }
         let chain = LogChain.link(entry, after: tail.chain)
-        try LogSchema.insert(db, entry, chain: chain)
+        try insertion.execute(LogSchema.values(entry, chain: chain))
         tail = LogTail(position: entry.position, chain: chain)
     }
 

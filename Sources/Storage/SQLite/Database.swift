@@ -59,11 +59,18 @@ struct SQLiteError: Error {
 
     /// The rows of one statement, read one at a time. The statement is the cursor's alone for as long as that lives.
     func cursor(_ sql: String, _ values: [SQLValue] = []) throws -> Cursor {
-        try checkTransaction()
-        let statement = try keptStatements.removeValue(forKey: sql) ?? compile(sql)
+        let statement = try takeStatement(sql)
         let cursor = Cursor(of: statement, in: self)
         try check(statement.bind(values))
         return cursor
+    }
+
+    /// To be executed for many rows: it is looked up once.
+    func repeated(_ sql: String) throws -> Cursor { Cursor(of: try takeStatement(sql), in: self) }
+
+    private func takeStatement(_ sql: String) throws -> Statement {
+        try checkTransaction()
+        return try keptStatements.removeValue(forKey: sql) ?? compile(sql)
     }
 
     /// Without regard to case, as statements name tables: one flipped bit in a name must not hide its rows.
@@ -90,7 +97,7 @@ struct SQLiteError: Error {
     }
 
     /// Some errors end the transaction, a full disk among them. Whoever went on then would write outside of it.
-    private func checkTransaction() throws {
+    func checkTransaction() throws {
         guard isInTransaction, unsafe sqlite3_get_autocommit(handle) != 0 else { return }
         throw SQLiteError(code: SQLITE_ABORT, message: "an earlier error has ended the transaction")
     }

@@ -27,6 +27,17 @@ import CSQLite
         return SQLITE_OK
     }
 
+    /// Of bytes that lie anywhere. Those of an empty span lie nowhere, which SQLite would take for NULL.
+    func bind(_ bytes: Span<UInt8>, asText: Bool, to parameter: CInt) -> CInt {
+        guard !bytes.isEmpty else { return bind(asText ? .text([]) : .blob([]), to: parameter) }
+        return unsafe bytes.withUnsafeBytes { bytes in
+            let (start, count, copied) = unsafe (bytes.baseAddress, CInt(bytes.count), credence_sqlite_transient())
+            guard asText else { return unsafe sqlite3_bind_blob(handle, parameter, start, count, copied) }
+            return unsafe sqlite3_bind_text(
+                handle, parameter, start?.assumingMemoryBound(to: CChar.self), count, copied)
+        }
+    }
+
     private func bind(_ value: SQLValue, to parameter: CInt) -> CInt {
         let copied = unsafe credence_sqlite_transient()
         return switch value {
@@ -62,6 +73,33 @@ final class Cursor {
         return !hasEnded
     }
 
+    /// Runs the statement anew, to its end.
+    func execute(_ values: [SQLValue]) throws {
+        try execute { try database.check(statement.bind(values)) }
+    }
+
+    /// The same of a statement whose one parameter is the key of a collection's row.
+    func execute(key: Span<UInt8>) throws {
+        try execute { try database.check(statement.bind(key, asText: true, to: 1)) }
+    }
+
+    /// The same with a whole row of a collection.
+    func execute(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws {
+        try execute {
+            try database.check(statement.bind(key, asText: true, to: 1))
+            try database.check(statement.bind(value, asText: true, to: 2))
+            try database.check(statement.bind(checksum, asText: false, to: 3))
+        }
+    }
+
+    private func execute(binding bind: () throws -> Void) throws {
+        try database.checkTransaction()
+        statement.reset()
+        try bind()
+        hasEnded = false
+        while try advance() {}
+    }
+
     func next() throws -> Row? {
         guard try advance() else { return nil }
         return Row(values: (0..<(unsafe sqlite3_column_count(statement.handle))).map(value))
@@ -73,11 +111,18 @@ final class Cursor {
     func withKeyValueChecksum<Result>(
         _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>, _ checksum: Span<UInt8>) throws -> Result
     ) rethrows -> Result? {
-        guard type(0) == SQLITE_TEXT, type(1) == SQLITE_TEXT, type(2) == SQLITE_BLOB else { return nil }
-        let key = unsafe bytes(0)
-        let value = unsafe bytes(1)
-        let checksum = unsafe bytes(2)
+        guard let key = unsafe bytes(0, ofType: SQLITE_TEXT), let value = unsafe bytes(1, ofType: SQLITE_TEXT),
+            let checksum = unsafe bytes(2, ofType: SQLITE_BLOB)
+        else { return nil }
         return try unsafe body(key.span, value.span, checksum.span)
+    }
+
+    /// As `bytes`, with one search for the column in place of three. No lock guards the value: one thread uses the connection.
+    private func bytes(_ column: CInt, ofType type: CInt) -> UnsafeBufferPointer<UInt8>? {
+        let value = unsafe sqlite3_column_value(statement.handle, column)
+        guard unsafe sqlite3_value_type(value) == type else { return nil }
+        let start = unsafe sqlite3_value_blob(value)?.assumingMemoryBound(to: UInt8.self)
+        return unsafe UnsafeBufferPointer(start: start, count: start == nil ? 0 : Int(sqlite3_value_bytes(value)))
     }
 
     private func type(_ column: CInt) -> CInt { unsafe sqlite3_column_type(statement.handle, column) }

@@ -10,7 +10,9 @@ final class StateLoading {
 
     private struct Batch {
         var bytes: [UInt8] = []
-        var rows: [(collection: StateCollection, key: Range<Int>, value: Range<Int>)] = []
+        /// Rows name theirs by its place here, and so have no reference to count.
+        var collections: [StateCollection] = []
+        var rows: [(collection: Int, key: Range<Int>, value: Range<Int>)] = []
 
         mutating func append(_ more: Span<UInt8>) -> Range<Int> {
             unsafe more.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
@@ -20,7 +22,8 @@ final class StateLoading {
         func add(to loader: inout TrustStateLoader) -> StateLoadError? {
             do throws(StateLoadError) {
                 for (collection, key, value) in rows {
-                    try loader.add(collection, key: bytes.span.extracting(key), value: bytes.span.extracting(value))
+                    try loader.add(
+                        collections[collection], key: bytes.span.extracting(key), value: bytes.span.extracting(value))
                 }
                 return nil
             } catch {
@@ -42,6 +45,7 @@ final class StateLoading {
             failure = batch.add(to: &loader)
             batch.bytes.removeAll(keepingCapacity: true)
             batch.rows.removeAll(keepingCapacity: true)
+            batch.collections = []
         }
     }
 
@@ -53,7 +57,8 @@ final class StateLoading {
 
     /// - Throws: what was wrong with an earlier row.
     func add(_ collection: StateCollection, key: Span<UInt8>, value: Span<UInt8>) throws(StateLoadError) {
-        let row = (collection, batch.append(key), batch.append(value))
+        if batch.collections.last != collection { batch.collections.append(collection) }
+        let row = (batch.collections.count - 1, batch.append(key), batch.append(value))
         batch.rows.append(row)
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         try awaitReader()

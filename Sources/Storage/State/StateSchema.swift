@@ -66,22 +66,17 @@ enum StateSchema {
         return point
     }
 
-    /// In their order. Only the last change of a row counts, and some rows change with every entry.
+    /// In their order. Every entry changes the one row of `meta`, and only the last of those changes counts.
     static func perform(_ db: Database, _ changes: [StateChange]) throws {
-        for (collection, changes) in Dictionary(grouping: changes, by: \.collection) {
-            let table = collection.rawValue
-            let deletion = "DELETE FROM \(table) WHERE key = ?"
-            let insertion = "INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)"
-            let last = Dictionary(changes.enumerated().lazy.map { ($1.key, $0) }, uniquingKeysWith: { $1 })
-            var checksums = RowChecksum(table: table)
-            for (position, change) in changes.enumerated() where last[change.key] == position {
-                let key = Array(change.key.utf8)
-                guard let value = change.value else {
-                    try db.execute(deletion, [.text(key)])
-                    continue
-                }
-                let checksum = checksums.of(key: key.span, value: value.span)
-                try db.execute(insertion, [.text(key), .text(value), .blob(checksum.indices.map { checksum[$0] })])
+        let lastOfMeta = changes.lastIndex { $0.collection == .meta }
+        var writers: [CollectionWriter] = []
+        for place in changes.indices where changes[place].collection != .meta || place == lastOfMeta {
+            let collection = changes[place].collection
+            if let writer = writers.first(where: { $0.collection == collection }) {
+                try writer.perform(changes[place])
+            } else {
+                writers.append(try CollectionWriter(collection, in: db))
+                try writers.last?.perform(changes[place])
             }
         }
     }

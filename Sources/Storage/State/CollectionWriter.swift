@@ -1,0 +1,25 @@
+import TrustStore
+
+/// Writes rows of one collection, within one transaction.
+final class CollectionWriter {
+    let collection: StateCollection
+    private let insertion: Cursor
+    private let deletion: Cursor
+    private var checksums: RowChecksum
+
+    init(_ collection: StateCollection, in db: Database) throws {
+        let table = collection.rawValue
+        self.collection = collection
+        insertion = try db.repeated("INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)")
+        deletion = try db.repeated("DELETE FROM \(table) WHERE key = ?")
+        checksums = RowChecksum(table: table)
+    }
+
+    func perform(_ change: StateChange) throws {
+        let name = change.key
+        let key = name.utf8.span
+        guard let value = change.value else { return try deletion.execute(key: key) }
+        let checksum = checksums.of(key: key, value: value.span)
+        try insertion.execute(key: key, value: value.span, checksum: checksum.span)
+    }
+}
