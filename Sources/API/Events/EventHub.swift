@@ -147,11 +147,11 @@ package final class EventHub: Sendable {
     }
 
     /// What was logged, as it stands in the log: with nothing in it that may not be there.
-    fileprivate func logged(_ logged: LogEvent, _ metadata: Logger.Metadata) {
+    fileprivate func logged(_ logged: LogEvent, _ metadata: @autoclosure () -> Logger.Metadata) {
         let queues = queues(hearing: .logging)
         guard !queues.isEmpty else { return }
         var context = JSONObject()
-        for (name, value) in metadata.sorted(by: { $0.key < $1.key }) { context[name] = .string("\(value)") }
+        for (name, value) in metadata().sorted(by: { $0.key < $1.key }) { context[name] = .string("\(value)") }
         let event = Event(
             .logging, time: WallClock.nowMilliseconds(), location: location,
             metadata: ["level": .string(logged.level.rawValue), "message": .string("\(logged.message)"), "context": .object(context)])

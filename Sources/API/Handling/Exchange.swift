@@ -73,7 +73,7 @@ struct Exchange: Sendable {
     }
 
     func requireJSONContentType() throws(Problem) {
-        guard let type = request.head.value(of: .contentType) else { return }
+        guard let type = request.head.value(of: .contentType), type != "application/json" else { return }
         let essence = type.prefix { $0 != ";" }.trimmingSpaces.lowercased()
         guard essence == "application/json" else {
             throw Problem(.unsupportedMediaType, "the body must be sent as Content-Type: application/json")

@@ -82,9 +82,10 @@ enum LoggedTarget {
     /// one, the rest of that word is dropped.
     static func withoutTokens(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
         var output: [UInt8] = []
+        output.reserveCapacity(bytes.count)
         var rest = bytes
         while let first = rest.first {
-            if rest.starts(with: "eyJ".utf8) {
+            if first == UInt8(ascii: "e"), rest.starts(with: "eyJ".utf8) {
                 output += "REDACTED".utf8
                 rest = rest.drop { isTokenByte($0) }
             } else {

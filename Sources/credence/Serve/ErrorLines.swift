@@ -9,6 +9,8 @@ final class ErrorLines: Sendable {
     static let waitingBytesMax = 4 << 20
     /// A pipe takes so much as a whole or not at all (PIPE_BUF in pipe(7)): a process that ends leaves no half line there.
     private static let pieceBytesMax = 4_096
+    /// After a write, so long lines are gathered for the next: waking a thread for each would cost more than the line.
+    private static let gatheringTime: Duration = .milliseconds(10)
     /// How long the end of the process waits for a reader.
     static let endPatience: Duration = .seconds(2)
 
@@ -54,21 +56,22 @@ final class ErrorLines: Sendable {
             defer { waiting.isWriting = true }
             return !waiting.isWriting
         }
-        if isFirst { loop.execute { [self] in writeAll() } }
+        if isFirst { loop.execute { [self] in writeWaiting(LoopTimer(on: loop)) } }
     }
 
-    private func writeAll() {
-        while let lines = take() {
-            var piece = ""
-            for line in lines {
-                if !piece.isEmpty, piece.utf8.count + line.utf8.count + 1 > Self.pieceBytesMax {
-                    write(piece)
-                    piece = ""
-                }
-                piece += line + "\n"
+    private func writeWaiting(_ timer: LoopTimer) {
+        guard let lines = take() else { return }
+        var piece = ""
+        for line in lines {
+            if !piece.isEmpty, piece.utf8.count + line.utf8.count + 1 > Self.pieceBytesMax {
+                write(piece)
+                piece = ""
             }
-            write(piece)
+            piece += line
+            piece += "\n"
         }
+        write(piece)
+        timer.schedule(after: Self.gatheringTime) { [self] in writeWaiting(timer) }
     }
 
     /// All that wait; nil when there are none, and then the next one begins anew.

@@ -52,11 +52,11 @@ struct LineLogHandler: LogHandler {
     }
 
     func log(event: LogEvent) {
-        let all = metadata.merging(event.metadata ?? [:]) { _, newer in newer }
+        let all = metadata.isEmpty ? event.metadata ?? [:] : metadata.merging(event.metadata ?? [:]) { _, newer in newer }
         lines.add(
             Self.line(
-                format, at: WallClock.nowMilliseconds(), event.level, "\(event.message)",
-                all.sorted { $0.key < $1.key }.map { ($0.key, "\($0.value)") }))
+                format, at: WallClock.nowMilliseconds(), event.level, event.message.description,
+                all.sorted { $0.key < $1.key }.map { ($0.key, $0.value.description) }))
     }
 
     /// What strangers sent may stand in it; a control character must not reach a terminal, nor a
@@ -65,20 +65,31 @@ struct LineLogHandler: LogHandler {
         _ format: LogFormat, at milliseconds: Int64, _ level: Logger.Level, _ message: String,
         _ metadata: [(String, String)]
     ) -> String {
-        let fraction = String(milliseconds % 1000)
-        let zeros = String(repeating: "0", count: 3 - fraction.count)
-        let time = RFC3339.text(milliseconds / 1000).dropLast() + ".\(zeros)\(fraction)Z"
+        let time = RFC3339.exactText(milliseconds: milliseconds)
         switch format {
         case .text:
-            let pairs = metadata.map { " \($0.0)=\(quoted(Table.printable($0.1)))" }.joined()
-            let padding = String(repeating: " ", count: max(0, 8 - level.rawValue.count))
-            return "\(time) \(level.rawValue)\(padding) \(Table.printable(message))\(pairs)"
+            var line: [UInt8] = []
+            line.reserveCapacity(usualBytes)
+            line += time.utf8
+            line.append(UInt8(ascii: " "))
+            line += level.rawValue.utf8
+            line += repeatElement(UInt8(ascii: " "), count: 1 + max(0, 8 - level.rawValue.utf8.count))
+            line += Table.printable(message).utf8
+            for (name, value) in metadata {
+                line.append(UInt8(ascii: " "))
+                line += name.utf8
+                line.append(UInt8(ascii: "="))
+                line += quoted(Table.printable(value)).utf8
+            }
+            return String(decoding: line, as: UTF8.self)
         case .json:
-            var object: JSONObject = ["time": .string(String(time)), "level": .string(level.rawValue), "message": .string(message)]
+            var object: JSONObject = ["time": .string(time), "level": .string(level.rawValue), "message": .string(message)]
             for (name, value) in metadata where object[name] == nil { object[name] = .string(value) }
             return JSON.object(object).encodedString
         }
     }
+
+    private static let usualBytes = 224
 
     private static func quoted(_ text: String) -> String {
         let isPlain = !text.isEmpty && text.utf8.allSatisfy { $0 > 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "=") }
