@@ -26,6 +26,11 @@ let computing: Set = ["Notation", "EventLoop", "Crypto", "TLS", "HTTP", "JOSE", 
 /// Only an assertion notices a handle that outlives its loop.
 let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
 
+/// Most of an idle member's memory is the program's own file, of which the loader reads less where relocations are packed
+/// (glibc 2.36) and nothing is exported.
+let packed = ["-use-ld=lld", "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs", "-Xlinker", "--no-export-dynamic"]
+let linking: [LinkerSetting] = isForTests ? [] : [.unsafeFlags(packed, .when(configuration: .release))]
+
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
@@ -75,7 +80,7 @@ let package = Package(
         .executableTarget(
             name: "credence",
             dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, arguments, yams],
-            swiftSettings: strict + plain),
+            swiftSettings: strict + plain, linkerSettings: linking),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", ["Crypto", "COpenSSL", "Notation", subprocess]),
         tests("TLSTests", ["TLS", "COpenSSL", "Crypto", "EventLoop"]),
