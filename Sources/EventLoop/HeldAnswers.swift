@@ -38,3 +38,11 @@ final class HeldAnswers {
         bytes.removeAll(keepingCapacity: true)
     }
 }
+
+extension EventLoop {
+    /// Before work inside `onBytes` that may take long.
+    package func sendHeldAnswers() {
+        preconditionOnLoop()
+        heldAnswers.send()
+    }
+}

@@ -36,6 +36,8 @@ package final class APIHandler: RequestHandler {
         if ForwardAuth.isMeant(by: request.head) {
             return forwardAuth(request)
         }
+        // A verdict has little time to leave in (`StalenessBound`), and waits for nothing but others of its kind.
+        workspace.loop.sendHeldAnswers()
         let label = requestLabel(request.head)
         if SharedDocument.isPreflight(request.head) {
             settings.counters.answered(status: 204, since: request.requestStart)
