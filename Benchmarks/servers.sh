@@ -45,7 +45,17 @@ start_member() { # name port serve-option...
     "${pin[@]}" "$credence" serve --data "$work/$name" --name bench --listen "127.0.0.1:$port" --encrypt-keystore false \
         --save-token "$work/$name.token" "$@" >>"$work/$name.log" 2>&1 &
     pids[$name]=$!
+    await_port "$port" "$name"
     await "https://127.0.0.1:$port/readyz" "$name"
+}
+
+# Without curl: started again and again, it takes a quarter of a processor from the start that is measured.
+await_port() { # port name
+    local deadline=$((SECONDS + 60))
+    until { : <"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null; do
+        [ "$SECONDS" -lt "$deadline" ] || { cat "$work/$2.log"; fail "$2 did not start; its log is above"; }
+        sleep 0.02
+    done
 }
 
 ask_member() { # name command...
