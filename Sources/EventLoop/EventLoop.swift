@@ -227,6 +227,7 @@ extension EventLoop {
                 switch work {
                 case .closure(let body): body()
                 case .job(let job): run(job)
+                case .task(let job, let tasks): tasks.run(job)
                 }
             }
             batch.removeAll(keepingCapacity: batch.capacity <= 4096)

@@ -7,6 +7,7 @@ internal import Synchronization
 final class LoopInbox: Sendable {
     enum Work {
         case job(UnownedJob)
+        case task(UnownedJob, LoopTasks)
         case closure(@Sendable () -> Void)
     }
 

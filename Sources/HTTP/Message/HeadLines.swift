@@ -25,6 +25,7 @@ struct HeadLines: Sendable {
     /// Storage that one unusual request grew is not kept for the life of an idle connection.
     private static let keptBytesMax = 4096
     private static let keptFieldsMax = 64
+    private static let fieldsCountUsual = 8
 
     var isEmpty: Bool { bytes.isEmpty && !skippedEmptyLine }
 
@@ -91,6 +92,7 @@ struct HeadLines: Sendable {
         startLine = line
         lineStart = line.upperBound + 2
         fieldsStart = lineStart
+        fields.reserveCapacity(Self.fieldsCountUsual)
         return .startLine
     }
 

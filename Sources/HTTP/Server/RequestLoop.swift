@@ -5,6 +5,7 @@ internal import TLS
 /// The part of a server that lives on one loop: its listeners, connections, handler and the clock that ends slow ones.
 final class RequestLoop {
     let loop: EventLoop
+    let tasks: LoopTasks
     let settings: HTTPServerSettings
     let onPeer: (@Sendable (DetachedTLSStream) -> Void)?
     private let onAcceptFailure: (@Sendable (EventLoopError) -> Void)?
@@ -33,6 +34,7 @@ final class RequestLoop {
         makeHandler: @escaping @Sendable (EventLoop) -> any RequestHandler
     ) {
         self.loop = loop
+        tasks = LoopTasks(on: loop)
         self.settings = settings
         self.onPeer = onPeer
         self.onAcceptFailure = onAcceptFailure

@@ -173,7 +173,7 @@ final class ServedConnection {
             let connection = LoopBound(confined: self, on: owner.loop)
             isAwaited = true
             if hasInputEnded { goneSince = now }
-            task = Task(executorPreference: owner.loop) {
+            task = Task(executorPreference: owner.tasks) {
                 // Asked where the work left off, not where it began: only that says whether this is the loop.
                 let response = await work()
                 connection.value.finished(response)
@@ -235,7 +235,7 @@ final class ServedConnection {
     /// The next piece is asked for when the client has taken the one before.
     private func send(_ content: ContentStream) {
         let connection = LoopBound(confined: self, on: owner.loop)
-        task = Task(executorPreference: owner.loop) {
+        task = Task(executorPreference: owner.tasks) {
             var left = content.byteCount ?? 0
             while left > 0, let piece = await content.next(), !piece.isEmpty, UInt64(piece.count) <= left {
                 left -= UInt64(piece.count)
@@ -253,7 +253,7 @@ final class ServedConnection {
     /// For as long as there are pieces, each asked for when the client has taken the one before.
     private func stream(_ content: ContentStream) {
         let connection = LoopBound(confined: self, on: owner.loop)
-        task = Task(executorPreference: owner.loop) {
+        task = Task(executorPreference: owner.tasks) {
             while let piece = await content.next(), connection.value.writeToStream(piece) {
                 await withCheckedContinuation { drained in
                     connection.value.whenDrained { drained.resume() }
@@ -267,7 +267,7 @@ final class ServedConnection {
         frames = WebSocketReader(keepsMessages: socket.receive != nil)
         takeMessage = socket.receive
         let connection = LoopBound(confined: self, on: owner.loop)
-        task = Task(executorPreference: owner.loop) {
+        task = Task(executorPreference: owner.tasks) {
             sending: while !Task.isCancelled {
                 let isOpen = switch await socket.next() {
                 case .text(let text): connection.value.writeFrame(.text, text)

@@ -1,0 +1,28 @@
+import Synchronization
+import Testing
+
+@testable import EventLoop
+
+@Suite("Tasks of a loop that belong to no actor", .timeLimit(.minutes(5)))
+struct LoopTasksTests {
+    private final class Flag: Sendable {
+        let isSet = Atomic(false)
+    }
+
+    @inline(never) @concurrent private static func answer(on loop: EventLoop) async -> Bool { loop.isCurrent }
+
+    @Test("run on the loop, also after a wait, and let nothing come between a call and its return")
+    func stay() async throws {
+        try await onLoop { loop in
+            let task = Task(executorPreference: LoopTasks(on: loop)) {
+                await withCheckedContinuation { waiting in loop.execute { waiting.resume() } }
+                let between = Flag()
+                loop.execute { between.isSet.store(true, ordering: .relaxed) }
+                let isOnLoop = await Self.answer(on: loop)
+                return (isOnLoop: isOnLoop && loop.isCurrent, wasInterrupted: between.isSet.load(ordering: .relaxed))
+            }
+            let found = await task.value
+            #expect(found.isOnLoop && !found.wasInterrupted)
+        }
+    }
+}
