@@ -4,6 +4,7 @@
 #define CREDENCE_COPENSSL_SHIM_H
 
 #include <openssl/asn1.h>
+#include <stdbool.h>
 #include <openssl/bio.h>
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
@@ -119,16 +120,12 @@ static inline void cossl_ec_point_parameters(OSSL_PARAM parameters[3], char *gro
 }
 static inline int cossl_public_key_selection(void) { return EVP_PKEY_PUBLIC_KEY; }
 
-// Memory BIOs.
+// BIOs.
 
 static inline size_t cossl_bio_pending(BIO *bio) { return BIO_ctrl_pending(bio); }
-static inline int cossl_bio_reset(BIO *bio) { return (int)BIO_reset(bio); }
-/// Points `start` at the unread bytes and returns their number.
-static inline long cossl_bio_contents(BIO *bio, unsigned char **start) {
-    char *contents = NULL;
-    long count = BIO_get_mem_data(bio, &contents);
-    *start = (unsigned char *)contents;
-    return count;
+static inline void cossl_bio_set_waits_for_input(BIO *bio, bool waits) {
+    BIO_clear_retry_flags(bio);
+    if (waits) BIO_set_retry_read(bio);
 }
 
 // SHA-256 in the caller's own memory. OpenSSL 3 calls these deprecated, which Swift takes for an error.

@@ -19,30 +19,23 @@ internal import Crypto
 
     /// Ciphertext that may wait unread. A stream stops reading its socket long before.
     package static let unreadBytesMax = 256 << 10
-    /// A memory BIO keeps the size it once grew to; above this it is replaced when empty.
-    static let idleBufferBytesMax = 16 << 10
 
     package let context: TLSContext
-    /// +1 from `SSL_new`, returned in `deinit`. Owns the two BIOs.
+    /// +1 from `SSL_new`, returned in `deinit`. Owns the BIO that leads to `buffers`.
     let ssl: OpaquePointer
-    private(set) var input: OpaquePointer
-    private(set) var output: OpaquePointer
-    private var inputHighWater = 0
+    let buffers = CiphertextBuffers()
+    /// Plaintext, so that what is written from now on is of the usual size, and not a handshake's.
+    private var hasWritten = false
     private var failure: TLSError?
     private var hasSentCloseNotify = false
 
     /// `serverName` is what a client sends as SNI: a DNS name, never an address.
     package init(context: TLSContext, serverName: String? = nil) throws(TLSError) {
         TLSErrorQueue.clear()
-        guard let ssl = unsafe SSL_new(context.context), let input = unsafe BIO_new(BIO_s_mem()),
-            let output = unsafe BIO_new(BIO_s_mem())
-        else { throw TLSErrorQueue.drain() }
+        guard let ssl = unsafe SSL_new(context.context), let bio = unsafe buffers.makeBIO() else { throw TLSErrorQueue.drain() }
         self.context = context
         unsafe self.ssl = ssl
-        unsafe self.input = input
-        unsafe self.output = output
-        unsafe SSL_set0_rbio(ssl, input)
-        unsafe SSL_set0_wbio(ssl, output)
+        unsafe SSL_set_bio(ssl, bio, bio)
         switch context.side {
         case .server: unsafe SSL_set_accept_state(ssl)
         case .client: unsafe SSL_set_connect_state(ssl)
@@ -60,15 +53,12 @@ internal import Crypto
 
     package func feed(_ ciphertext: borrowing Span<UInt8>) throws(TLSError) {
         guard !ciphertext.isEmpty else { return }
-        let waiting = unsafe cossl_bio_pending(input)
-        guard ciphertext.count <= Self.unreadBytesMax - waiting else { throw fail(.inputNotRead) }
-        let fed = unsafe ciphertext.withUnsafeBytes { unsafe BIO_write(input, $0.baseAddress, CInt($0.count)) }
-        guard Int(fed) == ciphertext.count else { throw fail(.library(reason: "out of memory")) }
-        inputHighWater = max(inputHighWater, waiting + ciphertext.count)
+        guard ciphertext.count <= Self.unreadBytesMax - buffers.unreadCount else { throw fail(.inputNotRead) }
+        buffers.feed(ciphertext)
     }
 
-    package var hasOutgoing: Bool { unsafe cossl_bio_pending(output) > 0 }
-    var outgoingByteCount: Int { unsafe cossl_bio_pending(output) }
+    package var hasOutgoing: Bool { buffers.outgoingCount > 0 }
+    var outgoingByteCount: Int { buffers.outgoingCount }
 
     /// Appends everything that is to be sent.
     package func takeOutgoing(into buffer: inout [UInt8]) {
@@ -79,27 +69,11 @@ internal import Crypto
 
     /// Lends everything that is to be sent, where it lies, and then forgets it. `body` must not use the session.
     func withOutgoing(_ body: (borrowing Span<UInt8>) -> Void) {
-        var start: UnsafeMutablePointer<UInt8>?
-        let count = unsafe cossl_bio_contents(output, &start)
-        guard count > 0 else { return }
-        unsafe body(Span(_unsafeElements: UnsafeBufferPointer(start: start, count: count)))
-        if count > Self.idleBufferBytesMax, let smaller = unsafe BIO_new(BIO_s_mem()) {
-            unsafe SSL_set0_wbio(ssl, smaller)
-            unsafe output = smaller
-        } else {
-            _ = unsafe cossl_bio_reset(output)
-        }
+        buffers.takeOutgoing(keepsRoom: hasWritten, body)
     }
 
     /// Gives back the memory of a large read once all of it has been used.
-    func trimInput() {
-        guard inputHighWater > Self.idleBufferBytesMax, unsafe cossl_bio_pending(input) == 0,
-            let smaller = unsafe BIO_new(BIO_s_mem())
-        else { return }
-        unsafe SSL_set0_rbio(ssl, smaller)
-        unsafe input = smaller
-        inputHighWater = 0
-    }
+    func trimInput() { buffers.trimIncoming() }
 
     /// Call when the transport has ended: `.truncated` unless the peer said so first, inside the session.
     package func endOfInput() throws(TLSError) {
@@ -137,7 +111,7 @@ internal import Crypto
         var count = 0
         let result = unsafe SSL_read_ex(ssl, buffer.baseAddress, buffer.count, &count)
         if result == 1 {
-            return .bytes(count, hasMore: unsafe cossl_bio_pending(input) > 0 || SSL_pending(ssl) > 0)
+            return .bytes(count, hasMore: unsafe buffers.unreadCount > 0 || SSL_pending(ssl) > 0)
         }
         switch unsafe SSL_get_error(ssl, result) {
         case SSL_ERROR_WANT_READ: return .needsMore
@@ -176,10 +150,11 @@ internal import Crypto
         if let failure { throw failure }
         guard !hasSentCloseNotify, isEstablished else { throw .sessionEnded }
         guard !plaintext.isEmpty else { return }
+        hasWritten = true
         TLSErrorQueue.clear()
         let written = unsafe plaintext.withUnsafeBytes { plaintext in
             var count = 0
-            // A memory BIO takes everything, so there is no partial write to continue.
+            // The buffers take everything, so there is no partial write to continue.
             return unsafe SSL_write_ex(ssl, plaintext.baseAddress, plaintext.count, &count) == 1 ? count : -1
         }
         guard written == plaintext.count else { throw fail(TLSErrorQueue.drain()) }
@@ -199,7 +174,7 @@ internal import Crypto
     }
 
     /// Ciphertext, and plaintext of a record that has been read in part.
-    var unreadByteCount: Int { unsafe cossl_bio_pending(input) + Int(SSL_pending(ssl)) }
+    var unreadByteCount: Int { unsafe buffers.unreadCount + Int(SSL_pending(ssl)) }
     var hasUnread: Bool { unreadByteCount > 0 }
 
     private func fail(_ error: TLSError) -> TLSError {
