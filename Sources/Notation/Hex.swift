@@ -20,6 +20,19 @@ package enum Hex {
         text(count: 32) { digit(of: $0 < 16 ? high : low, at: $0 % 16) }
     }
 
+    /// What `digits` wrote of one number; nil for anything else.
+    package static func number(ofLowerDigits digits: Span<UInt8>) -> UInt64? {
+        guard digits.count == 16 else { return nil }
+        var (number, difference) = (UInt64(0), UInt8(0))
+        for place in digits.indices {
+            // Without a branch, which would be a guess at each digit of a random number.
+            let value = ((digits[place] & 15) &+ 9 &* (digits[place] >> 6)) & 15
+            difference |= digit(value) ^ digits[place]
+            number = number << 4 | UInt64(value)
+        }
+        return difference == 0 ? number : nil
+    }
+
     private static func text(count: Int, digitAt: (Int) -> UInt8) -> String {
         unsafe String(unsafeUninitializedCapacity: count) { buffer in
             for place in 0..<count { unsafe buffer[place] = digitAt(place) }

@@ -89,6 +89,8 @@ package struct TrustState: Sendable, Equatable {
         members.values.sorted { ($0.role == .replica ? 1 : 0, $0.name) < ($1.role == .replica ? 1 : 0, $1.name) }.flatMap(\.addresses)
     }
 
+    package func hasOrHad(member id: MemberID) -> Bool { members.keys.contains(id) || removedMembers.keys.contains(id) }
+
     package func member(named name: String) -> MemberRecord? {
         members.values.first { $0.name == name }
     }

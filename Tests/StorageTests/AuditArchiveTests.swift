@@ -1,3 +1,4 @@
+import JOSE
 import Raft
 import Storage
 import Testing
@@ -328,7 +329,7 @@ struct AuditArchiveTests {
     func outcomes() throws {
         let (log, archive) = try stores()
         let refusal = CommandOutcome.refused(CommandRefusal(.revocationUnknown, "no such revocation"))
-        while try archive.takeOver(from: log, through: LogIndex(40), outcomes: { _ in [LogIndex(7): refusal] }) {}
+        while try archive.takeOver(from: log, through: LogIndex(40), outcomes: { _ in [LogIndex(7): refusal.encodedJSON.encoded()] }) {}
         let run = try AuditArchive.read(path: archive.path, after: LogIndex(5), through: .max, countMax: 3, bytesMax: .max)
         #expect(run?.records.map(\.outcome) == [nil, refusal, nil])
         try log.close()

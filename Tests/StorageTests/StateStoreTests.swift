@@ -1,3 +1,4 @@
+import JOSE
 import Raft
 @testable import Storage
 import Testing
@@ -51,10 +52,31 @@ struct StateStoreTests {
 
     @Test("empty rows do not pile up before they are refused")
     func emptyRows() {
-        let loading = StateLoading(), nothing: [UInt8] = []
-        #expect(throws: StateLoadError.self) {
-            for _ in 0..<2 * StateLoading.batchRows { try loading.add(.revokedTokens, key: nothing.span, value: nothing.span) }
+        let loading = StateLoading(file: path), nothing: [UInt8] = []
+        loading.begin(.revokedTokens)
+        #expect(throws: StorageError.self) {
+            for _ in 0..<2 * StateLoading.batchRows { try loading.add(key: nothing.span, value: nothing.span, checksum: nothing.span) }
         }
+    }
+
+    @Test("the outcomes of a range of entries are those that applying gave")
+    func outcomes() throws {
+        let store = try StateStore.create(path: path, clusterID: cluster)
+        try store.apply(Self.history.flatMap(\.changes), through: LogIndex(UInt64(Self.history.count)), term: Term(2))
+        let expected = (9...20).map { (LogIndex(UInt64($0)), Self.history[$0 - 1].outcome.encodedJSON.encoded()) }
+        #expect(try store.outcomes(in: LogIndex(9)...LogIndex(20)) == Dictionary(uniqueKeysWithValues: expected))
+    }
+
+    @Test("changes that were packed one entry at a time, and then together, leave the state that applying left")
+    func packed() throws {
+        let store = try StateStore.create(path: path, clusterID: cluster)
+        var changes = PackedChanges()
+        for transition in Self.history { changes.append(contentsOf: PackedChanges(transition.changes)) }
+        changes.append(contentsOf: PackedChanges())
+        var point = AppliedPoint.start
+        point.position = LogPosition(term: Term(2), index: LogIndex(UInt64(Self.history.count)))
+        try store.apply(packed: changes, through: point)
+        #expect(try store.loadState() == Self.history.last?.state)
     }
 
     @Test("a new state is empty and stands before the first entry")

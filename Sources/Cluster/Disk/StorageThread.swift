@@ -89,7 +89,7 @@ final class StorageThread: Sendable {
     }
 
     /// The state's file may lag, so this goes with whatever is asked next, or with `handOverRecords`.
-    func record(_ changes: [StateChange], through point: AppliedPoint) {
+    func record(_ changes: PackedChanges, through point: AppliedPoint) {
         loop.executeWhenAwake { [self] in worker.withLock { $0 }?.value.record(changes, through: point) }
     }
 

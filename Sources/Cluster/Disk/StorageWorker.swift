@@ -65,7 +65,7 @@ final class StorageWorker {
 
     private var operations: [StorageOperation] = []
     private var isDrainScheduled = false
-    private var changes: [StateChange] = []
+    private var changes = PackedChanges()
     private var changesThrough: AppliedPoint?
     private var syncedThrough: LogIndex
     /// Taken for an installation that has not ended yet: no space for it passes, and then it is tried again.
@@ -221,7 +221,7 @@ final class StorageWorker {
         }
     }
 
-    func record(_ changes: [StateChange], through point: AppliedPoint) {
+    func record(_ changes: PackedChanges, through point: AppliedPoint) {
         guard point.position.index > stateStore.applied.position.index else { return }
         self.changes.append(contentsOf: changes)
         changesThrough = point
@@ -235,8 +235,8 @@ final class StorageWorker {
         guard !isDead, let through = changesThrough else { return }
         do throws(StorageError) {
             // The log cannot be cut before this is stored.
-            try withReserve { () throws(StorageError) in try stateStore.apply(changes, through: through) }
-            changes.removeAll(keepingCapacity: true)
+            try withReserve { () throws(StorageError) in try stateStore.apply(packed: changes, through: through) }
+            changes.removeAll()
             changesThrough = nil
         } catch {
             // Or what is committed and not stored would pile up here.

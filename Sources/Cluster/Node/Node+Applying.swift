@@ -18,6 +18,7 @@ extension Node {
         guard !entries.isEmpty, quarantine == nil else { return }
         var batch = AppliedBatch()
         batch.commands.reserveCapacity(entries.count)
+        batch.changes.reserve(entries: entries.count)
         var problem: CommandError?
         for entry in entries {
             do throws(CommandError) {
@@ -36,7 +37,7 @@ extension Node {
         var first: LogIndex?
         var last: LogIndex?
         var commands: [AppliedCommand] = []
-        var changes: [StateChange] = []
+        var changes = PackedChanges()
         var touched = Set<StateCollection>()
         /// Fingerprints.
         var touchedCertificates = Set<String>()
@@ -71,7 +72,7 @@ extension Node {
         advance(past: entry, changes)
         let finding = trail.applied(applied)
         batch.finding = batch.finding ?? finding
-        batch.changes += changes
+        batch.changes.append(contentsOf: changes)
         batch.first = batch.first ?? entry.index
         batch.last = entry.index
     }

@@ -14,6 +14,8 @@ struct MemberStart {
     let loop: EventLoop
     let logger: Logger
     static let appliedPerTurn = 512
+    /// Of entries that were applied before the start. A member that lacks older ones gets them from the disk.
+    static let recalledBytesMax = 4 << 20
     private var adminToken: String?
     private var isFounder = false
     private var isJoiner = false
@@ -236,7 +238,7 @@ struct MemberStart {
                 if let damage = stores.log.damage { logger.warning("\(damage)") }
                 let applied = stores.state.applied
                 let restored = try stores.log.recover(
-                    applied: applied.position.index, window: window, windowBytes: windowBytes)
+                    applied: applied.position.index, window: window, windowBytes: min(windowBytes, Self.recalledBytesMax))
                 return (stores, (restored, state, applied))
             }
         } catch {

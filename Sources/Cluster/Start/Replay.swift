@@ -76,8 +76,7 @@ struct Replay {
             if let level = (command.change as? RaiseFeatureLevel)?.level, level > TrustState.featureLevel {
                 throw StartError.binaryTooOld(needed: level, known: TrustState.featureLevel)
             }
-            let transition = state.applying(command, at: entry.index)
-            state = transition.state
+            let transition = state.apply(command, at: entry.index)
             own = transition.changes
             answer = transition.outcome
         }

@@ -61,9 +61,11 @@ package final class AuditArchive {
     // MARK: - From the log
 
     /// Copies a bounded number of the log's entries up to `limit`, which must be committed. True when more are left.
+    ///
+    /// - Parameter outcomes: in JSON.
     package func takeOver(
         from log: LogStore, through limit: LogIndex,
-        outcomes: (ClosedRange<LogIndex>) throws(StorageError) -> [LogIndex: CommandOutcome]
+        outcomes: (ClosedRange<LogIndex>) throws(StorageError) -> [LogIndex: [UInt8]]
     ) throws(StorageError) -> Bool {
         try align(with: log)
         guard var end = tail, isAligned, end.position.index < limit else { return false }
@@ -80,8 +82,7 @@ package final class AuditArchive {
             return try setAside(from: log, after: end.position.index, through: limit)
         }
         let answers = try outcomes(first.entry.index...last.entry.index)
-        let records = copied.map { AuditRecord(entry: $0.entry, chain: $0.chain, outcome: answers[$0.entry.index]) }
-        try write { try AuditRows.insert($0, records) }
+        try write { try AuditRows.insert($0, copied, outcomes: answers) }
         tail = LogTail(position: last.entry.position, chain: last.chain)
         archivedThrough = last.entry.index
         return archivedThrough < limit

@@ -37,19 +37,20 @@ enum AuditRows {
         else { throw StorageError.corrupt(file: file, index: index, what: "the entry is unreadable") }
         let entry = Entry(index: index, term: Term(term), kind: kind, payload: payload)
         guard row.count > 5 else { return AuditRecord(entry: entry, chain: chain) }
-        let text = row.text(5)
+        let text = row.text(5).map { Array($0.utf8) }
         guard row.isNull(5) == (text == nil), row.blob(6) == checksum(outcome: text, chain: chain) else {
             throw StorageError.corrupt(file: file, index: index, what: "its outcome does not fit its checksum")
         }
-        let outcome = text.flatMap { try? JSON(trusting: Array($0.utf8)) }.flatMap { try? CommandOutcome(encodedJSON: $0) }
+        let outcome = text.flatMap { try? JSON(trusting: $0) }.flatMap { try? CommandOutcome(encodedJSON: $0) }
         return AuditRecord(entry: entry, chain: chain, outcome: outcome)
     }
 
-    static func insert(_ db: Database, _ records: [AuditRecord]) throws {
+    /// - Parameter outcomes: in JSON; those of the records are not looked at.
+    static func insert(_ db: Database, _ records: [AuditRecord], outcomes: [LogIndex: [UInt8]]) throws {
         let statement = try db.repeated(insertion)
         for record in records {
-            let outcome = record.outcome?.encodedJSON.encodedString
-            let own: [SQLValue] = [.string(outcome), .blob(checksum(outcome: outcome, chain: record.chain))]
+            let outcome = outcomes[record.entry.index]
+            let own: [SQLValue] = [outcome.map(SQLValue.text) ?? .null, .blob(checksum(outcome: outcome, chain: record.chain))]
             try statement.execute(LogSchema.values(record.entry, chain: record.chain) + own)
         }
     }
@@ -57,11 +58,11 @@ enum AuditRows {
     private static let insertion = "INSERT INTO entries (\(archiveColumns)) VALUES (?, ?, ?, ?, ?, ?, ?)"
 
     /// The outcome is no part of the chain, since the log does not hold it; this ties it to its entry, against accidents.
-    static func checksum(outcome: String?, chain: [UInt8]) -> [UInt8] {
+    static func checksum(outcome: [UInt8]?, chain: [UInt8]) -> [UInt8] {
         var hash = SHA256Stream()
         hash.update(chain)
         hash.update(UInt64(outcome == nil ? 0 : 1))
-        hash.update(Array((outcome ?? "").utf8))
+        hash.update(outcome ?? [])
         return Array(hash.finalize().prefix(8))
     }
 }

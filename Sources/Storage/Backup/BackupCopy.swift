@@ -32,7 +32,7 @@ extension SnapshotFiles {
                 let finding = try db.firstRow("PRAGMA integrity_check(1)")?.text(0)
                 guard finding == "ok" else { throw StorageError.corrupt(file: path, index: nil, what: finding ?? "no finding") }
                 var found: [StateCollection: Int] = [:]
-                try StateSchema.rows(db, file: path) { collection, _, _ in
+                try StateSchema.checkRows(db, file: path) { collection in
                     found[collection, default: 0] += 1
                 }
                 let counts = StateCollection.allCases.map { (collection: $0.rawValue, count: found[$0] ?? 0) }

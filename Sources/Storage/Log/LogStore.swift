@@ -84,6 +84,8 @@ package final class LogStore {
         let markFile = try AckMarkFile.open(path: markPath(path))
         // A checkpoint syncs; it must not happen between writing an entry and acknowledging it.
         try file.read { try $0.execute("PRAGMA wal_autocheckpoint = 0") }
+        // What is deleted here stays in the archive, so nothing is hidden by writing zeros over it.
+        try file.read { try $0.execute("PRAGMA secure_delete = FAST") }
         let (base, scan, damage) = try walk(file, markFile.content, applied)
         let hardState = try Self.hardState(file, markFile.content)
         let store = try LogStore(file: file, markFile: markFile, base: base, scan: scan, hardState: hardState)

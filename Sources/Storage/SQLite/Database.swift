@@ -110,8 +110,7 @@ struct SQLiteError: Error {
 
     func takeBack(_ statement: Statement) {
         statement.reset()
-        // A pragma may do its work while it is compiled.
-        guard keptStatements.count < Self.keptStatementsMax, !statement.sql.hasPrefix("PRAGMA") else { return }
+        guard keptStatements.count < Self.keptStatementsMax, !statement.isPragma else { return }
         keptStatements[statement.sql] = statement
     }
 

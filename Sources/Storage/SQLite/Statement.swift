@@ -3,11 +3,14 @@ import CSQLite
 /// Owns one compiled statement.
 @safe final class Statement {
     let sql: String
+    /// It may do its work while it is compiled.
+    let isPragma: Bool
     fileprivate let handle: OpaquePointer?
 
     init(owning handle: OpaquePointer?, sql: String) {
         unsafe self.handle = handle
         self.sql = sql
+        isPragma = sql.hasPrefix("PRAGMA")
     }
 
     deinit { unsafe sqlite3_finalize(handle) }

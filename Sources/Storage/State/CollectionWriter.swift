@@ -15,11 +15,10 @@ final class CollectionWriter {
         checksums = RowChecksum(table: table)
     }
 
-    func perform(_ change: StateChange) throws {
-        let name = change.key
-        let key = name.utf8.span
-        guard let value = change.value else { return try deletion.execute(key: key) }
-        let checksum = checksums.of(key: key, value: value.span)
-        try insertion.execute(key: key, value: value.span, checksum: checksum.span)
+    func put(key: Span<UInt8>, value: Span<UInt8>) throws {
+        let checksum = checksums.of(key: key, value: value)
+        try insertion.execute(key: key, value: value, checksum: checksum.span)
     }
+
+    func remove(key: Span<UInt8>) throws { try deletion.execute(key: key) }
 }

@@ -1,7 +1,7 @@
 import EventLoop
 import TrustStore
 
-/// Makes a state of checked rows. One batch is read into it on a second thread while the caller fetches and checks the
+/// Makes a state of stored rows. One batch is checked and read into it on a second thread while the caller fetches the
 /// next; the bytes that are read are those that were checked. A state of less than one batch needs no thread.
 final class StateLoading {
     static let batchBytes = 1 << 20
@@ -9,25 +9,32 @@ final class StateLoading {
     static let batchRows = 16_384
 
     private struct Batch {
+        /// Of each row its key, its value and its checksum.
         var bytes: [UInt8] = []
-        /// Rows name theirs by its place here, and so have no reference to count.
-        var collections: [StateCollection] = []
-        var rows: [(collection: Int, key: Range<Int>, value: Range<Int>)] = []
+        var rows: [(key: Range<Int>, value: Range<Int>, checksum: Range<Int>)] = []
+        /// Each has the rows from there on, up to those of the next.
+        var collections: [(collection: StateCollection, firstRow: Int)] = []
 
         mutating func append(_ more: Span<UInt8>) -> Range<Int> {
             unsafe more.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
             return bytes.count - more.count..<bytes.count
         }
 
-        func add(to loader: inout TrustStateLoader) -> StateLoadError? {
-            do throws(StateLoadError) {
-                for (collection, key, value) in rows {
-                    try loader.add(
-                        collections[collection], key: bytes.span.extracting(key), value: bytes.span.extracting(value))
+        func add(to loader: inout TrustStateLoader, file: String) throws(StorageError) {
+            let all = bytes.span
+            let ends = collections.dropFirst().map(\.firstRow) + [rows.count]
+            for ((collection, firstRow), end) in zip(collections, ends) {
+                var checksums = RowChecksum(table: collection.rawValue)
+                for row in rows[firstRow..<end] {
+                    let key = all.extracting(row.key)
+                    let value = all.extracting(row.value)
+                    guard checksums.matches(all.extracting(row.checksum), key: key, value: value) else {
+                        throw StateSchema.damagedRow(of: collection, file: file)
+                    }
+                    do { try loader.add(collection, key: key, value: value) } catch {
+                        throw StorageError(error, in: file)
+                    }
                 }
-                return nil
-            } catch {
-                return error
             }
         }
     }
@@ -36,48 +43,62 @@ final class StateLoading {
     private final class Reader {
         var loader = TrustStateLoader()
         /// The first.
-        var failure: StateLoadError?
+        var failure: StorageError?
         /// Changes places with the one that is being filled, since new memory costs more than the copying.
         var batch = Batch()
 
         /// Leaves the batch empty.
-        func read() {
-            failure = batch.add(to: &loader)
+        func read(file: String) {
+            do { try batch.add(to: &loader, file: file) } catch { failure = error }
             batch.bytes.removeAll(keepingCapacity: true)
             batch.rows.removeAll(keepingCapacity: true)
             batch.collections = []
         }
     }
 
+    private let file: String
     private let reader = Reader()
     private var batch = Batch()
     private var thread: SideThread?
 
+    init(file: String) { self.file = file }
+
     deinit { thread?.join() }
 
+    /// Whose rows come next.
+    func begin(_ collection: StateCollection) { batch.collections.append((collection, batch.rows.count)) }
+
     /// - Throws: what was wrong with an earlier row.
-    func add(_ collection: StateCollection, key: Span<UInt8>, value: Span<UInt8>) throws(StateLoadError) {
-        if batch.collections.last != collection { batch.collections.append(collection) }
-        let row = (batch.collections.count - 1, batch.append(key), batch.append(value))
+    func add(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws(StorageError) {
+        let row = (batch.append(key), batch.append(value), batch.append(checksum))
         batch.rows.append(row)
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         try awaitReader()
         swap(&batch, &reader.batch)
-        thread = SideThread { [reader] in reader.read() }
+        if let current = reader.batch.collections.last?.collection { begin(current) }
+        thread = SideThread { [reader, file] in reader.read(file: file) }
     }
 
-    func finish() throws(StateLoadError) -> TrustState {
+    func finish() throws(StorageError) -> TrustState {
         try awaitReader()
         swap(&batch, &reader.batch)
-        reader.read()
+        reader.read(file: file)
         try awaitReader()
         // Rows wait in the memory of the threads that read them, and the state is made in that of this one.
         defer { if thread != nil { returnFreeMemory() } }
-        return try exchange(&reader.loader, with: TrustStateLoader()).finish()
+        do { return try exchange(&reader.loader, with: TrustStateLoader()).finish() } catch {
+            throw StorageError(error, in: file)
+        }
     }
 
-    private func awaitReader() throws(StateLoadError) {
+    private func awaitReader() throws(StorageError) {
         thread?.join()
         if let failure = reader.failure { throw failure }
+    }
+}
+
+extension StorageError {
+    fileprivate init(_ error: StateLoadError, in file: String) {
+        self = .corrupt(file: file, index: nil, what: error.description)
     }
 }

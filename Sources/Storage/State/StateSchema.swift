@@ -1,5 +1,4 @@
 import Crypto
-import JOSE
 import Raft
 import TrustStore
 
@@ -10,29 +9,33 @@ enum StateSchema {
         try FileHeader.write(db, ["cluster_id": clusterID])
         try db.executeScript(
             """
-                CREATE TABLE applied (
-                    id INTEGER PRIMARY KEY CHECK (id = 1), idx INTEGER NOT NULL, term INTEGER NOT NULL,
-                    chain BLOB NOT NULL, configuration BLOB NOT NULL, effects BLOB NOT NULL, checksum BLOB NOT NULL)
-                """)
+            CREATE TABLE applied (
+                id INTEGER PRIMARY KEY CHECK (id = 1), idx INTEGER NOT NULL, term INTEGER NOT NULL,
+                chain BLOB NOT NULL, configuration BLOB NOT NULL, effects BLOB NOT NULL, checksum BLOB NOT NULL)
+            """)
         for collection in StateCollection.allCases { try createTable(db, collection) }
     }
 
     private static func createTable(_ db: Database, _ collection: StateCollection) throws {
         try db.executeScript(
             """
-                CREATE TABLE \(collection.rawValue) (
-                    key TEXT PRIMARY KEY, value TEXT NOT NULL, checksum BLOB NOT NULL) WITHOUT ROWID
-                """)
+            CREATE TABLE \(collection.rawValue) (
+                key TEXT PRIMARY KEY, value TEXT NOT NULL, checksum BLOB NOT NULL) WITHOUT ROWID
+            """)
     }
 
     /// Those of the first files of this format. A file without a later one is older; one without any of these
     /// is damaged, and must not pass for one that holds nothing.
     private static let firstCollections: Set = [
-        "meta", "cluster", "members", "join_tokens", "signing_keys", "revoked_tokens", "broad_revocations", "named_tokens", "certificates", "add_tokens",
-        "imported_keys", "authorities", "revocation_lists", "revoked_serials", "issued_certificates", "cluster_list", "requests",
+        "meta", "cluster", "members", "join_tokens", "signing_keys", "revoked_tokens", "broad_revocations",
+        "named_tokens", "certificates", "add_tokens",
+        "imported_keys", "authorities", "revocation_lists", "revoked_serials", "issued_certificates", "cluster_list",
+        "requests",
     ]
 
-    private static func isLater(_ collection: StateCollection) -> Bool { !firstCollections.contains(collection.rawValue) }
+    private static func isLater(_ collection: StateCollection) -> Bool {
+        !firstCollections.contains(collection.rawValue)
+    }
 
     static func addLaterTables(_ db: Database) throws {
         for collection in StateCollection.allCases where isLater(collection) {
@@ -55,7 +58,8 @@ enum StateSchema {
         let damaged = StorageError.corrupt(file: file, index: nil, what: "the applied index is unreadable")
         guard let row = try db.firstRow("SELECT \(appliedColumns) FROM applied") else { throw damaged }
         guard let index = row.counter(0), let term = row.counter(1), let chain = row.blob(2),
-            let encoded = row.blob(3), let configuration = try? Configuration(decoding: encoded), let effects = row.blob(4)
+            let encoded = row.blob(3), let configuration = try? Configuration(decoding: encoded),
+            let effects = row.blob(4)
         else { throw damaged }
         let most = AppliedPoint.positionMax
         guard index <= most.index.rawValue, term <= most.term.rawValue else { throw damaged }
@@ -66,58 +70,62 @@ enum StateSchema {
         return point
     }
 
-    /// In their order. Every entry changes the one row of `meta`, and only the last of those changes counts.
-    static func perform(_ db: Database, _ changes: [StateChange]) throws {
-        let lastOfMeta = changes.lastIndex { $0.collection == .meta }
+    static func perform(_ db: Database, _ changes: PackedChanges) throws {
         var writers: [CollectionWriter] = []
-        for place in changes.indices where changes[place].collection != .meta || place == lastOfMeta {
-            let collection = changes[place].collection
-            if let writer = writers.first(where: { $0.collection == collection }) {
-                try writer.perform(changes[place])
-            } else {
-                writers.append(try CollectionWriter(collection, in: db))
-                try writers.last?.perform(changes[place])
-            }
+        func writer(of collection: StateCollection) throws -> CollectionWriter {
+            if let writer = writers.first(where: { $0.collection == collection }) { return writer }
+            let writer = try CollectionWriter(collection, in: db)
+            writers.append(writer)
+            return writer
         }
+        try changes.forEach(
+            put: { try writer(of: $0).put(key: $1, value: $2) }, remove: { try writer(of: $0).remove(key: $1) })
     }
 
-    /// Every row, checked; a flipped bit in a revocation would otherwise bring its token back to life.
-    static func rows(
-        _ db: Database, file: String,
-        _ body: (_ collection: StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>) throws -> Void
-    ) throws {
+    /// Every row is checked; a flipped bit in a revocation would otherwise bring its token back to life.
+    static func checkRows(_ db: Database, file: String, each: (StateCollection) -> Void = { _ in }) throws {
         for collection in StateCollection.allCases {
-            let table = collection.rawValue
-            if isLater(collection), try !db.tableExists(table) { continue }
-            var checksums = RowChecksum(table: table)
-            let rows = try db.cursor("SELECT key, value, checksum FROM \(table) ORDER BY key")
-            while try rows.advance() {
-                let isWhole = try rows.withKeyValueChecksum { key, value, checksum in
-                    guard checksums.matches(checksum, key: key, value: value) else { return false }
-                    try body(collection, key, value)
-                    return true
+            var checksums = RowChecksum(table: collection.rawValue)
+            try uncheckedRows(db, of: collection, file: file) { key, value, checksum in
+                guard checksums.matches(checksum, key: key, value: value) else {
+                    throw damagedRow(of: collection, file: file)
                 }
-                guard isWhole == true else {
-                    throw StorageError.corrupt(file: file, index: nil, what: "a row of \(table) does not fit its checksum")
-                }
+                each(collection)
             }
         }
     }
 
-    /// What became of the commands in a range of the log, as far as it is remembered.
-    static func outcomes(_ db: Database, in range: ClosedRange<LogIndex>) throws -> [LogIndex: CommandOutcome] {
+    /// For whoever compares each with its checksum himself.
+    static func uncheckedRows(
+        _ db: Database, of collection: StateCollection, file: String,
+        _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>, _ checksum: Span<UInt8>) throws -> Void
+    ) throws {
+        if isLater(collection), try !db.tableExists(collection.rawValue) { return }
+        let rows = try db.cursor("SELECT key, value, checksum FROM \(collection.rawValue) ORDER BY key")
+        while try rows.advance() {
+            guard try rows.withKeyValueChecksum(body) != nil else { throw damagedRow(of: collection, file: file) }
+        }
+    }
+
+    static func damagedRow(of collection: StateCollection, file: String) -> StorageError {
+        .corrupt(file: file, index: nil, what: "a row of \(collection.rawValue) does not fit its checksum")
+    }
+
+    /// What became of the commands in a range of the log, as far as it is remembered, each as the text of its `encodedJSON`.
+    static func outcomes(_ db: Database, in range: ClosedRange<LogIndex>) throws -> [LogIndex: [UInt8]] {
         let table = StateCollection.requests.rawValue
         let rows = try db.cursor(
             "SELECT key, value, checksum FROM \(table) WHERE key BETWEEN ? AND ?",
             [.string(RequestRowKey.text(range.lowerBound)), .string(RequestRowKey.text(range.upperBound))])
-        var outcomes: [LogIndex: CommandOutcome] = [:]
+        var outcomes: [LogIndex: [UInt8]] = [:]
         var checksums = RowChecksum(table: table)
-        while let row = try rows.next() {
-            guard let key = row.text(0), let index = RequestRowKey.index(key), let value = row.text(1).map({ Array($0.utf8) }),
-                let checksum = row.blob(2), checksums.matches(checksum.span, key: key.utf8.span, value: value.span), let json = try? JSON(trusting: value),
-                let stored = json["outcome"], let outcome = try? CommandOutcome(encodedJSON: stored)
-            else { continue }
-            outcomes[index] = outcome
+        while try rows.advance() {
+            rows.withKeyValueChecksum { key, value, checksum in
+                guard checksums.matches(checksum, key: key, value: value), let index = RequestRowKey.index(key),
+                    let range = CommandOutcome.range(inRow: value)
+                else { return }
+                outcomes[index] = unsafe value.extracting(range).withUnsafeBufferPointer { unsafe Array($0) }
+            }
         }
         return outcomes
     }

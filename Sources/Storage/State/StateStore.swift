@@ -89,13 +89,12 @@ package final class StateStore {
 
     static func load(_ db: Database, file path: String) throws -> TrustState {
         try checkLevel(db, file: path)
-        let loader = StateLoading()
-        do {
-            try StateSchema.rows(db, file: path) { try loader.add($0, key: $1, value: $2) }
-            return try loader.finish()
-        } catch let error as StateLoadError {
-            throw StorageError.corrupt(file: path, index: nil, what: error.description)
+        let loader = StateLoading(file: path)
+        for collection in StateCollection.allCases {
+            loader.begin(collection)
+            try StateSchema.uncheckedRows(db, of: collection, file: path) { try loader.add(key: $0, value: $1, checksum: $2) }
         }
+        return try loader.finish()
     }
 
     /// Looks through every page and row, as another connection would; for a scrub in the background.
@@ -104,7 +103,7 @@ package final class StateStore {
             // One transaction, so that every row is of one moment.
             try db.transaction(writes: false) {
                 try SQLiteFile.checkPages(db, file: path)
-                try StateSchema.rows(db, file: path) { _, _, _ in }
+                try StateSchema.checkRows(db, file: path)
             }
         }
     }
@@ -112,6 +111,10 @@ package final class StateStore {
     /// Stores the effects of the entries up to `point`, all or nothing. Several entries may share one
     /// call, their changes one after the other; entries that change nothing are covered by the index.
     package func apply(_ changes: [StateChange], through point: AppliedPoint) throws(StorageError) {
+        try apply(packed: PackedChanges(changes), through: point)
+    }
+
+    package func apply(packed changes: PackedChanges, through point: AppliedPoint) throws(StorageError) {
         let before = applied.position.index
         try file.write { db in
             guard point.position.index > before else {
@@ -123,8 +126,8 @@ package final class StateStore {
         applied = point
     }
 
-    /// What became of the commands in a range of the log, as far as it is remembered; for the audit record.
-    package func outcomes(in range: ClosedRange<LogIndex>) throws(StorageError) -> [LogIndex: CommandOutcome] {
+    /// What became of the commands in a range of the log, as far as it is remembered, in JSON; for the audit record.
+    package func outcomes(in range: ClosedRange<LogIndex>) throws(StorageError) -> [LogIndex: [UInt8]] {
         try file.read { try StateSchema.outcomes($0, in: range) }
     }
 

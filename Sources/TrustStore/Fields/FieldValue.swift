@@ -10,6 +10,8 @@ protocol FieldValue: Equatable, Sendable {
     var ruled: Ruled? { get }
     /// Nil for what is left out.
     var stored: JSON? { get }
+    /// Writes what is `stored`.
+    func encode(as name: String, into encoder: inout RecordEncoder)
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> Self
     /// Goes over the fields of the records in it.
     mutating func visitInside(_ visit: inout some FieldVisitor)
@@ -20,6 +22,10 @@ extension FieldValue where Ruled == Self {
 }
 
 extension FieldValue {
+    func encode(as name: String, into encoder: inout RecordEncoder) {
+        if let stored { encoder.put(name, stored) }
+    }
+
     mutating func visitInside(_ visit: inout some FieldVisitor) {}
 }
 

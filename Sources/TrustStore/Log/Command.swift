@@ -29,6 +29,14 @@ package struct Command: Sendable, Equatable {
     package func encode() -> [UInt8] { CommandEnvelope.encode(proposal, stampedAtMilliseconds: stampedAtMilliseconds) }
 
     package init(decoding bytes: [UInt8]) throws(CommandError) {
+        if let usual = RevocationEntry(bytes.span), let stamp = usual.stampedAtMilliseconds {
+            self.init(usual.proposal, stampedAtMilliseconds: stamp)
+        } else {
+            try self.init(parsing: bytes)
+        }
+    }
+
+    init(parsing bytes: [UInt8]) throws(CommandError) {
         (proposal, stampedAtMilliseconds) = try CommandEnvelope.open(bytes, bytesMax: Self.encodedBytesMax) { (reader) throws(JSONFieldError) in
             try reader.integer("stamped_at_milliseconds", in: 0...StateLimits.timeMillisecondsMax)
         }

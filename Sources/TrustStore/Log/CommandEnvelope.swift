@@ -3,15 +3,15 @@ import JOSE
 /// What proposals and commands have in common on the outside: size bound, version, kind.
 enum CommandEnvelope {
     static func encode(_ proposal: Proposal, stampedAtMilliseconds stamp: Int64? = nil) -> [UInt8] {
-        var writer = RecordWriter()
-        writer.put("v", Command.version)
-        writer.put("kind", proposal.kind.name)
-        writer.put("stamped_at_milliseconds", stamp)
-        writer.put("request_id", proposal.requestID)
-        writer.put("proposed_after", proposal.proposedAfter)
-        writer.put("actor", proposal.actor)
-        writer.put("body", proposal.applied)
-        return JSON.object(JSONObject(uniqueMembers: writer.members)).encoded()
+        RecordEncoder.encode { encoder in
+            Command.version.encode(as: "v", into: &encoder)
+            proposal.kind.name.encode(as: "kind", into: &encoder)
+            stamp.encode(as: "stamped_at_milliseconds", into: &encoder)
+            proposal.requestID.encode(as: "request_id", into: &encoder)
+            proposal.proposedAfter.encode(as: "proposed_after", into: &encoder)
+            encoder.put("actor", record: proposal.actor)
+            encoder.put("body", proposal.applied.json)
+        }
     }
 
     /// The version is judged before anything else is looked at: a later version may mean something

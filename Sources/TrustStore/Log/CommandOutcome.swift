@@ -47,6 +47,11 @@ extension CommandOutcome: RecordCodable {
         try reader.finish()
     }
 
+    func encode(as name: String, into encoder: inout RecordEncoder) {
+        guard case .done(let result) = self else { return encoder.put(name, json) }
+        encoder.put(name) { $0.put("done", record: result) }
+    }
+
     var json: JSON {
         switch self {
         case .done(let result): ["done": result.json]

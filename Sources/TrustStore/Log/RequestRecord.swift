@@ -23,3 +23,14 @@ extension RequestRecord: Row {
         visit("outcome", &outcome)
     }
 }
+
+extension CommandOutcome {
+    /// Where its `encodedJSON` lies in the stored row of a request; nil for a row of another form.
+    package static func range(inRow row: Span<UInt8>) -> Range<Int>? {
+        var text = PlainRecordText()
+        guard text.text(after: #"{"request_id":""#, row) != nil, text.number(after: #","index":"#, row) != nil,
+            text.text(after: #","kind":""#, row) != nil, text.skip(#","outcome":"#, row), text.position < row.count
+        else { return nil }
+        return text.position..<row.count - 1
+    }
+}

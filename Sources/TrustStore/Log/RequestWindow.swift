@@ -8,7 +8,7 @@ struct RequestWindow: Sendable {
     /// keeps costs a copy of the newest page and no more.
     private static let entriesPerPage: UInt64 = 16
 
-    private var indexes: TreeDictionary<RequestID, LogIndex> = .init()
+    private var indexes = RequestIndexes()
     /// All but the newest. Each in the order of the log, and none empty.
     private var pages: TreeDictionary<UInt64, [RequestRecord]> = .init()
     private var newest: (number: UInt64, page: [RequestRecord]) = (0, [])
@@ -19,7 +19,7 @@ struct RequestWindow: Sendable {
 
     var count: Int { indexes.count }
 
-    /// Without the ids, which lie all over their tree: shared with a reader, each entry would copy two paths through it.
+    /// Without the ids, which lie all over their tables: shared with a reader, each entry would copy two of those.
     var forReaders: RequestWindow {
         var window = self
         (window.indexes, window.isForReaders) = (.init(), true)
@@ -51,7 +51,7 @@ struct RequestWindow: Sendable {
 
     /// In any order: rows are loaded so.
     mutating func insert(_ record: RequestRecord) {
-        indexes[record.requestID] = record.index
+        indexes.put(record.index, for: record.requestID)
         let number = record.index.rawValue / Self.entriesPerPage
         func insert(into page: inout [RequestRecord]) {
             page.insert(record, at: page.indices.last { page[$0].index < record.index }.map { $0 + 1 } ?? 0)
@@ -60,6 +60,7 @@ struct RequestWindow: Sendable {
         if number > newest.number {
             if !newest.page.isEmpty { pages[newest.number] = newest.page }
             newest = (number, [])
+            newest.page.reserveCapacity(Int(Self.entriesPerPage))
         }
         insert(into: &newest.page)
     }
@@ -91,7 +92,7 @@ struct RequestWindow: Sendable {
     private mutating func forget(inPage number: UInt64, through last: LogIndex, _ leaving: inout [LogIndex]) {
         guard let page = page(number) else { return }
         for place in page.indices where page[place].index > forgottenThrough && page[place].index <= last {
-            indexes.removeValue(forKey: page[place].requestID)
+            indexes.remove(page[place].requestID)
             leaving.append(page[place].index)
         }
         guard let end = page.last?.index, end <= last else { return }
@@ -113,5 +114,5 @@ extension RequestWindow: Equatable {
 /// The key of a stored answer: the index of its entry. Fixed width, so that rows lie in the order of the log.
 package enum RequestRowKey {
     package static func text(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
-    package static func index(_ key: String) -> LogIndex? { UInt64(key, radix: 16).map { LogIndex($0) } }
+    package static func index(_ key: Span<UInt8>) -> LogIndex? { Hex.number(ofLowerDigits: key).map { LogIndex($0) } }
 }

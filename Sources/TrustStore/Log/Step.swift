@@ -35,7 +35,7 @@ struct Step {
         var record = record
         record.willBeStored(by: index)
         record.put(into: &state)
-        note(type(of: record).collection, record.rowKey, record.json.encoded())
+        note(type(of: record).collection, record.rowKey, RecordEncoder.encode(record))
     }
 
     mutating func remove<Record: TableRow>(_ type: Record.Type, _ key: Record.Key) {
@@ -97,15 +97,23 @@ struct Step {
     /// Carries the command out, or says why not. A refusal half-way leaves nothing of the first half.
     mutating func attempt() -> CommandOutcome {
         let change = command.proposal.applied
-        let before = (state: type(of: change).refusesFirst ? nil : state, count: changes.count)
-        do throws(CommandRefusal) {
-            return .done(try perform(change))
-        } catch {
-            precondition(before.state != nil || changes.count == before.count, "\(change.kind.name) refused half-way")
-            state = before.state ?? state
-            changes.removeLast(changes.count - before.count)
-            return .refused(error)
+        guard type(of: change).refusesFirst else {
+            let before = (state: state, count: changes.count)
+            let outcome = outcome(of: change)
+            if case .refused = outcome {
+                state = before.state
+                changes.removeLast(changes.count - before.count)
+            }
+            return outcome
         }
+        let count = changes.count
+        let outcome = outcome(of: change)
+        if case .refused = outcome { precondition(changes.count == count, "\(change.kind.name) refused half-way") }
+        return outcome
+    }
+
+    private mutating func outcome(of change: any AppliedChange) -> CommandOutcome {
+        do throws(CommandRefusal) { return .done(try perform(change)) } catch { return .refused(error) }
     }
 
     private mutating func perform(_ change: any AppliedChange) throws(CommandRefusal) -> CommandResult {

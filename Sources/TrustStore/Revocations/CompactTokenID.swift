@@ -30,6 +30,20 @@ struct CompactTokenID: Hashable, Sendable {
         low = second << 8 | last >> 4
     }
 
+    /// By two multiplications with numbers that differ from process to process. `hashValue` takes ten times as long, and a member
+    /// that starts asks millions of times.
+    var seededHash: UInt64 {
+        func folded(_ one: UInt64, _ other: UInt64) -> UInt64 {
+            let product = one.multipliedFullWidth(by: other)
+            return product.high ^ product.low
+        }
+        let seeds = Self.seeds
+        return folded(folded(high ^ seeds.0, low ^ seeds.1), seeds.2 | 1)
+    }
+
+    private static let seeds = (seed(0), seed(1), seed(2))
+    private static func seed(_ number: Int) -> UInt64 { UInt64(truncatingIfNeeded: number.hashValue) }
+
     var text: String {
         var digits: [UInt8] = []
         digits.reserveCapacity(Self.digitsCount)

@@ -12,5 +12,5 @@ package struct RevocationKey: Sendable {
         hash = compact.map(Self.hash) ?? UInt64(truncatingIfNeeded: tokenID.hashValue)
     }
 
-    static func hash(_ id: CompactTokenID) -> UInt64 { UInt64(truncatingIfNeeded: id.hashValue) }
+    static func hash(_ id: CompactTokenID) -> UInt64 { id.seededHash }
 }

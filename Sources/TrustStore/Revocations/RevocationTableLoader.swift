@@ -62,12 +62,6 @@ struct RevocationTableLoader {
 }
 
 extension Span<UInt8> {
-    fileprivate func hasSameBytes(as other: Span<UInt8>) -> Bool {
-        guard count == other.count else { return false }
-        for index in indices where self[index] != other[index] { return false }
-        return true
-    }
-
     fileprivate var copied: [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(count)

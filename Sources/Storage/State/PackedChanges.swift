@@ -1,0 +1,85 @@
+package import TrustStore
+
+/// Changes of the state on their way to the storage thread, in one run of bytes. Handed over as they are made, each would be counted
+/// and freed by another processor than the one that made it, which costs more than to write it.
+package struct PackedChanges: Sendable {
+    private struct Row {
+        let collection: StateCollection
+        let keyBytes: Int
+        /// Nil removes.
+        let valueBytes: Int?
+    }
+
+    private var bytes: [UInt8] = []
+    private var rows: [Row] = []
+    /// Every entry changes the one row of `meta`, and only the last of those changes counts.
+    private var meta: StateChange?
+
+    package init() {}
+
+    package init(_ changes: [StateChange]) { append(contentsOf: changes) }
+
+    package var count: Int { rows.count }
+
+    /// For so many entries of the usual size.
+    package mutating func reserve(entries count: Int) {
+        bytes.reserveCapacity(count * Self.entryBytesUsual)
+        rows.reserveCapacity(count * Self.entryRowsUsual)
+    }
+
+    private static let entryBytesUsual = 384
+    private static let entryRowsUsual = 3
+
+    package mutating func append(contentsOf changes: [StateChange]) {
+        for change in changes {
+            guard change.collection != .meta else {
+                meta = change
+                continue
+            }
+            bytes.append(contentsOf: change.key.utf8)
+            if let value = change.value { bytes.append(contentsOf: value) }
+            rows.append(
+                Row(collection: change.collection, keyBytes: change.key.utf8.count, valueBytes: change.value?.count))
+        }
+    }
+
+    package mutating func append(contentsOf later: PackedChanges) {
+        bytes.append(contentsOf: later.bytes)
+        rows.append(contentsOf: later.rows)
+        meta = later.meta ?? meta
+    }
+
+    package mutating func removeAll() {
+        bytes.removeAll(keepingCapacity: bytes.capacity <= Self.keptBytesMax)
+        rows.removeAll(keepingCapacity: true)
+        meta = nil
+    }
+
+    private static let keptBytesMax = 1 << 20
+
+    /// In their order, but for that of `meta`.
+    func forEach(
+        put: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>) throws -> Void,
+        remove: (StateCollection, _ key: Span<UInt8>) throws -> Void
+    ) rethrows {
+        let all = bytes.span
+        var start = 0
+        for row in rows {
+            let keyEnd = start + row.keyBytes
+            let key = all.extracting(start..<keyEnd)
+            start = keyEnd + (row.valueBytes ?? 0)
+            if row.valueBytes == nil {
+                try remove(row.collection, key)
+            } else {
+                try put(row.collection, key, all.extracting(keyEnd..<start))
+            }
+        }
+        guard let meta else { return }
+        let key = meta.key
+        if let value = meta.value {
+            try put(.meta, key.utf8.span, value.span)
+        } else {
+            try remove(.meta, key.utf8.span)
+        }
+    }
+}

@@ -1,0 +1,96 @@
+import JOSE
+
+/// Goes through a record's text where that is exactly what `RecordEncoder` writes: no space, no escape, only ASCII.
+///
+/// Not another grammar: whatever is put together from these is JSON, and what they do not take may be JSON all the same. The bytes
+/// are a parameter for the same reason as in `JSONParser`.
+struct PlainRecordText {
+    /// As long as any that the generic reader takes.
+    private static var textBytesMax: Int { JSONObjectReader.stringBytesMax }
+    /// So many always fit.
+    private static var digitsMax: Int { 18 }
+
+    private(set) var position = 0
+
+    /// Moves behind `literal` if it stands here.
+    @inline(__always)
+    mutating func skip(_ literal: StaticString, _ bytes: Span<UInt8>) -> Bool {
+        let count = literal.utf8CodeUnitCount
+        guard position + count <= bytes.count else { return false }
+        let expected = unsafe UnsafeBufferPointer(start: literal.utf8Start, count: count)
+        guard unsafe bytes.extracting(position..<position + count).hasSameBytes(as: expected.span) else { return false }
+        position += count
+        return true
+    }
+
+    /// Where the text lies that comes behind `literal`, which ends with its opening quote.
+    @inline(__always)
+    mutating func text(after literal: StaticString, _ bytes: Span<UInt8>) -> Range<Int>? {
+        skip(literal, bytes) ? text(bytes) : nil
+    }
+
+    @inline(__always)
+    mutating func number(after literal: StaticString, _ bytes: Span<UInt8>) -> Int64? {
+        skip(literal, bytes) ? number(bytes) : nil
+    }
+
+    /// Up to the closing quote, and behind it.
+    mutating func text(_ bytes: Span<UInt8>) -> Range<Int>? {
+        let (start, end) = (position, bytes.endOfPrintableText(from: position))
+        guard end < bytes.count, bytes[end] == UInt8(ascii: "\""), end - start <= Self.textBytesMax else { return nil }
+        position = end + 1
+        return start..<end
+    }
+
+    /// Not negative.
+    mutating func number(_ bytes: Span<UInt8>) -> Int64? {
+        let start = position
+        var (end, value) = (start, Int64(0))
+        while end < bytes.count, bytes[end] &- UInt8(ascii: "0") < 10 {
+            guard end - start < Self.digitsMax else { return nil }
+            value = value &* 10 &+ Int64(bytes[end] &- UInt8(ascii: "0"))
+            end += 1
+        }
+        guard end > start, end - start == 1 || bytes[start] != UInt8(ascii: "0") else { return nil }
+        position = end
+        return value
+    }
+}
+
+extension Span<UInt8> {
+    /// Eight at a time.
+    @inline(__always)
+    func hasSameBytes(as other: Span<UInt8>) -> Bool {
+        guard count == other.count else { return false }
+        var (at, difference) = (0, UInt64(0))
+        while at + 8 <= count {
+            difference |= word(at: at) ^ other.word(at: at)
+            at += 8
+        }
+        for place in at..<count { difference |= UInt64(self[place] ^ other[place]) }
+        return difference == 0
+    }
+
+    /// The place of the first byte from `start` on that is a quote, a backslash, or no printable ASCII.
+    fileprivate func endOfPrintableText(from start: Int) -> Int {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        var at = start
+        while at + 8 <= count {
+            let word = word(at: at)
+            // In each of these a high bit is set at the first such byte, and none before it.
+            let (quotes, backslashes) = ((word ^ (ones &* 0x22)) &- ones, (word ^ (ones &* 0x5C)) &- ones)
+            let (controls, beyond) = (word &- ones &* 0x20, word | (word &+ ones))
+            let found = (quotes | backslashes | controls | beyond) & (ones &* 0x80)
+            if found != 0 { return at + found.trailingZeroBitCount / 8 }
+            at += 8
+        }
+        while at < count, self[at] >= 0x20, self[at] < 0x7F, self[at] != 0x22, self[at] != 0x5C { at += 1 }
+        return at
+    }
+
+    @inline(__always)
+    private func word(at offset: Int) -> UInt64 {
+        // Bounds-checked; marked because loading any type from bytes is, and every bit pattern is a `UInt64`.
+        unsafe bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self).littleEndian
+    }
+}
