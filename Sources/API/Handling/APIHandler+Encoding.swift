@@ -134,11 +134,12 @@ extension APIHandler {
     }
 
     func metadata(_ request: IncomingRequest, _ label: RequestLabel, _ caller: Caller?, _ detail: String?) -> Logger.Metadata {
-        var metadata: Logger.Metadata = ["request": "\(label)"]
-        if let caller { metadata["caller"] = "\(caller.id)" }
-        if let peer = request.connection.peerAddress { metadata["peer"] = "\(peer)" }
-        if case .untrusted(let reason?) = caller { metadata["refused"] = "\(reason.rawValue)" }
-        if let detail { metadata["detail"] = "\(detail)" }
+        var metadata = Logger.Metadata(minimumCapacity: 5)
+        metadata["request"] = .string("\(label)")
+        if let caller { metadata["caller"] = .string(caller.id) }
+        if let peer = request.connection.peerAddress { metadata["peer"] = .string(peer.description) }
+        if case .untrusted(let reason?) = caller { metadata["refused"] = .string(reason.rawValue) }
+        if let detail { metadata["detail"] = .string(detail) }
         return metadata
     }
 

@@ -77,14 +77,22 @@ package final class APIHandler: RequestHandler {
     }
 }
 
-/// A request that has a route, before anybody asked who sent it.
-struct Call: Sendable {
+/// A request that has a route, before anybody asked who sent it. A class for the same reason as its route.
+final class Call: Sendable {
     let request: IncomingRequest
     let route: EndpointTable.Route
     let query: QueryParameters
     let conditions: Conditions
     /// `X-Request-Id`.
     let label: RequestLabel
+
+    init(request: IncomingRequest, route: EndpointTable.Route, query: QueryParameters, conditions: Conditions, label: RequestLabel) {
+        self.request = request
+        self.route = route
+        self.query = query
+        self.conditions = conditions
+        self.label = label
+    }
 }
 
 extension APIHandler {

@@ -4,11 +4,13 @@ import HTTPTypes
 struct EndpointTable: Sendable {
     let endpoints: [Endpoint]
     /// Those without parameters, by their path.
-    private let literal: [[PathPattern.Segment]: [Endpoint]]
+    private let literal: [[PathPattern.Segment]: [Route]]
 
     private init(endpoints: [Endpoint]) {
         self.endpoints = endpoints
-        literal = Dictionary(grouping: endpoints.filter(\.path.parameterNames.isEmpty), by: \.path.segments)
+        literal = Dictionary(
+            grouping: endpoints.filter(\.path.parameterNames.isEmpty).map { Route(endpoint: $0, parameters: [:]) },
+            by: \.endpoint.path.segments)
     }
 
     static let all = EndpointTable(
@@ -51,9 +53,15 @@ struct EndpointTable: Sendable {
             ConsoleSignIn.all, ConsoleProviderSignIn.all,
         ].flatMap(\.self))
 
-    struct Route: Sendable {
+    /// A class, since a call is handed on many times, and an endpoint has dozens of references to count.
+    final class Route: Sendable {
         let endpoint: Endpoint
         let parameters: [String: String]
+
+        init(endpoint: Endpoint, parameters: [String: String]) {
+            self.endpoint = endpoint
+            self.parameters = parameters
+        }
     }
 
     /// Which endpoint serves a request. HEAD is served by GET; the HTTP layer leaves the body out.
@@ -61,11 +69,12 @@ struct EndpointTable: Sendable {
         _ method: HTTPRequest.Method, path parts: [String], inClear: Bool
     ) throws(Problem) -> Route {
         // `/1.0/tokens/verify` is itself, not the token called "verify".
-        let candidates = literal[parts.map(PathPattern.Segment.literal)] ?? endpoints
-        let matches = candidates.compactMap { endpoint -> Route? in
-            guard endpoint.isServedInClear || !inClear, let parameters = endpoint.path.match(parts) else { return nil }
-            return Route(endpoint: endpoint, parameters: parameters)
-        }
+        var matches =
+            literal[parts.map(PathPattern.Segment.literal)]
+            ?? endpoints.compactMap { endpoint in
+                endpoint.path.match(parts).map { Route(endpoint: endpoint, parameters: $0) }
+            }
+        if inClear { matches.removeAll { !$0.endpoint.isServedInClear } }
         let wanted = method == .head ? .get : method
         if let route = matches.first(where: { $0.endpoint.method == wanted }) { return route }
         if matches.isEmpty { throw .notFound() }

@@ -90,7 +90,7 @@ struct Exchange: Sendable {
 
     /// Who asks, as the log records it.
     var actor: Actor {
-        Actor(id: caller.id, method: caller.method, address: request.connection.peerAddress.map { "\($0)" })
+        Actor(id: caller.id, method: caller.method, address: request.connection.peerAddress?.description)
     }
 
     /// Of the `Idempotency-Key`, when the caller sent one.

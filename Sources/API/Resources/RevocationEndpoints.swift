@@ -241,7 +241,7 @@ extension Exchange {
         if let end = revocation.expiresAt, end <= member.time.roughSeconds {
             throw .field("expires_at", "is \(RFC3339.text(end)), which has passed, so nothing was revoked; give the time when the tokens end, or leave it out")
         }
-        if !state.correctsTokenEnds { revocation.expiresAt = nil }
+        if revocation.expiresAt != nil, !state.correctsTokenEnds { revocation.expiresAt = nil }
         return revocation
     }
 
@@ -279,10 +279,9 @@ extension Exchange {
     }
 
     fileprivate func answer(_ committed: Committed, waitsEverywhere: Bool) async throws(Problem) -> JSON {
-        let state = member.view.tokens.state
         var answer: JSONObject = [
             "id": .string(committed.result.id), "index": .integer(Int64(clamping: committed.index.rawValue)),
-            "effective_everywhere": .bool(waitsEverywhere || isAlone(state)),
+            "effective_everywhere": .bool(waitsEverywhere || isAlone(member.view.tokens.state)),
         ]
         guard waitsEverywhere else { return .object(answer) }
         do throws(ProposeError) {
