@@ -53,7 +53,7 @@ package final class Member: Sendable {
     package var view: MemberView { node.box.view }
 
     /// A joiner serves before it has read the log as far as its own join. Until then its state is empty, or of former times.
-    package func isBeforeItsJoin(_ view: MemberView) -> Bool { node.isBeforeItsJoin(view.state) }
+    package func isBeforeItsJoin(_ view: MemberView) -> Bool { !view.tokens.state.hasOrHad(member: node.identity.id) }
 
     /// The cluster's; this machine's own clock is one of those that correct it.
     package var time: ClusterTime { node.time }
@@ -200,9 +200,7 @@ package final class Member: Sendable {
         timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> Committed {
         let start = MonotonicInstant.now()
-        let committed = try await node.outcome { (node: isolated Node) async throws(ProposeError) in
-            try await node.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)
-        }.get()
+        let committed = try await node.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)
         node.commits.add(.now() - start)
         return committed
     }

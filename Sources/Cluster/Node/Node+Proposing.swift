@@ -10,31 +10,50 @@ extension Node {
     static let pendingMax = 8_192
 
     /// Carries a change to the leader and waits until this member's view contains it.
-    func propose(
+    ///
+    /// The caller's task stays where it is, and writes the proposal down there: as a call of this actor, it would change threads
+    /// twice more on its way back.
+    nonisolated func propose(
         _ body: any Change, by actor: TrustStore.Actor, requestID: RequestID, timeout: Duration
     ) async throws(ProposeError) -> Committed {
-        try checkRunning()
-        let kind = body.kind
-        if let outcome = state.answer(to: requestID, kind: kind) {
-            return try Self.answer(outcome).get()
-        }
-        if let underWay = pending[requestID], underWay.kind != kind {
-            throw .refused(
-                CommandRefusal(.requestReused, "this request id is in use for \(underWay.kind.name); use a new one"))
-        }
-        if let trouble = storage.trouble { throw .storageUnavailable(trouble) }
-        // Whom a refusal names must be told from the others.
-        if !body.isKnown(at: state.featureLevel) { await learnOfOthers() }
-        try checkLevel(of: body)
-        let deadline = MonotonicInstant.now() + timeout
-        let encoded = TrustStore.Proposal(
-            requestID: requestID, proposedAfter: appliedIndex, actor: actor, change: body
-        ).encode()
-        guard encoded.count <= TrustStore.Proposal.encodedBytesMax else { throw .tooLarge }
-        let answer = await withCheckedContinuation(isolation: self) { continuation in
-            wait(for: requestID, kind: kind, encoded: encoded, deadline: deadline) { continuation.resume(returning: $0) }
+        let proposal = TrustStore.Proposal(requestID: requestID, proposedAfter: box.view.index, actor: actor, change: body)
+        let encoded = proposal.encode()
+        let answer: PendingProposal.Answer = await withCheckedContinuation { continuation in
+            let isQueued = loop.execute { [self] in
+                assumeIsolated { $0.carry(proposal, encoded, timeout: timeout) { continuation.resume(returning: $0) } }
+            }
+            if !isQueued { continuation.resume(returning: .failure(.stopping)) }
         }
         return try answer.get()
+    }
+
+    private func carry(
+        _ proposal: TrustStore.Proposal, _ encoded: [UInt8], timeout: Duration, _ waiter: @escaping PendingProposal.Waiter
+    ) {
+        if let answer = answerAtOnce(to: proposal) { return waiter(answer) }
+        func goOn() {
+            do throws(ProposeError) {
+                try checkRunning()
+                try checkLevel(of: proposal.change)
+                guard encoded.count <= TrustStore.Proposal.encodedBytesMax else { throw .tooLarge }
+            } catch {
+                return waiter(.failure(error))
+            }
+            wait(for: proposal.requestID, kind: proposal.kind, encoded: encoded, deadline: .now() + timeout, waiter)
+        }
+        // Whom a refusal names must be told from the others.
+        if proposal.change.isKnown(at: state.featureLevel) { goOn() } else { learnOfOthers(then: goOn) }
+    }
+
+    /// Nil for a proposal that has to go through the log.
+    private func answerAtOnce(to proposal: TrustStore.Proposal) -> PendingProposal.Answer? {
+        do throws(ProposeError) { try checkRunning() } catch { return .failure(error) }
+        if let outcome = state.answer(to: proposal.requestID, kind: proposal.kind) { return Self.answer(outcome) }
+        if let underWay = pending[proposal.requestID], underWay.kind != proposal.kind {
+            let message = "this request id is in use for \(underWay.kind.name); use a new one"
+            return .failure(.refused(CommandRefusal(.requestReused, message)))
+        }
+        return storage.trouble.map { .failure(.storageUnavailable($0)) }
     }
 
     func checkRunning() throws(ProposeError) {
@@ -119,7 +138,11 @@ extension Node {
     /// and views cost the same for one change as for many. No longer than this, since the others can commit without that disk.
     private static let gatheringMax: Duration = .milliseconds(10)
 
-    var isWriteUnderWay: Bool { core.isLeader && core.durableIndex < core.lastIndex }
+    /// In a stream the disks of the majority count too.
+    var isWriteUnderWay: Bool {
+        guard core.isLeader else { return false }
+        return core.durableIndex < core.lastIndex || (core.commitIndex < core.lastIndex && pacing.isStream(at: .now()))
+    }
 
     /// The times of all members are looked through only for a change that goes by them.
     private func dated(_ proposal: TrustStore.Proposal) -> TrustStore.Proposal? {
@@ -128,10 +151,16 @@ extension Node {
     }
 
     func proposeBatch() {
+        if let batch = takeBatch() { step(batch) }
+    }
+
+    /// What was gathered, for the core; nil when there is nothing.
+    func takeBatch() -> RaftInput? {
         gatheringTimer?.cancel()
         let batch = offers.takeBatch()
-        guard run == .running, !batch.isEmpty else { return }
-        step(.proposeBatch(batch))
+        guard run == .running, !batch.isEmpty else { return nil }
+        pacing.proposedBatch(at: .now())
+        return .proposeBatch(batch)
     }
 
     /// Nil: not now.

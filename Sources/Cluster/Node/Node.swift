@@ -42,6 +42,8 @@ actor Node {
     var pending: [RequestID: PendingProposal] = [:]
     var offers = OfferTable()
     var gatheringTimer: LoopTimer?
+    var pacing = Pacing()
+    var pacingTimer: LoopTimer?
     private var heartbeatAnswers = HeartbeatAnswers()
     var importPace = ImportPace()
     var waiters = Waiters()
@@ -121,6 +123,7 @@ actor Node {
         }
         ticker = LoopTimer(on: loop)
         gatheringTimer = LoopTimer(on: loop)
+        pacingTimer = LoopTimer(on: loop)
         beginTicking()
         membershipChanged()
         publishServerIdentity()
@@ -138,7 +141,7 @@ actor Node {
         guard run != .stopped else { return }
         run = .stopped
         ticker?.cancel()
-        (ticker, gatheringTimer) = (nil, nil)
+        (ticker, gatheringTimer, pacingTimer) = (nil, nil, nil)
         box.view.proven.clear()
         failWaiters(.stopping)
         connections.closeLinks()
@@ -232,21 +235,34 @@ actor Node {
     }
 
     private func perform(_ output: RaftOutput) {
+        handOut(output)
+        guard gatheringTimer?.isScheduled == true, !isWriteUnderWay, let batch = takeBatch() else { return takeIn(output) }
+        // Before what has just been committed is applied, so that the disks work meanwhile.
+        let next = core.step(batch)
+        handOut(next)
+        connections.flush()
+        takeIn(output)
+        takeIn(next)
+    }
+
+    /// What is for the disk and for other members.
+    private func handOut(_ output: RaftOutput) {
         for operation in output.storage { storage.append(operation) }
         for load in output.loads { storage.load(load) }
         for work in output.snapshots { storage.perform(work) }
         let hasLearntOfCommit = !output.committed.isEmpty && votes(identity.id)
-        for message in output.messages where heartbeatAnswers.isNews(message, afterCommit: hasLearntOfCommit) {
-            send(.raft(message), to: message.to)
-        }
+        send(paced: output.messages.filter { heartbeatAnswers.isNews($0, afterCommit: hasLearntOfCommit) })
         report(along: output.messages)
         for event in output.events { received(event) }
         for result in output.proposals { received(result) }
         for result in output.transfers { received(result) }
         // Who waits for these is at another member, which need not wait until they are applied here.
         if !output.committed.isEmpty, pending.isEmpty { connections.flush() }
+    }
+
+    /// What is for this member's own state.
+    private func takeIn(_ output: RaftOutput) {
         apply(output.committed)
-        if gatheringTimer?.isScheduled == true, !isWriteUnderWay { proposeBatch() }
         for read in output.reads { confirmed(read) }
         for id in output.failedReads { failedRead(id) }
     }

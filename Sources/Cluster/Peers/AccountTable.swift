@@ -62,12 +62,14 @@ struct AccountTable {
 extension Node {
     /// Before a replica says how the others are.
     func learnOfOthers() async {
+        await withCheckedContinuation(isolation: self) { continuation in learnOfOthers { continuation.resume() } }
+    }
+
+    func learnOfOthers(then goOn: @escaping () -> Void) {
         let now = MonotonicInstant.now()
-        guard isReplica, run == .running, !news.accounts.isFresh(now: now) else { return }
-        await withCheckedContinuation(isolation: self) { continuation in
-            news.accounts.wait(now: now) { continuation.resume() }
-            askForAccounts(now: now)
-        }
+        guard isReplica, run == .running, !news.accounts.isFresh(now: now) else { return goOn() }
+        news.accounts.wait(now: now, goOn)
+        askForAccounts(now: now)
     }
 
     /// One voter is asked, the leader if there is one: it knows best what the others have applied.

@@ -25,7 +25,7 @@ extension Node {
     }
 
     nonisolated func isBeforeItsJoin(_ state: TrustState) -> Bool {
-        state.members[identity.id] == nil && state.removedMembers[identity.id] == nil
+        !state.hasOrHad(member: identity.id)
     }
 
     /// From any thread, by the current view. A removed member's key is known too: it is told so, and nothing else.
@@ -53,6 +53,7 @@ extension Node {
         connections.closeInbound { member, _ in !known.contains(member) }
         lineage.follow(members: Set(state.members.keys))
         news.keep(known)
+        pacing.keep(known)
         timekeeper.keep(known)
         appliedTimes.keep { known.contains($0) || $0 == identity.id }
         whereabouts.told = whereabouts.told.filter { known.contains($0.key) }
@@ -185,6 +186,7 @@ extension Node {
 
     private func received(_ frame: PeerFrame, from member: MemberID) {
         guard run == .running else { return }
+        pace(by: frame, from: member)
         switch frame {
         case .raft(let message):
             guard message.from == member, message.to == identity.id else {

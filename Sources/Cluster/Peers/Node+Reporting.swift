@@ -77,7 +77,7 @@ extension Node {
 
     /// A write costs more than what is in it, and a leader answers each replica about as often as it reports.
     func report(along messages: [Message]) {
-        guard isSparse, core.isLeader else { return }
+        guard !messages.isEmpty, core.isLeader, isSparse else { return }
         let now = MonotonicInstant.now()
         let answered = messages.filter { message in
             guard case .readIndexReply = message.body, !votes(message.to) else { return false }
