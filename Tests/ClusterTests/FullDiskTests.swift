@@ -230,17 +230,16 @@ extension ClusterTests {
     }
 }
 
-/// A small file system that a test may fill to the last byte: in memory, or in a file of its own (`image`).
+/// A small file system that a test may fill to the last byte: in memory, or in a file of its own. That file is in memory
+/// too: while half a gibibyte is synced to the machine's disk, the leaders of other tests' clusters wait so long that they step down.
 struct SmallDisk: Sendable {
     enum Kind: String, Sendable, CaseIterable { case memory, ext4, btrfs }
 
     let path: String
-    private let image: String?
 
     init(at path: String, _ kind: Kind = .memory) async throws {
         self.path = path
         try Files.makeDirectory(path)
-        image = kind == .memory ? nil : path + ".image"
         let command =
             switch kind {
             case .memory: "mount -t tmpfs -o size=4m,mode=0700 tmpfs \"$0\""
@@ -248,7 +247,15 @@ struct SmallDisk: Sendable {
             // With compression, as many have it.
             case .btrfs: "truncate -s 512M \"$1\" && mkfs.btrfs -q --mixed \"$1\" && mount -o loop,compress-force=zstd \"$1\" \"$0\""
             }
-        let mounted = try await Command.run("sh", ["-c", command, path, path + ".image"])
+        // The loop device keeps the file, which has no name by then, for as long as it is mounted.
+        let script = """
+            mkdir "${1%/*}" && mount -t tmpfs -o size=600m tmpfs "${1%/*}" && \(command)
+            status=$?
+            umount --lazy "${1%/*}"
+            rmdir "${1%/*}"
+            exit $status
+            """
+        let mounted = try await Command.run("sh", ["-c", script, path, path + ".memory/image"])
         guard mounted.exitCode == 0 else { throw TestFailure("no small disk: \(mounted.transcript)") }
     }
 
@@ -278,7 +285,5 @@ struct SmallDisk: Sendable {
 
     func unmount() async throws {
         _ = try await Command.run("umount", ["--lazy", path])
-        // The end of a cluster may have taken it along.
-        if let image { try? Files.remove(image) }
     }
 }

@@ -9,7 +9,7 @@ extension ClusterTests {
 
         @Test("a hundred thousand tokens in one request are refused everywhere afterwards, under the same leader")
         func oneRequest() async throws {
-            try await withCluster { cluster in
+            try await withCluster(below: TestCluster.undisturbedFolder) { cluster in
                 let members = await cluster.members, admin = await cluster.adminToken
                 var tokens: [(id: String, text: String)] = []
                 for number in 0..<30 {
@@ -53,7 +53,8 @@ extension ClusterTests {
                     #expect(try await member.callLocally("GET", "/metrics").body.contains(#"credence_stored{kind="revoked_tokens"} \#(Self.count)"#))
                 }
                 let after = try await members[0].callLocally("GET", "/1.0/cluster/status").metadata
-                #expect(after["term"] != nil && after["term"] == before["term"], "the leader kept its followers")
+                let steps = members.flatMap { Files.text($0.log).split(separator: "\n").filter { $0.contains("stepped down") } }
+                #expect(after["term"] != nil && after["term"] == before["term"], "the leader kept its followers: \(steps)")
             }
         }
     }

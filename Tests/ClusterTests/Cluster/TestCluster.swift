@@ -16,9 +16,16 @@ actor TestCluster {
     nonisolated var adminTokenFile: String { "\(directory)/admin.token" }
     private nonisolated var passphraseFile: String { "\(directory)/passphrase" }
 
-    init(keystore: Keystore) throws {
+    /// A folder in memory, where the machine has one with room. A leader whose write waits for half a second steps down, and on a
+    /// disk that depends on who else writes to it.
+    static var undisturbedFolder: String {
+        let free = (try? FileManager.default.attributesOfFileSystem(forPath: "/dev/shm"))?[.systemFreeSize] as? UInt64
+        return free ?? 0 > 1 << 30 ? "/dev/shm" : "/tmp"
+    }
+
+    init(keystore: Keystore, below folder: String = "/tmp") throws {
         self.keystore = keystore
-        directory = "/tmp/credence-test-\(UInt32.random(in: .min ... .max))"
+        directory = "\(folder)/credence-test-\(UInt32.random(in: .min ... .max))"
         try FileManager.default.createDirectory(
             atPath: directory, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o700])
         if case .passphrase(let text) = keystore {
@@ -209,10 +216,10 @@ extension TestCluster {
 /// `firstArguments` are for the member that founds it.
 func withCluster(
     _ names: [String] = ["m1", "m2", "m3"], keystore: TestCluster.Keystore = .openKeyFile, arguments: [String] = [],
-    firstArguments: [String] = [],
+    firstArguments: [String] = [], below folder: String = "/tmp",
     _ body: (TestCluster) async throws -> Void
 ) async throws {
-    let cluster = try TestCluster(keystore: keystore)
+    let cluster = try TestCluster(keystore: keystore, below: folder)
     do {
         try await cluster.found(names[0], arguments: arguments + firstArguments)
         let first = await cluster[0]
