@@ -10,7 +10,7 @@ enum CommandEnvelope {
             proposal.requestID.encode(as: "request_id", into: &encoder)
             proposal.proposedAfter.encode(as: "proposed_after", into: &encoder)
             encoder.put("actor", record: proposal.actor)
-            encoder.put("body", proposal.applied.json)
+            encoder.put("body", record: proposal.applied)
         }
     }
 
