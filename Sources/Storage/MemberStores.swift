@@ -14,14 +14,14 @@ extension MemberStores {
     /// Finishes or undoes an installation that a crash interrupted, then loads the state, then opens the log with the
     /// state's help (`LogStore.open`).
     ///
-    /// - Parameter isSpaceShort: the archive is opened later; even that takes space.
+    /// - Parameter isSpaceShort: the archive is opened later, and the log gets no journal that it lacks; both take space.
     package static func open(
         logPath: String, statePath: String, archivePath: String, identity: StoreIdentity, isSpaceShort: Bool = false
     ) throws(StorageError) -> (stores: MemberStores, state: TrustState) {
         let base = try LogStore.basePosition(path: logPath, identity: identity)
         try SnapshotFiles.finishInstallation(statePath: statePath, logBase: base)
         let (state, loaded) = try StateStore.load(path: statePath, clusterID: identity.clusterID)
-        let log = try LogStore.open(path: logPath, identity: identity, applied: state.applied)
+        let log = try LogStore.open(path: logPath, identity: identity, applied: state.applied, isSpaceShort: isSpaceShort)
         let archive = AuditArchive(path: archivePath, identity: identity)
         let trouble = isSpaceShort ? .diskFull(file: archivePath) : try trouble(opening: archive)
         return (MemberStores(log: log, state: state, archive: archive, archiveTrouble: trouble), loaded)

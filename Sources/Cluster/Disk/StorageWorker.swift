@@ -105,7 +105,8 @@ final class StorageWorker {
         scheduleHousekeeping()
     }
 
-    func append(_ operation: StorageOperation, drainLater: () -> Void) {
+    func append(_ operation: StorageOperation, featureLevel: Int64, drainLater: () -> Void) {
+        log.featureLevel = featureLevel
         operations.append(operation)
         guard !isDrainScheduled else { return }
         isDrainScheduled = true

@@ -247,7 +247,7 @@ actor Node {
 
     /// What is for the disk and for other members.
     private func handOut(_ output: RaftOutput) {
-        for operation in output.storage { storage.append(operation) }
+        for operation in output.storage { storage.append(operation, featureLevel: state.featureLevel) }
         for load in output.loads { storage.load(load) }
         for work in output.snapshots { storage.perform(work) }
         let hasLearntOfCommit = !output.committed.isEmpty && votes(identity.id)

@@ -89,7 +89,8 @@ final class DataDirectory: Sendable {
     }
 
     private var databaseFiles: [String] {
-        [logPath, statePath, archivePath].flatMap { [$0, $0 + "-wal", $0 + "-shm", $0 + ".next"] } + [logPath + ".mark"]
+        [logPath, statePath, archivePath].flatMap { [$0, $0 + "-wal", $0 + "-shm", $0 + ".next"] }
+            + [LogStore.markPath(logPath), LogStore.journalPath(logPath)].flatMap { [$0, PrivateFile.temporary(of: $0)] }
     }
 
     /// Everything that a member leaves in its directory, the secrets first; member.json, which says that this is under way, stays.

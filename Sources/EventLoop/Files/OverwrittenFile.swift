@@ -15,4 +15,16 @@ package final class OverwrittenFile {
         try file.writeAll(bytes.span, at: offset, path: path)
         try FileError.check("sync", path, fdatasync(file.number))
     }
+
+    /// Writes zeros over so many pieces from the beginning on; on disk when this returns.
+    package func erase(pieces count: Int, of pieceBytes: Int) throws(FileError) {
+        let zeros = [UInt8](repeating: 0, count: pieceBytes)
+        for piece in 0..<count { try file.writeAll(zeros.span, at: UInt64(piece * pieceBytes), path: path) }
+        try FileError.check("sync", path, fdatasync(file.number))
+    }
+
+    /// Fewer at the file's end.
+    package func read(from offset: UInt64, countMax: Int) throws(FileError) -> [UInt8] {
+        try file.read(from: offset, countMax: countMax, path: path)
+    }
 }

@@ -99,6 +99,11 @@ final class SQLiteFile {
         try run { db in try db.transaction(writes: true) { try work(db) } }
     }
 
+    /// Makes the commits so far as durable as `Durability.full` makes each.
+    func syncCommits() throws(StorageError) {
+        try run { try $0.syncWriteAheadLog() }
+    }
+
     /// Moves what the WAL holds into the file proper.
     func checkpoint() throws(StorageError) {
         try run { db in
@@ -149,9 +154,19 @@ final class SQLiteFile {
         do { try database?.close() } catch { throw .from(error, file: path) }
     }
 
-    /// From now on every call fails with `error`; also for what the owner finds out by itself.
-    func fail(with error: StorageError) {
+    /// From now on every call fails with `error`.
+    private func fail(with error: StorageError) {
         if failure == nil { failure = error }
+    }
+
+    /// Work on a file that belongs with this one: an error that is final there is so here.
+    func failing<Value>(_ work: () throws(StorageError) -> Value) throws(StorageError) -> Value {
+        do throws(StorageError) {
+            return try work()
+        } catch {
+            if error.isFinal { fail(with: error) }
+            throw error
+        }
     }
 
     private func run<Value>(_ work: (Database) throws -> Value) throws(StorageError) -> Value {

@@ -19,7 +19,7 @@ final class AckMarkFile {
 
     private let path: String
     private let file: OverwrittenFile
-    private var sequence: UInt64
+    private(set) var sequence: UInt64
     private(set) var content: Content?
 
     /// - Throws: `corrupt` when the file is there and neither slot can be read: what was acknowledged is unknown.
@@ -46,7 +46,6 @@ final class AckMarkFile {
 
     /// Durable when this returns.
     func write(_ content: Content) throws(StorageError) {
-        guard content != self.content else { return }
         let next = sequence + 1
         // After a failure the next try is for the same slot: the other one is the last that is known to be whole.
         try onDisk(path) { try file.write(Self.encode(content, sequence: next), at: next % 2 * UInt64(Self.slotBytes)) }

@@ -2,9 +2,8 @@ package import Raft
 
 /// The log and the hard state of one member, in one SQLite file (`log.db`).
 ///
-/// What `perform` has returned from is on the disk: WAL mode with `synchronous=FULL`, one transaction
-/// and so one fsync per call, however many operations it is given. Not thread-safe; the storage thread
-/// owns it.
+/// What `perform` has returned from is on the disk: one transaction per call, however many operations it is given, and
+/// then a sync of the journal, or of the WAL and the mark. Not thread-safe; the storage thread owns it.
 package final class LogStore {
     /// From so many bytes on, the WAL is worth moving into the file: some four thousand small entries, or a thousand
     /// transactions. It is then written over from its beginning, and a sync has no growth of the file to record.
@@ -13,7 +12,7 @@ package final class LogStore {
     package static let purgeMax = 10_000
 
     let file: SQLiteFile
-    private let markFile: AckMarkFile
+    private let acknowledged: Acknowledgements
     private(set) var base: StoredBase
     private var tail: LogTail
     /// What opening learnt; dropped at the first change.
@@ -23,6 +22,8 @@ package final class LogStore {
     package private(set) var isRecovering: Bool
     /// What opening found damaged, and what was done about it; for the operator.
     package private(set) var damage: String?
+    /// The cluster's, as far as this member has applied.
+    package var featureLevel: Int64 = 1
     private var bytesSinceCheckpoint = 0
     /// Operations up to this one are in the log, and the mark, which comes after them, found no space.
     private var unmarkedThrough: UInt64?
@@ -33,17 +34,17 @@ package final class LogStore {
     /// The chain at `lastIndex`: the head of the audit record.
     package var lastChain: [UInt8] { tail.chain }
     package var basePosition: LogPosition { base.tail.position }
-    package var mark: AckMark? { markFile.content?.mark }
+    package var mark: AckMark? { acknowledged.mark }
 
-    private init(file: SQLiteFile, markFile: AckMarkFile, base: StoredBase, scan: LogScan, hardState: HardState) throws(StorageError) {
+    private init(file: SQLiteFile, acknowledged: Acknowledgements, base: StoredBase, scan: LogScan, hardState: HardState) throws(StorageError) {
         self.file = file
-        self.markFile = markFile
+        self.acknowledged = acknowledged
         self.base = base
         self.scan = scan
         self.hardState = hardState
         tail = scan.tail
         isRecovering = false
-        if let mark = markFile.content?.mark { isRecovering = try !holds(mark.position) }
+        if let mark { isRecovering = try !holds(mark.position) }
         try acknowledgeTail()
     }
 
@@ -67,28 +68,30 @@ package final class LogStore {
     }
 
     package static func markPath(_ path: String) -> String { path + ".mark" }
+    package static func journalPath(_ path: String) -> String { path + ".journal" }
 
     /// Reads and checks the whole log, one entry at a time.
     ///
-    /// With an ack mark beside it, damage after the marked entry is cut off, because nobody was ever told of what
+    /// What a power cut took is put back from the journal. With an ack mark beside it, damage after the marked entry is cut off, because nobody was ever told of what
     /// was there. Damage at or before it leaves a log that ends before it, which makes the member recover
     /// (docs/consensus.md §10), unless `applied`, the sound applied state, covers the damage: then the log begins
     /// there. Without a mark any damage is refused, and named with its index.
     package static func open(
-        path: String, identity: StoreIdentity, applied: AppliedPoint? = nil
+        path: String, identity: StoreIdentity, applied: AppliedPoint? = nil, isSpaceShort: Bool = false
     ) throws(StorageError) -> LogStore {
-        let file = try SQLiteFile.open(path: path, durability: .full)
+        // Synced by `acknowledgeTail`.
+        let file = try SQLiteFile.open(path: path, durability: .normal)
         // Before anything is read that a vote or an acknowledgement will stand on.
         try file.read { try FileHeader.check(FileHeader.read($0, file: path), identity, file: path) }
         try file.settle()
-        let markFile = try AckMarkFile.open(path: markPath(path))
+        let acknowledged = try Acknowledgements(logPath: path, isSpaceShort: isSpaceShort)
         // A checkpoint syncs; it must not happen between writing an entry and acknowledging it.
         try file.read { try $0.execute("PRAGMA wal_autocheckpoint = 0") }
         // What is deleted here stays in the archive, so nothing is hidden by writing zeros over it.
         try file.read { try $0.execute("PRAGMA secure_delete = FAST") }
-        let (base, scan, damage) = try walk(file, markFile.content, applied)
-        let hardState = try Self.hardState(file, markFile.content)
-        let store = try LogStore(file: file, markFile: markFile, base: base, scan: scan, hardState: hardState)
+        let (base, scan, damage) = try walk(file, acknowledged, applied)
+        let hardState = try Self.hardState(file, acknowledged.hardState)
+        let store = try LogStore(file: file, acknowledged: acknowledged, base: base, scan: scan, hardState: hardState)
         store.damage = damage.map { "\($0); \(store.remedy(applied))" }
         return store
     }
@@ -100,12 +103,14 @@ package final class LogStore {
     }
 
     private static func walk(
-        _ file: SQLiteFile, _ mark: AckMarkFile.Content?, _ applied: AppliedPoint?
+        _ file: SQLiteFile, _ acknowledged: Acknowledgements, _ applied: AppliedPoint?
     ) throws(StorageError) -> (StoredBase, LogScan, String?) {
-        let path = file.path
+        let (path, mark) = (file.path, acknowledged.mark)
         let (base, scan, damage) = try file.read { db in
             let base = try LogSchema.base(db, file: path)
             var scan = LogScan(file: path, after: base.tail)
+            if let damage = try scan.walkToDamage(db) { return (base, scan, Optional(damage)) }
+            try putBack(acknowledged.entriesLost(after: scan.tail), after: scan.tail, in: db)
             let damage = try scan.walkToDamage(db)
             return (base, scan, damage)
         }
@@ -118,6 +123,15 @@ package final class LogStore {
         guard mark != nil else { throw damage }
         try file.write { try LogSchema.truncate($0, from: end.next) }
         return (base, scan, named(damage))
+    }
+
+    private static func putBack(_ entries: [Entry], after tail: LogTail, in db: Database) throws {
+        guard !entries.isEmpty else { return }
+        var tail = tail
+        try db.transaction(writes: true) {
+            let insertion = try db.repeated(LogSchema.insertion)
+            for entry in entries { try append(insertion, entry, to: &tail) }
+        }
     }
 
     private static func named(_ damage: StorageError) -> String {
@@ -145,10 +159,10 @@ package final class LogStore {
 
     /// The newer of the log's and the mark's: each is written before anything that relies on it is said.
     private static func hardState(
-        _ file: SQLiteFile, _ mark: AckMarkFile.Content?
+        _ file: SQLiteFile, _ marked: HardState?
     ) throws(StorageError) -> HardState {
         let path = file.path
-        guard let marked = mark?.hardState else { return try file.read { try LogSchema.hardState($0, file: path) } }
+        guard let marked else { return try file.read { try LogSchema.hardState($0, file: path) } }
         // An unreadable row is no loss: the mark is written after every change of it, before anything is promised.
         let stored = try file.read { db in try? LogSchema.hardState(db, file: path) }
         if let stored, stored.term > marked.term || (stored.term == marked.term && stored.vote != nil) { return stored }
@@ -242,8 +256,17 @@ package final class LogStore {
         scan = nil
         bytesSinceCheckpoint += bytes + Self.pageBytes
         unmarkedThrough = operations.last?.id
-        try acknowledgeTail()
+        if try !acknowledgeByJournal(operations) { try acknowledgeTail() }
         unmarkedThrough = nil
+    }
+
+    /// False unless they only append, and the journal takes that.
+    private func acknowledgeByJournal(_ operations: [StorageOperation]) throws(StorageError) -> Bool {
+        let onlyAppend = operations.allSatisfy { $0.hardState == nil && $0.truncateFrom == nil && $0.base == nil && $0.install == nil }
+        guard onlyAppend, !isRecovering, featureLevel >= LogJournal.featureLevel else { return false }
+        return try file.failing { () throws(StorageError) in
+            try acknowledged.keep(operations.flatMap(\.entries), through: tail, in: hardState.term)
+        }
     }
 
     /// For each operation, from where on a later one removes what it appends. That is not written at all: what a member on a
@@ -258,7 +281,7 @@ package final class LogStore {
         return cuts.reversed()
     }
 
-    /// The second sync, before anybody is told (docs/consensus.md §2). While this member recovers, the mark goes
+    /// The log's sync and then the mark's, before anybody is told (docs/consensus.md §2). While this member recovers, the mark goes
     /// on saying what it owes.
     private func acknowledgeTail() throws(StorageError) {
         if isRecovering, let mark {
@@ -266,16 +289,9 @@ package final class LogStore {
             isRecovering = !isMet
         }
         let owed = isRecovering ? mark : nil
-        let content = AckMarkFile.Content(
-            mark: owed ?? mark?.moved(to: tail.position, in: hardState.term)
-                ?? AckMark(position: tail.position, term: hardState.term),
-            hardState: hardState)
-        do throws(StorageError) {
-            try markFile.write(content)
-        } catch {
-            if error.isFinal { file.fail(with: error) }
-            throw error
-        }
+        let next = owed ?? mark?.moved(to: tail.position, in: hardState.term) ?? AckMark(position: tail.position, term: hardState.term)
+        try file.syncCommits()
+        try file.failing { () throws(StorageError) in try acknowledged.write(next, hardState) }
     }
 
     private func holds(_ position: LogPosition) throws(StorageError) -> Bool {
@@ -326,7 +342,9 @@ package final class LogStore {
         return try file.read { try LogSchema.tail($0, at: index, file: path).chain }
     }
 
+    /// Leaves files that need no journal, if the disk lets it.
     package func close() throws(StorageError) {
+        if acknowledged.reliesOnJournal { try? acknowledgeTail() }
         try file.close()
     }
 

@@ -96,6 +96,16 @@ struct SQLiteError: Error {
         }
     }
 
+    /// What a commit does with `synchronous=FULL`. Only in WAL mode, and once the file has been read.
+    func syncWriteAheadLog() throws {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        try check(unsafe sqlite3_file_control(handle, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file))
+        let code = unsafe file?.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? SQLITE_IOERR
+        guard code == SQLITE_OK else {
+            throw SQLiteError(code: code, message: unsafe String(cString: sqlite3_errstr(code)))
+        }
+    }
+
     /// Some errors end the transaction, a full disk among them. Whoever went on then would write outside of it.
     func checkTransaction() throws {
         guard isInTransaction, unsafe sqlite3_get_autocommit(handle) != 0 else { return }

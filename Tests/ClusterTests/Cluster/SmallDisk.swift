@@ -1,0 +1,97 @@
+/// A small file system that a test may fill to the last byte: in memory, or in a file of its own. That file is in memory
+/// too: while half a gibibyte is synced to the machine's disk, the leaders of other tests' clusters wait so long that they step down.
+struct SmallDisk: Sendable {
+    enum Kind: String, Sendable, CaseIterable { case memory, ext4, btrfs }
+
+    let path: String
+
+    init(at path: String, _ kind: Kind = .memory) async throws {
+        self.path = path
+        try Files.makeDirectory(path)
+        let command =
+            switch kind {
+            case .memory: "mount -t tmpfs -o size=4m,mode=0700 tmpfs \"$0\""
+            case .ext4:
+                "truncate -s 24M \"$1\" && mkfs.ext4 -q -m 0 \"$1\" && mount -o loop \"$1\" \"$0\" && rm -r \"$0/lost+found\""
+            // With compression, as many have it.
+            case .btrfs:
+                "truncate -s 512M \"$1\" && mkfs.btrfs -q --mixed \"$1\" && mount -o loop,compress-force=zstd \"$1\" \"$0\""
+            }
+        try await mount(by: command)
+    }
+
+    /// - Parameter command: mounts at `$0`, and may make a file `$1`. A loop device keeps that for as long as it is mounted.
+    private func mount(by command: String) async throws {
+        let script = """
+            mkdir "${1%/*}" && mount -t tmpfs -o size=600m tmpfs "${1%/*}" && \(command)
+            status=$?
+            umount --lazy "${1%/*}"
+            rmdir "${1%/*}"
+            exit $status
+            """
+        let mounted = try await Command.run("sh", ["-c", script, path, path + ".memory/image"])
+        guard mounted.exitCode == 0 else { throw TestFailure("no small disk: \(mounted.transcript)") }
+    }
+
+    /// What the device holds takes the file system's place, without all that the kernel had not written yet.
+    func cutPower() async throws {
+        let copy = #"dd if="$(findmnt --noheadings --output SOURCE "$0")" of="$1" bs=64M iflag=direct status=none"#
+        try await mount(by: copy + #" && umount --lazy "$0" && mount -o loop "$1" "$0""#)
+    }
+
+    static var canMount: Bool { get async { await canMount(.memory) } }
+
+    static func canMount(_ kind: Kind) async -> Bool {
+        let path = "/tmp/credence-test-disk-\(UInt32.random(in: .min ... .max))"
+        defer { try? Files.remove(path) }
+        guard let disk = try? await SmallDisk(at: path, kind) else { return false }
+        return (try? await disk.unmount()) != nil
+    }
+
+    /// With what no file system makes smaller, and in ever smaller pieces until nothing fits.
+    func fill() async throws {
+        let filling = """
+            dd if=/dev/urandom of="$0/filler.most" bs=1M conv=fsync status=none
+            for size in 1048576 65536 4096; do
+                while dd if=/dev/urandom of="$0/filler.$size" bs=$size count=1 oflag=append conv=notrunc,fsync status=none; do :; done
+            done
+            """
+        _ = try await Command.run("sh", ["-c", filling, path])
+    }
+
+    func makeRoom() async throws {
+        _ = try await Command.run("sh", ["-c", "rm \"$0\"/filler.*", path])
+    }
+
+    func unmount() async throws {
+        _ = try await Command.run("umount", ["--lazy", path])
+    }
+}
+
+/// As `withCluster`, with each member's directory on a disk of its own.
+func withSmallDisks(
+    _ names: [String], _ kind: SmallDisk.Kind, arguments: [String] = [],
+    _ body: (TestCluster, [SmallDisk]) async throws -> Void
+) async throws {
+    let cluster = try TestCluster(keystore: .openKeyFile)
+    var disks: [SmallDisk] = []
+    var failure: (any Error)?
+    do {
+        for name in names { disks.append(try await SmallDisk(at: "\(cluster.directory)/\(name)", kind)) }
+        try await cluster.found(names[0], arguments: arguments)
+        let first = await cluster[0]
+        for name in names.dropFirst() {
+            try await cluster.join(name, with: cluster.joinToken(for: name, madeOn: first))
+        }
+        try await cluster.awaitVoters(names.count, accordingTo: first)
+        try await body(cluster, disks)
+    } catch {
+        failure = error
+    }
+    let unmounting = disks
+    await cluster.endAll()
+    for disk in unmounting { try await disk.unmount() }
+    // Again, for what a mounted disk kept it from removing.
+    await cluster.endAll()
+    if let failure { throw failure }
+}

@@ -1,0 +1,218 @@
+import Raft
+import Testing
+
+@testable import Storage
+
+@Suite("Appends are acknowledged after one sync, of the journal")
+struct JournalTests {
+    private let scratch = Scratch()
+    /// What a power cut leaves.
+    private let left = Scratch()
+    private let store: LogStore
+
+    /// Entries 1 and 2 are in the log, which is synced.
+    init() throws {
+        store = try LogStore.create(
+            path: scratch.file("log.db"), identity: Samples.identity, entries: Samples.entries(1...2),
+            hardState: HardState(term: Term(1)))
+        store.featureLevel = LogJournal.featureLevel
+        logReachesDisk()
+    }
+
+    private func append(_ ranges: ClosedRange<UInt64>..., payload: String = "payload") throws(StorageError) {
+        for range in ranges {
+            try store.perform([StorageOperation(id: range.upperBound, entries: Samples.entries(range, payload))])
+        }
+    }
+
+    private func logReachesDisk() { scratch.copy(["log.db", "log.db-wal"], to: left) }
+
+    /// - Parameter damaged: blocks of the journal.
+    private func cutPower(damaged: [Int] = [], applied: AppliedPoint? = nil) throws -> LogStore {
+        scratch.copy(["log.db.mark"], to: left)
+        var journal = scratch.read("log.db.journal")
+        for block in damaged { journal[block * LogJournal.blockBytes + 100] ^= 1 }
+        left.write("log.db.journal", journal)
+        return try LogStore.open(path: left.file("log.db"), identity: Samples.identity, applied: applied)
+    }
+
+    private func expectWhole(_ log: LogStore, _ entries: [Entry], at place: SourceLocation = #_sourceLocation) throws {
+        #expect(try log.all() == entries, sourceLocation: place)
+        #expect(!log.isRecovering && log.damage == nil, sourceLocation: place)
+        #expect(log.mark?.position == entries.last?.position, sourceLocation: place)
+    }
+
+    @Test("what a power cut takes from the log is put back, however much that is", arguments: 0...3)
+    func putBack(keptCount: Int) throws {
+        let mark = scratch.read("log.db.mark")
+        for (number, range) in [3...5, 6...6, 7...UInt64(90)].enumerated() {
+            try append(range)
+            if number < keptCount { logReachesDisk() }
+        }
+        #expect(scratch.read("log.db.mark") == mark)
+        let log = try cutPower()
+        try expectWhole(log, Samples.entries(1...90))
+        #expect(log.lastChain == store.lastChain)
+    }
+
+    @Test("nothing is left to the journal while an upgrade can be taken back")
+    func formerLevel() throws {
+        store.featureLevel = LogJournal.featureLevel - 1
+        try append(3...5)
+        #expect(scratch.read("log.db.journal").allSatisfy { $0 == 0 })
+        #expect(
+            try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position == Samples.entry(5).position)
+    }
+
+    @Test("a state that reached the disk before its log is no sign of damage")
+    func stateAhead() throws {
+        try append(3...5, 6...9)
+        let applied = AppliedPoint(
+            position: Samples.entry(7).position, chain: try #require(try store.chain(at: LogIndex(7))),
+            configuration: .empty, effects: EffectsDigest.start)
+        try expectWhole(try cutPower(applied: applied), Samples.entries(1...9))
+    }
+
+    @Test("one damaged block loses nothing, also of the newest record", arguments: 0..<6)
+    func oneCopy(block: Int) throws {
+        try append(3...3, 4...4, 5...5)
+        try expectWhole(try cutPower(damaged: [block]), Samples.entries(1...5))
+    }
+
+    @Test("a record that was being written when the power went is owed to nobody")
+    func torn() throws {
+        try append(3...3, 4...4)
+        try expectWhole(try cutPower(damaged: [2, 3]), Samples.entries(1...3))
+    }
+
+    @Test("an acknowledged record of which no copy is whole makes the member recover, also after a further start")
+    func bothCopies() throws {
+        try append(3...3, 4...4, 5...5)
+        try cutPower(damaged: [2, 3]).close()
+        let log = try LogStore.open(path: left.file("log.db"), identity: Samples.identity)
+        #expect(try log.all() == Samples.entries(1...3))
+        #expect(log.isRecovering && log.mark?.position == Samples.entry(5).position)
+    }
+
+    @Test("entries are not put behind others than they followed")
+    func otherLog() throws {
+        try append(3...4)
+        let other = Scratch()
+        let entries = Samples.entries(1...2, "other")
+        try LogStore.create(path: other.file("log.db"), identity: Samples.identity, entries: entries).close()
+        other.copy(["log.db"], to: left)
+        left.remove("log.db-wal")
+        let log = try cutPower()
+        #expect(try log.all() == entries && log.isRecovering)
+    }
+
+    @Test("what was cut off stays so, though the mark is then what it was")
+    func cutOff() throws {
+        try append(3...5)
+        try store.perform([StorageOperation(id: 6, truncateFrom: LogIndex(3))])
+        logReachesDisk()
+        try expectWhole(try cutPower(), Samples.entries(1...2))
+    }
+
+    @Test("a mark's file that was put back from an older copy hides no later record")
+    func olderMark() throws {
+        let older = scratch.read("log.db.mark")
+        for term in UInt64(2)...6 {
+            try store.perform([StorageOperation(id: 1, hardState: HardState(term: Term(term)))])
+        }
+        logReachesDisk()
+        try append(3...3, 4...4, 5...5)
+        scratch.write("log.db.mark", older)
+        let log = try cutPower()
+        try expectWhole(log, Samples.entries(1...5))
+        log.featureLevel = LogJournal.featureLevel
+        let again = Scratch()
+        left.copy(["log.db", "log.db-wal"], to: again)
+        try log.perform([StorageOperation(id: 6, entries: [Samples.entry(6)])])
+        left.copy(["log.db.mark", "log.db.journal"], to: again)
+        try expectWhole(
+            try LogStore.open(path: again.file("log.db"), identity: Samples.identity), Samples.entries(1...6))
+    }
+
+    @Test("a new log owes nothing of a journal that lies about")
+    func leftOver() throws {
+        try append(3...5)
+        let other = Scratch()
+        scratch.copy(["log.db.journal"], to: other)
+        let entries = Samples.entries(1...2)
+        try expectWhole(try .create(path: other.file("log.db"), identity: Samples.identity, entries: entries), entries)
+    }
+
+    @Test("a full journal is begun anew, behind a mark")
+    func beyondTheFile() throws {
+        let recordsMax = UInt64(LogJournal.fileBytes / (2 * LogJournal.blockBytes))
+        var marks = [scratch.read("log.db.mark")]
+        for index in 3...2 * recordsMax + 10 {
+            try append(index...index)
+            guard scratch.read("log.db.mark") != marks.last else { continue }
+            marks.append(scratch.read("log.db.mark"))
+            logReachesDisk()
+        }
+        #expect(marks.count == 3 && scratch.read("log.db.journal").count == LogJournal.fileBytes)
+        try expectWhole(try cutPower(), Samples.entries(1...2 * recordsMax + 10))
+    }
+
+    @Test("what is too long for the journal waits for the log's own sync, and the mark for that")
+    func beyondARecord() throws {
+        let mark = scratch.read("log.db.mark")
+        let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: scratch.file("log.db-wal")))
+        defer { fault.heal() }
+        #expect(throws: StorageError.self) {
+            try append(3...3, payload: String(repeating: "x", count: LogJournal.recordBytesMax))
+        }
+        #expect(scratch.read("log.db.mark") == mark)
+    }
+
+    @Test("after a failed sync of the journal nothing is acknowledged any more")
+    func failedSync() throws {
+        let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: scratch.file("log.db.journal")))
+        let error = try #require(throws: StorageError.self) { try append(3...3) }
+        fault.heal()
+        #expect(error.isFinal)
+        #expect(throws: error) { try append(3...3) }
+    }
+
+    @Test("no space for a record is tried again, and nothing is in the log twice")
+    func noSpace() throws {
+        let fault = try #require(DescriptorFault(DescriptorFault.full, under: scratch.file("log.db.journal")))
+        #expect(throws: StorageError.diskFull(file: scratch.file("log.db.journal"))) { try append(3...4) }
+        fault.heal()
+        try append(3...4)
+        logReachesDisk()
+        try append(5...5)
+        try expectWhole(try cutPower(), Samples.entries(1...5))
+    }
+
+    @Test("a log that was closed needs no journal, and does without while space is short")
+    func closed() throws {
+        try append(3...5)
+        try store.close()
+        #expect(
+            try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position == Samples.entry(5).position)
+        scratch.remove("log.db.journal")
+        let log = try LogStore.open(path: scratch.file("log.db"), identity: Samples.identity, isSpaceShort: true)
+        log.featureLevel = LogJournal.featureLevel
+        try log.perform([StorageOperation(id: 6, entries: [Samples.entry(6)])])
+        try expectWhole(log, Samples.entries(1...6))
+        #expect(!scratch.exists("log.db.journal"))
+    }
+
+    @Test("a record is read as it was written, and not when it is cut short or has any byte changed")
+    func record() {
+        let entries = [Samples.entry(7, term: 2), Samples.configuration(8, term: 3, voters: [1, 2])]
+        let record = JournalRecord(markSequence: 5, term: Term(4), entries: entries, chain: LogChain.start)
+        var bytes: [UInt8] = []
+        record.encode(into: &bytes)
+        #expect(JournalRecord(decoding: bytes) == record)
+        for place in bytes.indices {
+            var changed = bytes
+            changed[place] ^= 0x81
+            #expect(JournalRecord(decoding: changed) == nil && JournalRecord(decoding: Array(bytes[..<place])) == nil)
+        }
+    }
+}
