@@ -157,15 +157,11 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...2 * recordsMax + 10))
     }
 
-    @Test("what is too long for the journal waits for the log's own sync, and the mark for that")
+    @Test("what is too long for a record is acknowledged by the mark")
     func beyondARecord() throws {
-        let mark = scratch.read("log.db.mark")
-        let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: scratch.file("log.db-wal")))
-        defer { fault.heal() }
-        #expect(throws: StorageError.self) {
-            try append(3...3, payload: String(repeating: "x", count: LogJournal.recordBytesMax))
-        }
-        #expect(scratch.read("log.db.mark") == mark)
+        try append(3...3, payload: String(repeating: "x", count: LogJournal.recordBytesMax))
+        #expect(scratch.read("log.db.journal").allSatisfy { $0 == 0 })
+        #expect(try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position.index == LogIndex(3))
     }
 
     @Test("after a failed sync of the journal nothing is acknowledged any more")
