@@ -33,6 +33,8 @@ stop_cluster() {
     local name
     for name in "${!pids[@]}"; do [[ "$name" != m[0-9]* ]] || kill -TERM "${pids[$name]}" 2>/dev/null || true; done
     for name in "${!pids[@]}"; do [[ "$name" != m[0-9]* ]] || stop_server "$name"; done
+    # Or the next row's first member would wait for a majority of this cluster.
+    rm -rf "$work"/m[0-9]*
 }
 
 cluster_status() { # jq-filter

@@ -30,7 +30,7 @@ stop_servers() {
 await() { # url what
     local deadline=$((SECONDS + 60))
     until curl --silent --insecure --fail --output /dev/null "$1"; do
-        [ "$SECONDS" -lt "$deadline" ] || { cat "$work"/*.log; fail "$2 did not start; its log is above"; }
+        [ "$SECONDS" -lt "$deadline" ] || { tail -n 20 "$work/$2.log" || true; fail "$2 did not start; the end of its log is above"; }
         sleep 0.02
     done
 }
