@@ -182,8 +182,9 @@ row_members() {
         sockets=()
         for number in $(seq "$count"); do sockets+=("$work/m$number/credence.sock"); done
         leader="$(cluster_status '.members[] | select(.leader) | .name')"
-        limit "$count members: from a revocation's answer to the last refusal" \
-            "$(python3 Benchmarks/last_refusal.py "$rounds" "$work/$leader/credence.sock" "${sockets[@]}" | median)" ms at-most 100
+        python3 Benchmarks/last_refusal.py "$rounds" "$work/$leader/credence.sock" "${sockets[@]}" >"$work/refusals"
+        limit "$count members: from a revocation's answer to the last refusal" "$(cut -d ' ' -f 1 "$work/refusals" | median)" ms at-most 100
+        limit "$count members: from its request" "$(cut -d ' ' -f 2 "$work/refusals" | median)" ms
     done
     stop_cluster
 }

@@ -3,7 +3,8 @@
     last_refusal.py TIMES LEADER SOCKET...
 
 Each SOCKET is a member's Unix socket, LEADER the one through which tokens are made and revoked. All members are asked at the same
-moment, again and again, on connections that are open already, until each has refused. Prints milliseconds, one line for each time.
+moment, again and again, on connections that are open already, until each has refused. Prints one line for each time: the
+milliseconds since the answer, and since the request.
 """
 
 import http.client
@@ -44,13 +45,15 @@ def main():
         question = f"GET /auth/verify HTTP/1.1\r\nHost: member\r\nAuthorization: Bearer {token}\r\n\r\n".encode()
         if refusing(sockets, question):
             sys.exit("a member refuses a token that is good")
+        requested = time.monotonic()
         ask(leader, "/1.0/revocations", {"token": token, "wait": "committed"})
         begun = time.monotonic()
         asked = sockets
         while asked:
             refused = refusing(asked, question)
             asked = [one for one in asked if one not in refused]
-        print(f"{(time.monotonic() - begun) * 1000:.1f}", flush=True)
+        ended = time.monotonic()
+        print(f"{(ended - begun) * 1000:.1f} {(ended - requested) * 1000:.1f}", flush=True)
 
 
 def refusing(sockets, question):
