@@ -43,7 +43,7 @@ struct JoinerTests {
 
     /// A founder that listens, and joiners that reach it by their own connections.
     private final class Scene {
-        private let directory = "/tmp/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
+        private let directory = "\(TemporaryDirectory.undisturbed)/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
         private let loop: EventLoop
         private let port: UInt16
         private var joiners: [String: MemberOptions] = [:]

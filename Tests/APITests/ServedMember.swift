@@ -61,7 +61,7 @@ final class ServedMember: Sendable {
     static func with(
         events: EventHub = EventHub(), strangers: RequestRateLimit.Settings? = nil, _ body: (ServedMember) async throws -> Void
     ) async throws {
-        let directory = "/tmp/credence-api-test-\(Hex.encode(SecureRandom.bytes(8)))"
+        let directory = "\(TemporaryDirectory.undisturbed)/credence-api-test-\(Hex.encode(SecureRandom.bytes(8)))"
         defer { TemporaryDirectory.remove(directory) }
         let log = RecordedLog()
         let loop = try EventLoop(name: "api-test")

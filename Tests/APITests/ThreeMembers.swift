@@ -29,7 +29,7 @@ final class ThreeMembers: Sendable {
 
     /// Founds the cluster, waits until all three vouch, and ends them whatever `body` does.
     static func with(timing: MemberTiming = MemberTiming(), _ body: (ThreeMembers) async throws -> Void) async throws {
-        let directory = "/tmp/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
+        let directory = "\(TemporaryDirectory.undisturbed)/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
         defer { TemporaryDirectory.remove(directory) }
         let loops = try (0..<3).map { try EventLoop(name: "api-test-\($0)") }
         defer { for loop in loops { loop.shutdown() } }
