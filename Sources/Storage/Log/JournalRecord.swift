@@ -15,7 +15,7 @@ struct JournalRecord: Equatable {
     /// At the last of them.
     let chain: [UInt8]
 
-    /// No text has its first byte, so no payload can pass for a record.
+    /// No UTF-8 has its first byte, so nothing that a caller puts into a command can pass for a record.
     private static let magic: UInt64 = 0xff43_5245_444a_4e31  // 0xff, "CREDJN1"
     private static let headBytes = 5 * 8 + LogChain.byteCount
     private static let entryHeadBytes = 3 * 8

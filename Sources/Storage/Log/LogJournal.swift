@@ -12,7 +12,7 @@ final class LogJournal {
     static let featureLevel: Int64 = 2
     static let fileBytes = 1 << 20
     static let blockBytes = 4_096
-    /// To write more than this twice takes as long as a second sync.
+    /// A longer batch is left to log and mark: here it would be written twice more, and soon fill the file.
     static let recordBytesMax = 64 << 10
 
     private let path: String

@@ -72,7 +72,8 @@ package final class LogStore {
 
     /// Reads and checks the whole log, one entry at a time.
     ///
-    /// What a power cut took is put back from the journal. With an ack mark beside it, damage after the marked entry is cut off, because nobody was ever told of what
+    /// What a power cut took is put back from the journal.
+    /// With an ack mark beside it, damage after the marked entry is cut off, because nobody was ever told of what
     /// was there. Damage at or before it leaves a log that ends before it, which makes the member recover
     /// (docs/consensus.md §10), unless `applied`, the sound applied state, covers the damage: then the log begins
     /// there. Without a mark any damage is refused, and named with its index.
