@@ -12,6 +12,7 @@ import urllib.request
 
 import crowd
 import looks
+import relay
 from browser import Browser
 from desk import Desk, token_id
 from members import accepts, free_ports, pin_of, until
@@ -486,15 +487,13 @@ def keyboard(desk, cluster):
 def proxy(desk, cluster):
     [port] = free_ports(1)
     folder = cluster.folder / "nginx"
-    folder.mkdir(exist_ok=True)
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", folder / "key.pem", "-out", folder / "cert.pem",
-                    "-days", "2", "-subj", "/CN=127.0.0.1"], check=True, capture_output=True)
+    key, shown = relay.certificate(folder)
     (folder / "nginx.conf").write_text(f"""
         daemon off; pid {folder}/pid; error_log {folder}/error.log; events {{}}
         http {{
             access_log off; client_body_temp_path {folder}; proxy_temp_path {folder}; fastcgi_temp_path {folder}; uwsgi_temp_path {folder}; scgi_temp_path {folder};
             server {{
-                listen 127.0.0.1:{port} ssl; ssl_certificate {folder}/cert.pem; ssl_certificate_key {folder}/key.pem;
+                listen 127.0.0.1:{port} ssl; ssl_certificate {shown}; ssl_certificate_key {key};
                 location /x/ {{ proxy_pass https://127.0.0.1:{cluster.members[0].port}/; proxy_ssl_protocols TLSv1.3; proxy_http_version 1.1; proxy_set_header Connection ""; }}
             }}
         }}""")
@@ -513,6 +512,45 @@ def proxy(desk, cluster):
     finally:
         server.terminate()
         server.wait()
+
+
+@contextlib.contextmanager
+def behind_relay(cluster):
+    with relay.Relay(cluster.members[0], cluster.folder / "relay") as between, Browser(pin_of(between.server_port)) as browser:
+        behind = Desk(browser, cluster, f"https://127.0.0.1:{between.server_port}/ui/")
+        yield between, behind
+        complaints = behind.complaints(may_fail=True)
+        assert not complaints, "\n".join(complaints)
+
+
+@flow("an answer that breaks off, or is somebody else's, is taken for none", long=True)
+def spoiled_answers(desk, cluster):
+    with behind_relay(cluster) as (between, behind):
+        page = behind.admin("explain")
+        between.spoils["GET /1.0/cluster/status"] = relay.BREAKS_OFF
+        page.fill("Token", mint(cluster))
+        page.sees("m1 does not answer.")
+        between.spoils["GET /1.0/cluster/status"] = relay.SOMEBODY_ELSE
+        page.sees("The answer is not from m1")
+        between.spoils.clear()
+        page.sees("What each member says")
+
+
+@flow("a change whose answer was lost is made once, however often the button is pressed", long=True)
+def lost_answers(desk, cluster):
+    with behind_relay(cluster) as (between, behind):
+        page = behind.admin("trusted")
+        for how, words in ((relay.BREAKS_OFF, "does not answer"), (relay.GATEWAY_TIMEOUT, "was 504"), (relay.SOMEBODY_ELSE, "is not from m1")):
+            page.open_dialog("New token…")
+            page.fill("Whom it speaks for", "heidi")
+            page.fill("Its name", how)
+            between.spoils["POST /1.0/tokens"] = how
+            page.press("Make token")
+            page.until(f"the dialog says {words!r}", f"document.querySelector('dialog').innerText.includes({json.dumps(words)})")
+            between.spoils.clear()
+            page.press("Make token")
+            page.sees("a token was already made")
+            page.press("Cancel")
 
 
 @flow("of many thousand certificates the page holds a hundred", long=True)

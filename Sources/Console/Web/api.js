@@ -32,23 +32,23 @@ async function send(path, { method = 'GET', body, key, signal, timeout = patienc
     headers.Authorization = `Bearer ${bearer}`;
     if (member.index) headers['Credence-Min-Index'] = member.index;
   }
-  let answer;
-  try {
-    answer = await fetch(new URL(path, page), {
-      method, headers, body: body === undefined ? undefined : JSON.stringify(body), cache: 'no-store', redirect: 'error',
-      signal: signal ?? AbortSignal.timeout(timeout),
-    });
-  } catch (error) {
+  const unanswered = error => {
+    if (error.name === 'SyntaxError') throw new Refusal(502, `The answer is not from ${member.name ?? 'the member'}: look at the proxy in front of it.`);
     if (error.name === 'TimeoutError' && !isQuick(path)) throw new Refusal(504, `${member.name} takes too long to answer this.`);
     if (!signal?.aborted) {
       member.lost ||= now();
       changed();
     }
     throw new Refusal(0, `${member.name ?? 'The member'} does not answer.`);
-  }
+  };
+  const answer = await fetch(new URL(path, page), {
+    method, headers, body: body === undefined ? undefined : JSON.stringify(body), cache: 'no-store', redirect: 'error',
+    signal: signal ?? AbortSignal.timeout(timeout),
+  }).catch(unanswered);
   hear(answer.headers);
   if (answer.ok && raw) return answer;
-  const data = await answer.json().catch(() => ({}));
+  // An answer that breaks off is none. A refusal is one without its words too.
+  const data = await answer.json().catch(answer.ok ? unanswered : () => ({}));
   if (answer.ok) return 'metadata' in data ? data.metadata : data;
   const isUnknown = answer.status === 404 && data.error === 'not found';
   const words = isUnknown ? `${member.name} does not know this: it may be older than this page.` : data.error || `The answer was ${answer.status}, without a reason.`;

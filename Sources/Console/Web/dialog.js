@@ -65,8 +65,8 @@ export function ask({ heading, says, fields = [], typed = () => null, line, act,
       else close();
       dispatchEvent(new Event('credence-changed'));
     } catch (error) {
-      // It may have happened: the same key makes the next attempt the same change.
-      if (error.status && !error.message.startsWith('outcome_unknown')) key = crypto.randomUUID();
+      // Unless it was refused, it may have happened: the same key makes the next attempt the same change.
+      if (error.status >= 400 && error.status < 500) key = crypto.randomUUID();
       problem = error.message + (error.request ? ` (request ${error.request})` : '');
       isBusy = false;
       draw();
