@@ -11,6 +11,8 @@ import tempfile
 import threading
 import time
 
+from members import UNDISTURBED
+
 
 class BrowserError(AssertionError):
     pass
@@ -38,7 +40,7 @@ class Browser:
         program = shutil.which("chromium") or shutil.which("chromium-browser")
         if not program:
             raise BrowserError("Chromium is not installed: apt-get install chromium")
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="credence-test-browser-"))
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="credence-test-browser-", dir=UNDISTURBED))
         to_browser, self.writing = high_pipe()
         self.reading, from_browser = high_pipe()
         arguments = [

@@ -17,6 +17,8 @@ import tempfile
 import time
 
 READY_SECONDS = 60
+# What other tests write beside these can hold up a disk for seconds, and with it members and the browser.
+UNDISTURBED = "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2**30 else None
 # Below those that the system hands out, which any connection may take before a member listens.
 UNUSED_PORTS = random.sample(range(30_000, 32_000), 2_000)
 
@@ -141,7 +143,7 @@ class Cluster:
     def __init__(self, binary, count=3, environment=None, options=()):
         self.binary = str(binary)
         self.options = options
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="credence-test-console-"))
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="credence-test-console-", dir=UNDISTURBED))
         self.environment = {**os.environ, **(environment or {})}
         self.passphrase = self.folder / "passphrase"
         self.passphrase.write_text("only for a test\n")
