@@ -50,6 +50,39 @@ extension ClusterTests {
         }
 
         @Test(
+            "all start at new addresses with that of a replica as the only hint: another replica knows it there by its key"
+        )
+        func replicaAsHint() async throws {
+            try await withCluster { cluster in
+                let members = await cluster.members
+                let admin = await cluster.adminToken
+                for replica in members[1...] {
+                    #expect(try await members[0].operate("cluster", "role", replica.name, "replica").exitCode == 0)
+                }
+                for member in members { try await cluster.awaitVoters(1, accordingTo: member) }
+                _ = try await eventually("replicas keep to the voters") {
+                    let status = try await members[2].callLocally("GET", "/1.0/cluster/status").metadata
+                    return status["members"]?.arrayValue?.contains { $0["name"] == "m3" && $0["hears"] == ["m1"] }
+                        == true ? true : nil
+                }
+                for member in members { try await cluster.kill(member) }
+                var all: [Member] = []
+                for member in members { all.append(try await elsewhere(member, cluster)) }
+                let (voter, named, other) = (all[0], all[1], all[2])
+                try await cluster.launch(named, arguments: ["--advertise", named.address])
+                try await cluster.launch(other, arguments: ["--advertise", other.address, "--peer", named.address])
+                _ = try await eventually("m3 tries m2 at the hint") {
+                    let lines = Files.text(other.log).split(separator: "\n")
+                    return lines.contains { $0.contains("where its key was shown") && $0.contains("member=m2") }
+                        ? true : nil
+                }
+                try await cluster.launch(voter, arguments: ["--advertise", voter.address, "--peer", named.address])
+                for moved in all { try await cluster.awaitReady(moved) }
+                try await goesOn(all, admin)
+            }
+        }
+
+        @Test(
             "a member that comes back believes a leader that joined while it was away, though no voter that it knows is left"
         )
         func newLeader() async throws {

@@ -8,6 +8,7 @@ final class Connections {
     private static let dialsPerTurn = 16
 
     private(set) var links: [MemberID: PeerLink] = [:]
+    var hintTurns = HintTurns()
     private var inbound: [MemberID: PeerConnection] = [:]
     /// Those on which something was put that has not left yet.
     private var unflushed: [PeerConnection] = []
@@ -40,7 +41,7 @@ final class Connections {
 
     func dial(now: MonotonicInstant) {
         var left = Self.dialsPerTurn
-        for link in links.values where link.tick(now: now) {
+        for link in links.values where link.tick(now: now, hints: &hintTurns) {
             left -= 1
             if left == 0 { return }
         }

@@ -26,6 +26,18 @@ extension Node {
         connections.links[member]?.mayBe(at: addresses)
     }
 
+    /// A dial for somebody else met this key, so its member is tried there. A replica that looks for a leader makes him a guide:
+    /// of hundreds of replicas, the one at `--peer` would be one only by chance.
+    func saw(_ publicKey: [UInt8], at address: String) {
+        connections.hintTurns.sawKey(at: address, now: .now())
+        guard run == .running, let member = knownPeers.first(where: { $0.publicKey == publicKey }) else { return }
+        if isReplica, core.leader == nil { follow(guides: search.guides.union([member.id])) }
+        guard connections.links[member.id]?.mayBe(at: [address]) == true else { return }
+        logger.info(
+            "a member is tried where its key was shown",
+            metadata: ["member": "\(member.name)", "address": "\(address)"])
+    }
+
     /// The asker comes first, so that it sees whether it is one, then whoever can help it to a leader: there may be no room for all.
     /// Where replicas keep to the voters, voters are all that it needs.
     func roster(for asker: MemberID) -> PeerRoster {

@@ -75,8 +75,11 @@ extension Node {
     }
 
     private func makeLink(to peer: MemberFile.Peer) -> PeerLink {
-        PeerLink(
-            to: peer, hints: whereabouts.hints, dial: PeerDialer(loop: loop, identity: identity),
+        let dial = PeerDialer(loop: loop, identity: identity) { [weak self, loop] key, address in
+            loop.execute { [weak self] in self?.assumeIsolated { $0.saw(key, at: address) } }
+        }
+        return PeerLink(
+            to: peer, hints: whereabouts.hints, dial: dial,
             connect: { [unowned self] transport, peerProtocol, onEnd in
                 makeConnection(transport, with: peer, speaking: peerProtocol, isDialled: true, onEnd: onEnd)
             },

@@ -1,3 +1,4 @@
+import Crypto
 import EventLoop
 import TLS
 
@@ -8,6 +9,8 @@ struct PeerDialer {
 
     let loop: EventLoop
     let identity: MemberIdentity
+    /// Told the key that was shown at an address in place of the pinned one. Nothing has proved it, and the dial fails.
+    let onOtherKey: @Sendable (_ publicKey: [UInt8], _ address: String) -> Void
 
     static let connectTimeout: Duration = .seconds(1)
     static let handshakeTimeout: Duration = .seconds(5)
@@ -32,8 +35,12 @@ struct PeerDialer {
         let context: TLSContext
         do {
             target = try HostPort(parsing: address)
-            context = try TLSContext.client(
-                identity: identity.tls, alpn: PeerProtocol.names, verification: .leafPublicKey(spki: publicKey))
+            let verification = PeerVerification.custom { [onOtherKey] chain in
+                if PeerVerification.leafPublicKey(spki: publicKey).accepts(chain) { return true }
+                if let shown = chain.first?.subjectPublicKeyInfo { onOtherKey(shown, address) }
+                return false
+            }
+            context = try TLSContext.client(identity: identity.tls, alpn: PeerProtocol.names, verification: verification)
         } catch {
             let later = LoopBound(confined: completion, on: loop)
             loop.execute { later.value(.failure(error)) }

@@ -49,10 +49,13 @@ final class PeerLink {
     }
 
     /// Somebody says that it is, or may be, at these addresses too.
-    func mayBe(at addresses: [String]) {
-        guard places.add(addresses) else { return }
+    ///
+    /// - Returns: whether any of them is news.
+    @discardableResult func mayBe(at addresses: [String]) -> Bool {
+        guard places.add(addresses) else { return false }
         failures = 0
         if case .waiting = state { state = .waiting(until: MonotonicInstant(nanoseconds: 0)) }
+        return true
     }
 
     var isReady: Bool { connection != nil }
@@ -63,11 +66,15 @@ final class PeerLink {
     }
 
     /// True when it has just begun to dial.
-    func tick(now: MonotonicInstant) -> Bool {
+    func tick(now: MonotonicInstant, hints: inout HintTurns) -> Bool {
         guard case .waiting(let until) = state, until <= now else { return false }
         state = .dialing
         guard let address = places.next() else {
             lost("it has no address")
+            return false
+        }
+        guard !places.isOnlyHint(address) || hints.take(address, now: now) else {
+            state = .waiting(until: now)
             return false
         }
         dial.dial(address, attempt: places.rounds, publicKey: peer.publicKey) { [weak self] result in

@@ -20,6 +20,9 @@ struct PeerPlaces {
         return named + hints.filter { !named.contains($0) }
     }
 
+    /// Nobody has said that this peer is there.
+    func isOnlyHint(_ address: String) -> Bool { !known.contains(address) && !others.contains(address) }
+
     /// How often all have been tried in vain.
     var rounds: Int { max(0, turn - 1) / max(1, all.count) }
 
