@@ -35,9 +35,7 @@ extension ClusterTests {
                 try await goesOn([members[0], second, third], admin)
                 for moved in [second, third] { try await awaitAddress(of: moved, accordingTo: members[0]) }
 
-                for member in members { try await cluster.kill(member) }
-                var all: [Member] = []
-                for member in members { all.append(try await elsewhere(member, cluster)) }
+                let all = try await killAndMove(members, cluster)
                 // The first one is told nothing, and the other two do not know each other's address.
                 for moved in all {
                     let hint = moved == all[0] ? [] : ["--peer", all[0].address]
@@ -65,9 +63,7 @@ extension ClusterTests {
                     return status["members"]?.arrayValue?.contains { $0["name"] == "m3" && $0["hears"] == ["m1"] }
                         == true ? true : nil
                 }
-                for member in members { try await cluster.kill(member) }
-                var all: [Member] = []
-                for member in members { all.append(try await elsewhere(member, cluster)) }
+                let all = try await killAndMove(members, cluster)
                 let (voter, named, other) = (all[0], all[1], all[2])
                 try await cluster.launch(named, arguments: ["--advertise", named.address])
                 try await cluster.launch(other, arguments: ["--advertise", other.address, "--peer", named.address])
@@ -120,6 +116,13 @@ extension ClusterTests {
         /// The same machine with another address, which nobody has heard of.
         private func elsewhere(_ member: Member, _ cluster: TestCluster) async throws -> Member {
             Member(name: member.name, port: try await cluster.newMember(member.name).port, directory: member.directory)
+        }
+
+        private func killAndMove(_ members: [Member], _ cluster: TestCluster) async throws -> [Member] {
+            for member in members { try await cluster.kill(member) }
+            var moved: [Member] = []
+            for member in members { moved.append(try await elsewhere(member, cluster)) }
+            return moved
         }
 
         /// A change asked for on each member is acknowledged, and holds on all.
