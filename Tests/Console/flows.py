@@ -536,7 +536,7 @@ def spoiled_answers(desk, cluster):
         page.sees("What each member says")
 
 
-@flow("a change whose answer was lost is made once, however often the button is pressed", long=True)
+@flow("a change whose answer was lost is not made again by the next press of the button", long=True)
 def lost_answers(desk, cluster):
     with behind_relay(cluster) as (between, behind):
         page = behind.admin("trusted")
