@@ -34,7 +34,8 @@ struct DescriptorFault {
             var target = [CChar](repeating: 0, count: 4_096)
             let count = unsafe readlink("/proc/self/fd/\(candidate)", &target, target.count)
             guard count > 0 else { continue }
-            if String(decoding: target[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self) == path { return candidate }
+            let opened = String(decoding: target[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self)
+            if opened == path { return candidate }
         }
         return nil
     }

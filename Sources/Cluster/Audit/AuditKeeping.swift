@@ -9,15 +9,17 @@ import TrustStore
 final class AuditKeeping {
     static let retryDelay: Duration = .seconds(5)
 
-    let archive: AuditArchive
+    private let archive: AuditArchive
+    private let side: SideWork
     private let log: LogStore
     private let stateStore: StateStore
     private let retention: AuditRetention
     private let deliver: (StorageEvent) -> Void
     private let retryTimer: LoopTimer
-    private(set) var trouble: String?
+    private var trouble: String?
 
-    init(loop: EventLoop, stores: MemberStores, retention: AuditRetention, deliver: @escaping (StorageEvent) -> Void) {
+    init(loop: EventLoop, stores: MemberStores, side: SideWork, retention: AuditRetention, deliver: @escaping (StorageEvent) -> Void) {
+        self.side = side
         archive = stores.archive
         log = stores.log
         stateStore = stores.state
@@ -26,25 +28,44 @@ final class AuditKeeping {
         retryTimer = LoopTimer(on: loop)
     }
 
-    /// To be called when nothing waits: copies, deletes and forgets a bounded number each. True when more is left.
+    /// While `side` is free: copies and forgets a bounded number each.
     ///
-    /// - Parameter isSpaceShort: what is left of the disk is for what must be written; the archive can wait.
-    /// - Throws: what concerns the log only.
-    func keepHouse(isSpaceShort: Bool, retry: @escaping () -> Void) throws(StorageError) -> Bool {
-        var isMoreLeft = false
+    /// - Parameters:
+    ///   - isSpaceShort: what is left of the disk is for what must be written; the archive can wait.
+    ///   - again: called when more is left, and a while after a failure.
+    func keepHouse(isSpaceShort: Bool, again: @escaping () -> Void) {
+        let limit = log.basePosition.index
         if isSpaceShort {
-            if log.basePosition.index > archive.archivedThrough { failed(.diskFull(file: archive.path), retry: retry) }
-        } else if !retryTimer.isScheduled {
+            if limit > archive.archivedThrough { failed(.diskFull(file: archive.path), retry: again) }
+            return
+        }
+        guard !retryTimer.isScheduled else { return }
+        let end = { [unowned self] (isMoreLeft: Result<Bool, StorageError>) in
             do throws(StorageError) {
-                isMoreLeft = try takeOver(through: log.basePosition.index)
-                isMoreLeft = try archive.forget(retention, now: WallClock.nowSeconds()) || isMoreLeft
+                if try isMoreLeft.get() { again() }
                 recovered()
             } catch {
-                failed(error, retry: retry)
+                failed(error, retry: again)
             }
         }
-        return try log.purge(archived: archive.archivedThrough) || isMoreLeft
+        let forget = { [archive, retention] () throws(StorageError) in try archive.forget(retention, now: WallClock.nowSeconds()) }
+        do throws(StorageError) {
+            switch try archive.beginTakeover(from: log, through: limit) {
+            case .nothing(let isMoreLeft): end(.success(try forget() || isMoreLeft))
+            case .records(let records):
+                side.begin(
+                    { [archive, stateStore] () throws(StorageError) in
+                        try archive.add(records, outcomes: stateStore.outcomes)
+                        return try forget() || archive.archivedThrough < limit
+                    }, end: end)
+            }
+        } catch {
+            end(.failure(error))
+        }
     }
+
+    /// While `side` is free: deletes from the log a bounded number of the entries that the archive has. True when more is left.
+    func purgeLog() throws(StorageError) -> Bool { try log.purge(archived: archive.archivedThrough) }
 
     private func takeOver(through limit: LogIndex) throws(StorageError) -> Bool {
         try archive.takeOver(from: log, through: limit) { (range) throws(StorageError) in try stateStore.outcomes(in: range) }
@@ -52,6 +73,7 @@ final class AuditKeeping {
 
     /// A snapshot is about to take the log's place: what was applied from it must be in the archive before.
     func logWillBeReplaced() throws(StorageError) {
+        side.finish()
         // Behind the applied state there may be entries that the cluster never committed.
         let applied = min(stateStore.applied.position.index, log.lastIndex)
         while try takeOver(through: applied) {}
@@ -95,6 +117,7 @@ extension AuditKeeping {
         after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
     ) throws(StorageError) -> AuditSource {
         guard after < last else { return .end }
+        side.finish()
         // Right after a start; what goes wrong is said by the next turn of the housekeeping.
         if archive.archivedThrough == .zero { try? archive.align(with: log) }
         if after < archive.archivedThrough { return .archive(through: archive.archivedThrough) }
@@ -102,8 +125,14 @@ extension AuditKeeping {
         return run.map(AuditSource.log) ?? .end
     }
 
+    func span() -> AuditSpan {
+        side.finish()
+        let fromIndex = (try? fromIndex()) ?? .zero
+        return AuditSpan(fromIndex: fromIndex, archivedThrough: archive.archivedThrough, trouble: trouble)
+    }
+
     /// The first index of the stretch that reaches to the log's end.
-    func fromIndex() throws(StorageError) -> LogIndex {
+    private func fromIndex() throws(StorageError) -> LogIndex {
         // When the archive cannot be used, what the log holds is what there is.
         guard (try? archive.align(with: log)) != nil, let start = try? archive.newestStart() else {
             return try log.recordStartIndex().next

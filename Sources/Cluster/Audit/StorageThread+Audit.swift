@@ -22,10 +22,6 @@ extension StorageThread {
     }
 
     func auditSpan() async -> AuditSpan? {
-        await ask { worker in
-            let audit = worker.audit
-            let fromIndex = (try? audit.fromIndex()) ?? .zero
-            return AuditSpan(fromIndex: fromIndex, archivedThrough: audit.archive.archivedThrough, trouble: audit.trouble)
-        }
+        await ask { $0.audit.span() }
     }
 }

@@ -143,7 +143,7 @@ final class StorageThread: Sendable {
     }
 
     /// What the worker says; nil when the thread has ended.
-    func ask<Value: Sendable>(_ question: @escaping @Sendable (StorageWorker) -> Value) async -> Value? {
+    @discardableResult func ask<Value: Sendable>(_ question: @escaping @Sendable (StorageWorker) -> Value) async -> Value? {
         await withCheckedContinuation { answer in
             let isQueued = loop.execute { [self] in
                 guard let bound = worker.withLock({ $0 }), !bound.value.isClosed else { return answer.resume(returning: nil) }

@@ -44,7 +44,7 @@ struct InstallationPaths: Sendable {
 ///
 /// Everything that waits when the disk becomes free goes into one transaction and one fsync. The
 /// state file may lag behind the log, because what it lacks is applied again from the log at the
-/// next start; so its writes are gathered and never delay the log's.
+/// next start; so its writes are gathered, and done beside the log's (`SideWork`).
 final class StorageWorker {
     static let retryDelay: Duration = .seconds(1)
     /// Between two looks whether there is space for the reserve, when nothing else waits for it.
@@ -53,7 +53,15 @@ final class StorageWorker {
     static let stateChangesMax = 4_096
     static let housekeepingDelay: Duration = .milliseconds(50)
 
+    /// What needs the state's file or the archive, and may wait its turn.
+    private enum Chore {
+        case saveState, syncState, archive, purgeLog
+    }
+
     private let loop: EventLoop
+    let side: SideWork
+    /// The oldest first, and each once.
+    private var chores: [Chore] = []
     private let log: LogStore
     private let stateStore: StateStore
     private let files: InstallationPaths
@@ -67,6 +75,8 @@ final class StorageWorker {
     private var isDrainScheduled = false
     private var changes = PackedChanges()
     private var changesThrough: AppliedPoint?
+    /// What the state's file holds, known also while that is lent.
+    private var storedThrough: LogIndex
     private var syncedThrough: LogIndex
     /// Taken for an installation that has not ended yet: no space for it passes, and then it is tried again.
     private var installing: VerifiedSnapshot?
@@ -96,7 +106,10 @@ final class StorageWorker {
         self.deliver = deliver
         stateTimer = LoopTimer(on: loop)
         retryTimer = LoopTimer(on: loop)
-        audit = AuditKeeping(loop: loop, stores: stores, retention: retention, deliver: deliver)
+        storedThrough = stores.state.applied.position.index
+        side = SideWork(loop: loop)
+        audit = AuditKeeping(loop: loop, stores: stores, side: side, retention: retention, deliver: deliver)
+        side.onFree = { [weak self] in self?.doChores() }
         keepReserve()
         if let trouble = stores.archiveTrouble {
             audit.failed(trouble) { [unowned self] in scheduleHousekeeping() }
@@ -140,12 +153,15 @@ final class StorageWorker {
         return (operations.lastIndex { $0.isEssential || (isSpendable && $0.needed != nil) } ?? -1) + 1
     }
 
-    private func withReserve(_ work: () throws(StorageError) -> Void) throws(StorageError) {
+    private func withReserve<Value>(_ work: () throws(StorageError) -> Value) throws(StorageError) -> Value {
         while true {
             do throws(StorageError) {
                 return try work()
             } catch {
-                guard case .diskFull = error, reserve.release() else { throw error }
+                guard case .diskFull = error else { throw error }
+                // Or that would take what is given away. It may have given some away itself.
+                if side.finish() { continue }
+                guard reserve.release() else { throw error }
                 // What was given away is for this, and not for the changes behind it.
                 isLogWaiting = true
                 reportFullDisk(error)
@@ -190,10 +206,11 @@ final class StorageWorker {
         try audit.logWillBeReplaced()
         try SnapshotFiles.beginInstallation(directory: files.directory, statePath: files.statePath)
         try log.perform([operation], installing: snapshot.point)
-        changes.removeAll()
+        changes = PackedChanges()
         changesThrough = nil
         try stateStore.replace(by: SnapshotFiles.nextPath(files.statePath))
         installing = nil
+        storedThrough = stateStore.applied.position.index
         audit.logWasReplaced()
         syncedThrough = snapshot.point.position.index
         deliver(.installed(snapshot))
@@ -222,28 +239,61 @@ final class StorageWorker {
         }
     }
 
+    // MARK: - The state's file
+
     func record(_ changes: PackedChanges, through point: AppliedPoint) {
-        guard point.position.index > stateStore.applied.position.index else { return }
+        guard point.position.index > storedThrough else { return }
         self.changes.append(contentsOf: changes)
         changesThrough = point
-        if self.changes.count >= Self.stateChangesMax, !retryTimer.isScheduled { return saveState() }
+        if self.changes.count >= Self.stateChangesMax, !retryTimer.isScheduled { return beginSavingAtOnce() }
         guard !stateTimer.isScheduled else { return }
-        stateTimer.schedule(after: Self.stateDelay) { [unowned self] in saveState() }
+        stateTimer.schedule(after: Self.stateDelay) { [unowned self] in queue([.saveState]) }
     }
 
-    private func saveState() {
-        stateTimer.cancel()
-        guard !isDead, let through = changesThrough else { return }
-        do throws(StorageError) {
-            // The log cannot be cut before this is stored.
-            try withReserve { () throws(StorageError) in try stateStore.apply(packed: changes, through: through) }
-            changes.removeAll()
-            changesThrough = nil
-        } catch {
-            // Or what is committed and not stored would pile up here.
-            failed(error, isLogWaiting: true)
+    /// Waits until it is the turn of that, so that no more piles up for a file that is slower than the log.
+    private func beginSavingAtOnce() {
+        queue([.saveState])
+        while chores.contains(.saveState), !isDead {
+            side.finish()
+            doChores()
         }
-        scheduleHousekeeping()
+    }
+
+    /// Returns when that is done, or has failed.
+    private func saveState() {
+        side.finish()
+        beginSaving()
+        side.finish()
+    }
+
+    private func beginSaving() {
+        stateTimer.cancel()
+        guard !isDead, let through = changesThrough.take() else { return }
+        let saved = exchange(&changes, with: PackedChanges())
+        // The log cannot be cut before this is stored.
+        beginWithReserve { [stateStore] () throws(StorageError) in
+            try stateStore.apply(packed: saved, through: through)
+        } end: { [unowned self] result in
+            storedThrough = stateStore.applied.position.index
+            if case .failure(let error) = result {
+                let later = exchange(&changes, with: saved)
+                changes.append(contentsOf: later)
+                changesThrough = changesThrough ?? through
+                // Or what is committed and not stored would pile up here.
+                failed(error, isLogWaiting: true)
+            }
+            scheduleHousekeeping()
+        }
+    }
+
+    /// What finds no space beside this thread is tried again on it, where nothing else can take what the reserve gives.
+    private func beginWithReserve<Value>(
+        _ work: @escaping () throws(StorageError) -> Value, end: @escaping (Result<Value, StorageError>) -> Void
+    ) {
+        side.begin(work) { [unowned self] result in
+            guard case .failure(.diskFull) = result else { return end(result) }
+            end(Result { () throws(StorageError) in try withReserve(work) })
+        }
     }
 
     // MARK: - Snapshots and the log's length
@@ -251,32 +301,49 @@ final class StorageWorker {
     /// Makes sure that the file holds what a snapshot must cover. False when that is not applied yet.
     func isStateStored(through index: LogIndex) -> Bool {
         saveState()
-        return !isDead && stateStore.applied.position.index >= index
+        return !isDead && storedThrough >= index
     }
 
+    /// A little at a time: syncs the state so that the log may be cut, and brings what was cut off into the audit archive before it
+    /// is deleted.
     private func scheduleHousekeeping() {
         guard !isDead, !housekeepingTimer.isScheduled else { return }
-        housekeepingTimer.schedule(after: Self.housekeepingDelay) { [unowned self] in keepHouse() }
+        housekeepingTimer.schedule(after: Self.housekeepingDelay) { [unowned self] in queue([.syncState, .archive, .purgeLog]) }
     }
 
-    /// Between writes, a little at a time: syncs the state so that the log may be cut, and brings what was cut off into the
-    /// audit archive before it is deleted.
-    private func keepHouse() {
-        guard !isDead else { return }
+    private func queue(_ due: [Chore]) {
+        chores += due.filter { !chores.contains($0) }
+        doChores()
+    }
+
+    private func doChores() {
+        while !isDead, !side.isBusy, !chores.isEmpty {
+            switch chores.removeFirst() {
+            case .saveState: beginSaving()
+            case .syncState: beginSyncIfDue()
+            case .archive: audit.keepHouse(isSpaceShort: reserve.isReleased || reserve.isShort) { [unowned self] in scheduleHousekeeping() }
+            case .purgeLog: purgeLog()
+            }
+        }
+    }
+
+    private func beginSyncIfDue() {
+        let applied = storedThrough
+        guard syncedThrough.distance(to: applied) >= entriesPerSync else { return }
+        beginWithReserve(stateStore.sync) { [unowned self] result in
+            switch result {
+            case .success(true):
+                syncedThrough = applied
+                deliver(.stateDurable(applied))
+            case .success(false): break
+            case .failure(let error): failed(error, isLogWaiting: false)
+            }
+        }
+    }
+
+    private func purgeLog() {
         do throws(StorageError) {
-            let applied = stateStore.applied.position.index
-            if syncedThrough.distance(to: applied) >= entriesPerSync {
-                var isSynced = false
-                try withReserve { () throws(StorageError) in isSynced = try stateStore.sync() }
-                if isSynced {
-                    syncedThrough = applied
-                    deliver(.stateDurable(applied))
-                }
-            }
-            let isMoreLeft = try audit.keepHouse(isSpaceShort: reserve.isReleased || reserve.isShort) { [unowned self] in
-                scheduleHousekeeping()
-            }
-            if isMoreLeft { scheduleHousekeeping() }
+            if try audit.purgeLog() { scheduleHousekeeping() }
         } catch {
             failed(error, isLogWaiting: false)
         }

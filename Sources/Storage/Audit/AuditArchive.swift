@@ -5,7 +5,7 @@ package import TrustStore
 ///
 /// Entries come here before they leave the log, and are on the disk when `takeOver` returns; so each is in the log, here,
 /// or, after a crash in between, in both, which is noticed by its index and hash. Entries are only added, and what
-/// `--audit-keep` no longer wants is removed from the old end. Not thread-safe; the storage thread owns it, and readers
+/// `--audit-keep` no longer wants is removed from the old end. Not thread-safe; the storage thread owns and lends it, and readers
 /// open the file by themselves.
 package final class AuditArchive {
     /// Copied in one transaction, so that a write of the log never waits for long.
@@ -60,6 +60,13 @@ package final class AuditArchive {
 
     // MARK: - From the log
 
+    /// The next step in copying the log's entries.
+    package enum Takeover {
+        /// For `add`, before anything else is done with the archive.
+        case records([AuditRecord])
+        case nothing(isMoreLeft: Bool)
+    }
+
     /// Copies a bounded number of the log's entries up to `limit`, which must be committed. True when more are left.
     ///
     /// - Parameter outcomes: in JSON.
@@ -67,25 +74,40 @@ package final class AuditArchive {
         from log: LogStore, through limit: LogIndex,
         outcomes: (ClosedRange<LogIndex>) throws(StorageError) -> [LogIndex: [UInt8]]
     ) throws(StorageError) -> Bool {
+        switch try beginTakeover(from: log, through: limit) {
+        case .nothing(let isMoreLeft): return isMoreLeft
+        case .records(let records):
+            try add(records, outcomes: outcomes)
+            return archivedThrough < limit
+        }
+    }
+
+    /// All of `takeOver` that needs the log.
+    package func beginTakeover(from log: LogStore, through limit: LogIndex) throws(StorageError) -> Takeover {
         try align(with: log)
-        guard var end = tail, isAligned, end.position.index < limit else { return false }
+        guard var end = tail, isAligned, end.position.index < limit else { return .nothing(isMoreLeft: false) }
         var copied = try log.recorded(after: end, through: limit, countMax: Self.copiedMax, bytesMax: Self.copiedBytesMax)
         if copied.isEmpty {
             // The log may have come to say something else since the last look.
             isAligned = false
             try align(with: log)
-            guard let again = tail, isAligned, again.position.index < limit else { return false }
+            guard let again = tail, isAligned, again.position.index < limit else { return .nothing(isMoreLeft: false) }
             end = again
             copied = try log.recorded(after: end, through: limit, countMax: Self.copiedMax, bytesMax: Self.copiedBytesMax)
         }
-        guard let first = copied.first, let last = copied.last else {
-            return try setAside(from: log, after: end.position.index, through: limit)
-        }
+        guard copied.isEmpty else { return .records(copied) }
+        return .nothing(isMoreLeft: try setAside(from: log, after: end.position.index, through: limit))
+    }
+
+    /// The rest of `takeOver`.
+    package func add(
+        _ records: [AuditRecord], outcomes: (ClosedRange<LogIndex>) throws(StorageError) -> [LogIndex: [UInt8]]
+    ) throws(StorageError) {
+        guard let first = records.first, let last = records.last else { return }
         let answers = try outcomes(first.entry.index...last.entry.index)
-        try write { try AuditRows.insert($0, copied, outcomes: answers) }
+        try write { try AuditRows.insert($0, records, outcomes: answers) }
         tail = LogTail(position: last.entry.position, chain: last.chain)
         archivedThrough = last.entry.index
-        return archivedThrough < limit
     }
 
     /// Finds out whether the log goes on from where the archive ends, and begins a new stretch when it does not.

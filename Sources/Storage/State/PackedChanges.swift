@@ -49,14 +49,6 @@ package struct PackedChanges: Sendable {
         meta = later.meta ?? meta
     }
 
-    package mutating func removeAll() {
-        bytes.removeAll(keepingCapacity: bytes.capacity <= Self.keptBytesMax)
-        rows.removeAll(keepingCapacity: true)
-        meta = nil
-    }
-
-    private static let keptBytesMax = 1 << 20
-
     /// In their order, but for that of `meta`.
     func forEach(
         put: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>) throws -> Void,

@@ -1,14 +1,16 @@
 import Glibc
+import Synchronization
 
 /// One piece of work beside the caller's own.
-final class SideThread {
+package final class SideThread {
     private let work: () -> Void
     /// Nil once the work is known to be done.
     private var thread: pthread_t?
+    private let hasWorked = Atomic(false)
 
     /// - Parameter work: the caller leaves what it touches alone until `join`, which must be called. Where the machine
     ///   gives no further thread, it is done before this returns.
-    init(_ work: @escaping () -> Void) {
+    package init(_ work: @escaping () -> Void) {
         self.work = work
         var thread = pthread_t()
         let owned = unsafe Unmanaged.passRetained(self)
@@ -16,18 +18,26 @@ final class SideThread {
             &thread, nil,
             { pointer in
                 guard let pointer = unsafe pointer else { return nil }
-                unsafe Unmanaged<SideThread>.fromOpaque(pointer).takeRetainedValue().work()
+                unsafe Unmanaged<SideThread>.fromOpaque(pointer).takeRetainedValue().run()
                 return nil
             }, owned.toOpaque())
         if code == 0 {
             self.thread = thread
         } else {
             unsafe owned.release()
-            work()
+            run()
         }
     }
 
-    func join() {
+    private func run() {
+        work()
+        hasWorked.store(true, ordering: .relaxed)
+    }
+
+    /// Whether `join` would have to wait.
+    var isAtWork: Bool { !hasWorked.load(ordering: .relaxed) }
+
+    package func join() {
         guard let thread = thread.take() else { return }
         pthread_join(thread, nil)
     }

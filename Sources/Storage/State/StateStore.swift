@@ -6,7 +6,7 @@ package import TrustStore
 ///
 /// `synchronous=NORMAL` is enough: the log, which is synced, comes first, so a power cut that takes back
 /// the newest transactions only means that the member applies those entries again. It cannot take back a
-/// part of one, and so index and effects never part. Not thread-safe; the storage thread owns it.
+/// part of one, and so index and effects never part. Not thread-safe; the storage thread owns it, and may lend it.
 package final class StateStore {
     private var file: SQLiteFile
     private let clusterID: String
