@@ -59,6 +59,25 @@ struct StateStoreTests {
         }
     }
 
+    /// Rows of half a batch each, which the thread takes long to read: meanwhile the caller checks the next ones.
+    @Test("a row that does not fit its checksum is an error, whichever thread looks at it", arguments: 0..<7)
+    func damagedInBatch(damaged: Int) throws {
+        let loading = StateLoading(file: path)
+        let meta = try #require(Self.history[0].changes.first { $0.collection == .meta })
+        let key = Array(meta.key.utf8), value = try #require(meta.value) + Array(repeating: UInt8(ascii: " "), count: StateLoading.batchBytes / 2)
+        var checksums = RowChecksum(table: meta.collection.rawValue)
+        let sound = checksums.of(key: key.span, value: value.span)
+        loading.begin(.meta)
+        #expect(throws: StateSchema.damagedRow(of: .meta, file: path)) {
+            for place in 0..<7 {
+                var checksum = sound
+                if place == damaged { checksum[0] ^= 1 }
+                try loading.add(key: key.span, value: value.span, checksum: checksum.span)
+            }
+            _ = try loading.finish()
+        }
+    }
+
     @Test("the outcomes of a range of entries are those that applying gave")
     func outcomes() throws {
         let store = try StateStore.create(path: path, clusterID: cluster)

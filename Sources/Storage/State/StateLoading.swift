@@ -1,8 +1,9 @@
 import EventLoop
 import TrustStore
 
-/// Makes a state of stored rows. One batch is checked and read into it on a second thread while the caller fetches the
-/// next; the bytes that are read are those that were checked. A state of less than one batch needs no thread.
+/// Makes a state of stored rows. One batch is read into it on a second thread while the caller fetches the next. The caller
+/// checks his rows for as long as he would have to wait, and the thread checks the rest; the bytes that are read are those that
+/// were checked. A state of less than one batch needs no thread.
 final class StateLoading {
     static let batchBytes = 1 << 20
     /// Rows may be empty.
@@ -20,18 +21,43 @@ final class StateLoading {
             return bytes.count - more.count..<bytes.count
         }
 
+        /// The rows before this one fit their checksums.
+        var firstUnchecked = 0
+
+        private var runs: [(collection: StateCollection, rows: Range<Int>)] {
+            zip(collections, collections.dropFirst().map(\.firstRow) + [rows.count]).map {
+                ($0.collection, $0.firstRow..<$1)
+            }
+        }
+
+        /// Stops before a row that does not fit.
+        mutating func check(while goesOn: () -> Bool) { firstUnchecked = endOfChecked(while: goesOn) }
+
+        private func endOfChecked(while goesOn: () -> Bool) -> Int {
+            let all = bytes.span
+            for (collection, range) in runs {
+                var checksums = RowChecksum(table: collection.rawValue)
+                for place in range.clamped(to: firstUnchecked..<rows.count) {
+                    let row = rows[place]
+                    guard goesOn(),
+                        checksums.matches(
+                            all.extracting(row.checksum), key: all.extracting(row.key), value: all.extracting(row.value)
+                        )
+                    else { return place }
+                }
+            }
+            return rows.count
+        }
+
         func add(to loader: inout TrustStateLoader, file: String) throws(StorageError) {
             let all = bytes.span
-            let ends = collections.dropFirst().map(\.firstRow) + [rows.count]
-            for ((collection, firstRow), end) in zip(collections, ends) {
-                var checksums = RowChecksum(table: collection.rawValue)
-                for row in rows[firstRow..<end] {
-                    let key = all.extracting(row.key)
-                    let value = all.extracting(row.value)
-                    guard checksums.matches(all.extracting(row.checksum), key: key, value: value) else {
-                        throw StateSchema.damagedRow(of: collection, file: file)
-                    }
-                    do { try loader.add(collection, key: key, value: value) } catch {
+            let checkedEnd = endOfChecked { true }
+            for (collection, range) in runs {
+                guard range.upperBound <= checkedEnd else { throw StateSchema.damagedRow(of: collection, file: file) }
+                for row in rows[range] {
+                    do {
+                        try loader.add(collection, key: all.extracting(row.key), value: all.extracting(row.value))
+                    } catch {
                         throw StorageError(error, in: file)
                     }
                 }
@@ -53,6 +79,7 @@ final class StateLoading {
             batch.bytes.removeAll(keepingCapacity: true)
             batch.rows.removeAll(keepingCapacity: true)
             batch.collections = []
+            batch.firstUnchecked = 0
         }
     }
 
@@ -73,6 +100,7 @@ final class StateLoading {
         let row = (batch.append(key), batch.append(value), batch.append(checksum))
         batch.rows.append(row)
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
+        if let thread { batch.check { thread.isAtWork } }
         try awaitReader()
         swap(&batch, &reader.batch)
         if let current = reader.batch.collections.last?.collection { begin(current) }

@@ -27,8 +27,12 @@ struct RevocationTableLoader {
     }
 
     mutating func finish() -> RevocationTable {
+        // The same memory for each part: new memory costs more than the copying.
+        var elements: [CompactRevocations.Element] = []
         for place in waiting.indices where !waiting[place].isEmpty {
-            table.fill(place, with: exchange(&waiting[place], with: []).flatMap { $0 })
+            elements.removeAll(keepingCapacity: true)
+            for block in exchange(&waiting[place], with: []) { elements += block }
+            table.fill(place, with: elements)
         }
         return table
     }
