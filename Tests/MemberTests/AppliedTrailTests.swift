@@ -7,8 +7,12 @@ import Testing
 struct AppliedTrailTests {
     private func point(_ index: UInt64, log: UInt8 = 1, effects: UInt8 = 1) -> AppliedPoint {
         AppliedPoint(
-            position: LogPosition(term: Term(1), index: LogIndex(index)), chain: [log, UInt8(truncatingIfNeeded: index)],
-            configuration: .empty, effects: [effects, UInt8(truncatingIfNeeded: index)])
+            position: LogPosition(term: Term(1), index: LogIndex(index)), chain: hash(log, index),
+            configuration: .empty, effects: hash(effects, index))
+    }
+
+    private func hash(_ last: UInt8, _ index: UInt64) -> [UInt8] {
+        Array(repeating: UInt8(truncatingIfNeeded: index), count: AppliedDigest.hashBytes - 1) + [last]
     }
 
     private func trail(through last: UInt64) -> AppliedTrail {

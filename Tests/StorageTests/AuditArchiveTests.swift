@@ -30,6 +30,16 @@ struct AuditArchiveTests {
 
     private func chain(_ entries: [Entry]) -> [UInt8] { entries.reduce(LogChain.start) { LogChain.link($1, after: $0) } }
 
+    @Test("of a long log so many are deleted at a time, the oldest first, and none that the archive lacks")
+    func longPurge() throws {
+        let most = UInt64(LogStore.purgeMax)
+        let (log, _) = try stores(most + 9, base: most + 7)
+        for (isMoreLeft, start) in [(true, most), (false, most + 5)] {
+            #expect(try log.purge(archived: LogIndex(most + 5)) == isMoreLeft)
+            #expect(try log.recordStartIndex() == LogIndex(start))
+        }
+    }
+
     @Test("entries are in the archive before they leave the log, and the chain goes on over the border")
     func cut() throws {
         let (log, archive) = try stores()

@@ -28,25 +28,42 @@ struct AppliedTrail: Sendable {
     static let keptMax = 2_048
     static let awaitedMax = 64
 
-    private var kept: [(index: LogIndex, digest: AppliedDigest)] = []
+    /// Copies of the bytes. Two arrays for each entry, freed thousands of entries later, make every allocation slow.
+    private struct Kept {
+        let index: LogIndex
+        private let chain, effects: InlineArray<32, UInt8>
+
+        init(_ point: AppliedPoint) {
+            index = point.position.index
+            chain = Self.copy(point.chain)
+            effects = Self.copy(point.effects)
+        }
+
+        var digest: AppliedDigest {
+            AppliedDigest(chain: chain.indices.map { chain[$0] }, effects: effects.indices.map { effects[$0] })
+        }
+
+        private static func copy(_ hash: [UInt8]) -> InlineArray<32, UInt8> { InlineArray { $0 < hash.count ? hash[$0] : 0 } }
+    }
+
+    private var kept: [Kept] = []
     private var awaited: [(index: LogIndex, digest: AppliedDigest)] = []
 
     /// Begins anew, from a state that came from disk or from a snapshot.
     mutating func begin(at point: AppliedPoint) {
-        kept = [(point.position.index, AppliedDigest(point))]
+        kept = [Kept(point)]
         awaited = []
     }
 
     /// - Returns: how this member differs from its leader at `point`, if its leader has said what it was there.
     mutating func applied(_ point: AppliedPoint) -> Finding? {
         let index = point.position.index
-        let digest = AppliedDigest(point)
         if kept.count >= 2 * Self.keptMax { kept.removeFirst(kept.count - Self.keptMax) }
-        kept.append((index, digest))
+        kept.append(Kept(point))
         guard let first = awaited.first, first.index <= index else { return nil }
         let due = awaited.prefix { $0.index <= index }
         awaited.removeFirst(due.count)
-        return due.lazy.filter { $0.index == index }.compactMap { Self.difference($0.digest, digest, at: index) }.first
+        return due.lazy.filter { $0.index == index }.compactMap { Self.difference($0.digest, AppliedDigest(point), at: index) }.first
     }
 
     /// The leader was this at `index`.

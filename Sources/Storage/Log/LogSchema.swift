@@ -38,10 +38,10 @@ enum LogSchema {
 
     /// Deletes up to `countMax` of the oldest entries at or below `index`. Returns how many.
     static func purge(_ db: Database, through index: LogIndex, countMax: Int) throws -> Int {
-        let oldest = "SELECT idx, term, chain FROM entries WHERE idx <= ? ORDER BY idx LIMIT ?"
-        let newest = try db.firstRow(
-            "SELECT idx, term, chain FROM (\(oldest)) ORDER BY idx DESC LIMIT 1",
-            [.counter(index.rawValue), .counter(countMax)])
+        let due = "SELECT idx, term, chain FROM entries WHERE idx <= ? ORDER BY idx"
+        let newest =
+            try db.firstRow("\(due) LIMIT 1 OFFSET ?", [.counter(index.rawValue), .counter(countMax - 1)])
+            ?? db.firstRow("\(due) DESC LIMIT 1", [.counter(index.rawValue)])
         guard let newest, let last = newest.counter(0) else { return 0 }
         try db.execute("DELETE FROM entries WHERE idx <= ?", [.counter(last)])
         let count = db.changedRowCount

@@ -10,7 +10,12 @@ enum CommandEnvelope {
             proposal.requestID.encode(as: "request_id", into: &encoder)
             proposal.proposedAfter.encode(as: "proposed_after", into: &encoder)
             encoder.put("actor", record: proposal.actor)
-            encoder.put("body", record: proposal.applied)
+            // The change that comes by the thousand is written by code made for its type.
+            if let usual = proposal.change(RevokeToken.self) {
+                encoder.put("body", record: usual)
+            } else {
+                encoder.put("body", record: proposal.applied)
+            }
         }
     }
 

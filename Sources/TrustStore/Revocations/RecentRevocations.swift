@@ -1,30 +1,40 @@
 /// The newest compact revocations, side by side, before they go to their parts.
 ///
-/// Each change of a state that a reader keeps begins with a copy. Of these it is one run of bytes; of a part it is the
-/// filter and a path through a tree, with a reference counted for each branch.
+/// Each change of a state that a reader keeps begins with a copy. Of these it is a small filter and the newest run; of a part it is a
+/// large filter and a path through a tree, with a reference counted for each branch.
 struct RecentRevocations: Sendable {
-    /// Ten kilobytes, and four for each part.
-    static let countMax = 256
+    /// Thirty-two for each part.
+    static let countMax = 2_048
+    static let runLength = 64
 
-    private(set) var elements: [CompactRevocations.Element] = []
+    /// Full ones, which every copy shares.
+    private var runs: [[CompactRevocations.Element]] = []
+    private var newest: [CompactRevocations.Element] = []
     private var filter = RevocationFilter()
 
-    var isFull: Bool { elements.count == Self.countMax }
+    var count: Int { runs.count * Self.runLength + newest.count }
+    var isFull: Bool { count == Self.countMax }
+    var elements: some Sequence<CompactRevocations.Element> { (runs + [newest]).joined() }
 
     /// False when it is certain that there is no such record.
     func mayContain(_ key: RevocationKey) -> Bool { filter.mayContain(key.hash) }
 
     subscript(key: RevocationKey) -> CompactRevocation? {
         guard mayContain(key), let id = key.compact else { return nil }
-        return elements.first { $0.key == id }?.value
+        for run in runs {
+            if let found = run.first(where: { $0.key == id }) { return found.value }
+        }
+        return newest.first { $0.key == id }?.value
     }
 
     /// Needs room, and an id that is stored nowhere.
     ///
     /// - Parameter hash: that of the id's key.
     mutating func append(_ id: CompactTokenID, _ entry: CompactRevocation, hash: UInt64) {
-        if elements.isEmpty { filter = RevocationFilter(twice: Self.countMax) }
+        if count == 0 { filter = RevocationFilter(twice: Self.countMax / 2) }
         filter.insert(hash)
-        elements.append((id, entry))
+        if newest.count == Self.runLength { runs.append(exchange(&newest, with: [])) }
+        newest.reserveCapacity(Self.runLength)
+        newest.append((id, entry))
     }
 }

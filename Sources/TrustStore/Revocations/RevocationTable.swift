@@ -128,9 +128,9 @@ package struct RevocationTable: Sendable {
 
     /// Brings the recent ones to their parts.
     private mutating func settle() {
-        let elements = exchange(&recent, with: RecentRevocations()).elements
-        count -= elements.count
-        for (id, entry) in elements {
+        let settling = exchange(&recent, with: RecentRevocations())
+        count -= settling.count
+        for (id, entry) in settling.elements {
             let hash = RevocationKey.hash(id)
             change(Self.place(hash)) { $0.insert(id, entry, hash: hash) }
         }
@@ -145,7 +145,7 @@ package struct RevocationTable: Sendable {
 
     /// See `RevocationPart.fill`.
     mutating func fill(_ place: Int, with elements: [CompactRevocations.Element]) {
-        precondition(recent.elements.isEmpty, "parts are filled before anything compact is inserted")
+        precondition(recent.count == 0, "parts are filled before anything compact is inserted")
         change(place) { $0.fill(with: elements) }
     }
 
