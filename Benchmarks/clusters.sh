@@ -175,10 +175,10 @@ row_members() {
         grow_cluster "$count"
         await_voters
         sleep "$idle_seconds" # what joining left to do
-        idle_costs "$count" >"$work/idle"
-        limit "$count idle members: the leader" "$(awk '$1 == "leader" { print $2 }' "$work/idle")" '% of a core' at-most 10
-        limit "$count idle members: a replica" "$(awk '$1 == "other" { print $2 }' "$work/idle" | median)" '% of a core' at-most 0.3
-        limit "$count idle members: memory of one" "$(cut -d ' ' -f 3 "$work/idle" | median)" MiB
+        idle_costs "$count" >"$work/idle-costs"
+        limit "$count idle members: the leader" "$(awk '$1 == "leader" { print $2 }' "$work/idle-costs")" '% of a core' at-most 10
+        limit "$count idle members: a replica" "$(awk '$1 == "other" { print $2 }' "$work/idle-costs" | median)" '% of a core' at-most 0.3
+        limit "$count idle members: memory of one" "$(cut -d ' ' -f 3 "$work/idle-costs" | median)" MiB
         sockets=()
         for number in $(seq "$count"); do sockets+=("$work/m$number/credence.sock"); done
         leader="$(cluster_status '.members[] | select(.leader) | .name')"
