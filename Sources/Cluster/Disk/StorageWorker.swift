@@ -53,40 +53,35 @@ final class StorageWorker {
     static let stateChangesMax = 4_096
     static let housekeepingDelay: Duration = .milliseconds(50)
 
-    /// What needs the state's file or the archive, and may wait its turn.
-    private enum Chore {
-        case saveState, syncState, archive, purgeLog
-    }
-
     private let loop: EventLoop
     let side: SideWork
     /// The oldest first, and each once.
-    private var chores: [Chore] = []
+    var chores: [Chore] = []
     private let log: LogStore
-    private let stateStore: StateStore
+    let stateStore: StateStore
     private let files: InstallationPaths
-    private let entriesPerSync: Int
-    private let reserve: DiskReserve
+    let entriesPerSync: Int
+    let reserve: DiskReserve
     let audit: AuditKeeping
     private let takeVerified: (SnapshotDescriptor) -> VerifiedSnapshot?
-    private let deliver: (StorageEvent) -> Void
+    let deliver: (StorageEvent) -> Void
 
     private var operations: [StorageOperation] = []
     private var isDrainScheduled = false
-    private var changes = PackedChanges()
-    private var changesThrough: AppliedPoint?
+    var changes = PackedChanges()
+    var changesThrough: AppliedPoint?
     /// What the state's file holds, known also while that is lent.
-    private var storedThrough: LogIndex
-    private var syncedThrough: LogIndex
+    var storedThrough: LogIndex
+    var syncedThrough: LogIndex
     /// Taken for an installation that has not ended yet: no space for it passes, and then it is tried again.
     private var installing: VerifiedSnapshot?
-    private let housekeepingTimer: LoopTimer
-    private let stateTimer: LoopTimer
-    private let retryTimer: LoopTimer
+    let housekeepingTimer: LoopTimer
+    let stateTimer: LoopTimer
+    let retryTimer: LoopTimer
     /// The log did not fit on the disk; appends wait for the next try.
     private var isLogWaiting = false
     private var isTroubleReported = false
-    private var isDead = false
+    private(set) var isDead = false
     private(set) var isClosed = false
     var syncs: DurationCounts?
 
@@ -153,7 +148,7 @@ final class StorageWorker {
         return (operations.lastIndex { $0.isEssential || (isSpendable && $0.needed != nil) } ?? -1) + 1
     }
 
-    private func withReserve<Value>(_ work: () throws(StorageError) -> Value) throws(StorageError) -> Value {
+    func withReserve<Value>(_ work: () throws(StorageError) -> Value) throws(StorageError) -> Value {
         while true {
             do throws(StorageError) {
                 return try work()
@@ -239,119 +234,9 @@ final class StorageWorker {
         }
     }
 
-    // MARK: - The state's file
-
-    func record(_ changes: PackedChanges, through point: AppliedPoint) {
-        guard point.position.index > storedThrough else { return }
-        self.changes.append(contentsOf: changes)
-        changesThrough = point
-        if self.changes.count >= Self.stateChangesMax, !retryTimer.isScheduled { return beginSavingAtOnce() }
-        guard !stateTimer.isScheduled else { return }
-        stateTimer.schedule(after: Self.stateDelay) { [unowned self] in queue([.saveState]) }
-    }
-
-    /// Waits until it is the turn of that, so that no more piles up for a file that is slower than the log.
-    private func beginSavingAtOnce() {
-        queue([.saveState])
-        while chores.contains(.saveState), !isDead {
-            side.finish()
-            doChores()
-        }
-    }
-
-    /// Returns when that is done, or has failed.
-    private func saveState() {
-        side.finish()
-        beginSaving()
-        side.finish()
-    }
-
-    private func beginSaving() {
-        stateTimer.cancel()
-        guard !isDead, let through = changesThrough.take() else { return }
-        let saved = exchange(&changes, with: PackedChanges())
-        // The log cannot be cut before this is stored.
-        beginWithReserve { [stateStore] () throws(StorageError) in
-            try stateStore.apply(packed: saved, through: through)
-        } end: { [unowned self] result in
-            storedThrough = stateStore.applied.position.index
-            if case .failure(let error) = result {
-                let later = exchange(&changes, with: saved)
-                changes.append(contentsOf: later)
-                changesThrough = changesThrough ?? through
-                // Or what is committed and not stored would pile up here.
-                failed(error, isLogWaiting: true)
-            }
-            scheduleHousekeeping()
-        }
-    }
-
-    /// What finds no space beside this thread is tried again on it, where nothing else can take what the reserve gives.
-    private func beginWithReserve<Value>(
-        _ work: @escaping () throws(StorageError) -> Value, end: @escaping (Result<Value, StorageError>) -> Void
-    ) {
-        side.begin(work) { [unowned self] result in
-            guard case .failure(.diskFull) = result else { return end(result) }
-            end(Result { () throws(StorageError) in try withReserve(work) })
-        }
-    }
-
-    // MARK: - Snapshots and the log's length
-
-    /// Makes sure that the file holds what a snapshot must cover. False when that is not applied yet.
-    func isStateStored(through index: LogIndex) -> Bool {
-        saveState()
-        return !isDead && storedThrough >= index
-    }
-
-    /// A little at a time: syncs the state so that the log may be cut, and brings what was cut off into the audit archive before it
-    /// is deleted.
-    private func scheduleHousekeeping() {
-        guard !isDead, !housekeepingTimer.isScheduled else { return }
-        housekeepingTimer.schedule(after: Self.housekeepingDelay) { [unowned self] in queue([.syncState, .archive, .purgeLog]) }
-    }
-
-    private func queue(_ due: [Chore]) {
-        chores += due.filter { !chores.contains($0) }
-        doChores()
-    }
-
-    private func doChores() {
-        while !isDead, !side.isBusy, !chores.isEmpty {
-            switch chores.removeFirst() {
-            case .saveState: beginSaving()
-            case .syncState: beginSyncIfDue()
-            case .archive: audit.keepHouse(isSpaceShort: reserve.isReleased || reserve.isShort) { [unowned self] in scheduleHousekeeping() }
-            case .purgeLog: purgeLog()
-            }
-        }
-    }
-
-    private func beginSyncIfDue() {
-        let applied = storedThrough
-        guard syncedThrough.distance(to: applied) >= entriesPerSync else { return }
-        beginWithReserve(stateStore.sync) { [unowned self] result in
-            switch result {
-            case .success(true):
-                syncedThrough = applied
-                deliver(.stateDurable(applied))
-            case .success(false): break
-            case .failure(let error): failed(error, isLogWaiting: false)
-            }
-        }
-    }
-
-    private func purgeLog() {
-        do throws(StorageError) {
-            if try audit.purgeLog() { scheduleHousekeeping() }
-        } catch {
-            failed(error, isLogWaiting: false)
-        }
-    }
-
     /// A full disk passes, and so does another program's use of a file: the failed transaction left nothing, so the same one
     /// is tried again. Any other failure is final, because after a failed fsync the kernel may have dropped what it held.
-    private func failed(_ error: StorageError, isLogWaiting waits: Bool) {
+    func failed(_ error: StorageError, isLogWaiting waits: Bool) {
         guard error.passes else {
             isDead = true
             return deliver(.failed(error.description))
