@@ -59,23 +59,35 @@ extension ClusterTests {
                 }
                 for member in members { try await cluster.awaitVoters(1, accordingTo: member) }
                 _ = try await eventually("replicas keep to the voters") {
-                    let status = try await members[2].callLocally("GET", "/1.0/cluster/status").metadata
-                    return status["members"]?.arrayValue?.contains { $0["name"] == "m3" && $0["hears"] == ["m1"] }
-                        == true ? true : nil
+                    try await heard(by: members[2]) == ["m1"] ? true : nil
                 }
                 let all = try await killAndMove(members, cluster)
                 let (voter, named, other) = (all[0], all[1], all[2])
                 try await cluster.launch(named, arguments: ["--advertise", named.address])
-                try await cluster.launch(other, arguments: ["--advertise", other.address, "--peer", named.address])
+                let arguments = ["--advertise", other.address, "--peer", named.address]
+                try await cluster.launch(other, arguments: arguments)
                 _ = try await eventually("m3 tries m2 at the hint") {
+                    let hasFound = (try? await heard(by: other))?.contains("m2") == true
                     let lines = Files.text(other.log).split(separator: "\n")
-                    return lines.contains { $0.contains("where its key was shown") && $0.contains("member=m2") }
-                        ? true : nil
+                    if lines.contains(where: { $0.contains("where its key was shown") && $0.contains("member=m2") }) {
+                        return true
+                    }
+                    // Its link to m2 had the first turn at the hint, which is chance, and no other key was shown.
+                    if hasFound {
+                        try await cluster.kill(other)
+                        try await cluster.launch(other, arguments: arguments)
+                    }
+                    return nil
                 }
                 try await cluster.launch(voter, arguments: ["--advertise", voter.address, "--peer", named.address])
                 for moved in all { try await cluster.awaitReady(moved) }
                 try await goesOn(all, admin)
             }
+        }
+
+        private func heard(by member: Member) async throws -> [JSON]? {
+            let status = try await member.callLocally("GET", "/1.0/cluster/status").metadata
+            return status["members"]?.arrayValue?.first { $0["name"] == .string(member.name) }?["hears"]?.arrayValue
         }
 
         @Test(
