@@ -74,6 +74,25 @@ struct SideWorkTests {
         }
     }
 
+    enum Need: CaseIterable {
+        case reserve, snapshot, auditSpan, auditRecords
+    }
+
+    @Test("whoever needs the files, or the last space, takes them back first", arguments: Need.allCases)
+    func takenBack(need: Need) async throws {
+        try await withWorker { worker, _, statePath in
+            var hasEnded = false
+            worker.side.begin({}, end: { _ in hasEnded = true })
+            switch need {
+            case .reserve: _ = try? worker.withReserve { () throws(StorageError) in throw .diskFull(file: statePath) }
+            case .snapshot: try? worker.audit.logWillBeReplaced()
+            case .auditSpan: _ = worker.audit.span()
+            case .auditRecords: _ = try? worker.audit.source(after: .zero, through: .max, countMax: 1, bytesMax: 1)
+            }
+            return hasEnded
+        }
+    }
+
     @Test("rows that found no space are written later, before those that came meanwhile")
     func fullDisk() async throws {
         try await withWorker { worker, applier, statePath in
