@@ -35,7 +35,6 @@ let collections: Target.Dependency = .product(name: "HashTreeCollections", packa
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
-let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 
 func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], adding: [SwiftSetting] = []) -> Target {
@@ -54,7 +53,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
     ],
     targets: [
@@ -62,8 +60,9 @@ let package = Package(
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
+        .systemLibrary(name: "CYAML", providers: [.apt(["libyaml-dev"])]),
         layer("Notation", []),
-        layer("EventLoop", ["CUV"], adding: asserting),
+        layer("EventLoop", ["CUV", "CYAML"], adding: asserting),
         layer("Crypto", ["COpenSSL", "CSodium", "Notation"]),
         layer("TLS", ["COpenSSL", "Crypto", "EventLoop"]),
         layer("HTTP", ["EventLoop", "TLS", "Crypto", "Notation", httpTypes]),
@@ -79,7 +78,7 @@ let package = Package(
         layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections]),
         .executableTarget(
             name: "credence",
-            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, arguments, yams],
+            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, arguments],
             swiftSettings: strict + plain, linkerSettings: linking),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", ["Crypto", "COpenSSL", "Notation", subprocess]),

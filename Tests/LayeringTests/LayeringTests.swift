@@ -30,18 +30,19 @@ struct LayeringTests {
 
     @Test("only EventLoop, TLS, Crypto and Storage import C", arguments: LayerRule.bottomUp)
     func cIsWalledIn(layer: LayerRule) throws {
-        let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "CSQLite", "SwiftShims"]
+        let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "CSQLite", "CYAML", "SwiftShims"]
         for file in try sources.files(of: layer.name) where !LayerRule.filesThatMayImportC.contains(file.name) {
             let found = file.imports.intersection(c)
             #expect(found.isEmpty || layer.mayImportC, "\(file.name) imports \(found.sorted())")
         }
     }
 
-    @Test("no layer but the executable needs Foundation, and none Dispatch", arguments: LayerRule.bottomUp)
+    @Test("no layer but the executable needs the essentials of Foundation, and none Dispatch or the rest", arguments: LayerRule.bottomUp)
     func noFoundation(layer: LayerRule) throws {
         for file in try sources.files(of: layer.name) {
-            #expect(!file.imports.contains("Dispatch"), "\(file.name)")
-            let found = file.imports.intersection(["Foundation", "FoundationEssentials"])
+            // All of Foundation brings ICU along: 40 MB of the program, and some of each member's memory.
+            #expect(file.imports.isDisjoint(with: ["Dispatch", "Foundation"]), "\(file.name)")
+            let found = file.imports.intersection(["FoundationEssentials"])
             #expect(found.isEmpty || layer.name == "credence", "\(file.name) imports \(found.sorted())")
         }
     }

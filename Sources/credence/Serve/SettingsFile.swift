@@ -1,7 +1,6 @@
 import EventLoop
 import Intake
 import JOSE
-import Yams
 
 /// What `serve --config` and `init --preseed` name: names and their values, in YAML or as a JSON object.
 ///
@@ -23,10 +22,8 @@ enum SettingsFile {
             self.problem = problem
         }
 
-        fileprivate init(_ place: Mark?, _ problem: String) {
-            line = max(1, place?.line ?? 1)
-            column = max(1, place?.column ?? 1)
-            self.problem = problem
+        fileprivate init(_ place: YAML.Place, _ problem: String) {
+            self.init(line: place.line, column: place.column, problem: problem)
         }
     }
 
@@ -44,7 +41,7 @@ enum SettingsFile {
             case .object(let object) = json
         {
             if let unknown = object.names.first(where: { !names.contains($0) }) {
-                throw Failure(nil, explanation(of: unknown, names))
+                throw Failure(.start, explanation(of: unknown, names))
             }
             return object
         }
@@ -59,61 +56,58 @@ enum SettingsFile {
     }
 
     private static func object(of text: String, _ names: [String]) throws(Failure) -> JSONObject {
-        let root: Node?
+        let root: YAML?
         do {
-            root = try Yams.compose(yaml: text)
+            root = try YAML.document(text)
         } catch {
-            throw Failure(error, in: text)
+            throw Failure(error.place, error.problem + advice(on: text, line: error.place.line))
         }
-        guard let root else { return JSONObject() }
-        guard case .mapping(let mapping) = root else {
-            // A file of comments and a line of hyphens.
-            if case .scalar(let scalar) = root, scalar.string.isEmpty { return JSONObject() }
-            throw Failure(root.mark, "write NAME: VALUE, with a blank behind the colon")
+        // An empty text is what a file of comments and a line of hyphens holds.
+        guard let root, root.text != "" else { return JSONObject() }
+        guard case .mapping(let pairs) = root.content else {
+            throw Failure(root.place, "write NAME: VALUE, with a blank behind the colon")
         }
         var object = JSONObject()
-        for (key, value) in mapping {
-            guard case .scalar(let name) = key else { throw Failure(key.mark, "an option's name is a word") }
-            guard names.contains(name.string) else { throw Failure(name.mark, explanation(of: name.string, names)) }
-            guard object[name.string] == nil else { throw Failure(name.mark, "\"\(name.string)\" is given twice") }
-            object[name.string] = try json(value, of: name)
+        for pair in pairs {
+            let place = pair.key.place
+            guard let name = pair.key.text else { throw Failure(place, "an option's name is a word") }
+            guard names.contains(name) else { throw Failure(place, explanation(of: name, names)) }
+            guard object[name] == nil else { throw Failure(place, "\"\(name)\" is given twice") }
+            object[name] = try json(pair.value, of: name)
         }
         return object
     }
 
-    private static func json(_ value: Node, of name: Node.Scalar) throws(Failure) -> JSON {
-        switch value {
-        case .scalar(let scalar): return try json(scalar)
+    private static func json(_ value: YAML, of name: String) throws(Failure) -> JSON {
+        switch value.content {
+        case .scalar(let text, let style): return try json(text, style, at: value.place)
         case .sequence(let sequence):
             var elements: [JSON] = []
             for element in sequence {
-                guard case .scalar(let scalar) = element else {
+                guard case .scalar(let text, let style) = element.content else {
                     throw Failure(
-                        element.mark, "\"\(name.string)\" is a list of texts; text that begins with [ or { needs quotes"
-                    )
+                        element.place, "\"\(name)\" is a list of texts; text that begins with [ or { needs quotes")
                 }
-                elements.append(try json(scalar))
+                elements.append(try json(text, style, at: element.place))
             }
             return .array(elements)
-        case .mapping, .alias:
-            throw Failure(
-                value.mark ?? name.mark, "\"\(name.string)\" is a text or a list of texts, and nothing stands below it")
+        case .mapping:
+            throw Failure(value.place, "\"\(name)\" is a text or a list of texts, and nothing stands below it")
         }
     }
 
-    private static func json(_ scalar: Node.Scalar) throws(Failure) -> JSON {
-        let text = scalar.string
+    private static func json(_ text: String, _ style: YAML.Style, at place: YAML.Place) throws(Failure) -> JSON {
         guard !text.unicodeScalars.contains("\u{FFFD}") else {
-            throw Failure(scalar.mark, "this text is not in UTF-8; save the file as UTF-8")
+            throw Failure(place, "this text is not in UTF-8; save the file as UTF-8")
         }
         if let first = text.first, "\u{201C}\u{201D}\u{201E}\u{2018}\u{2019}\u{AB}".contains(first), text.count > 1 {
-            throw Failure(scalar.mark, "these quotes are typographic, and would be part of the value: write \" or '")
+            throw Failure(place, "these quotes are typographic, and would be part of the value: write \" or '")
         }
-        switch scalar.style {
+        switch style {
         // Its last line end belongs to the way of writing it.
-        case .literal, .folded: return .string(text.last?.isNewline == true ? String(text.dropLast()) : text)
-        case .singleQuoted, .doubleQuoted: return .string(text)
-        case .any, .plain: break
+        case .block: return .string(text.last?.isNewline == true ? String(text.dropLast()) : text)
+        case .quoted: return .string(text)
+        case .plain: break
         }
         return switch text {
         case "", "~", "null", "Null", "NULL": .null
@@ -123,13 +117,12 @@ enum SettingsFile {
         }
     }
 
-    /// In words; nil for what is not there any more, and for JSON.
+    /// In words; nil for what is not there any more.
     static func place(of name: String, in path: String) -> String? {
         guard let bytes = try? PrivateFile.read(path, bytesMax: bytesMax),
-            case .mapping(let mapping)? = try? Yams.compose(yaml: PlainText.of(bytes)),
-            let mark = mapping.first(where: { $0.key.string == name })?.value.mark
+            case .mapping(let pairs)? = try? YAML.document(PlainText.of(bytes))?.content
         else { return nil }
-        return "line \(mark.line), column \(mark.column)"
+        return pairs.first { $0.key.text == name }?.value.place.description
     }
 
     /// With the name that was meant, if there is one like it.
@@ -142,28 +135,11 @@ enum SettingsFile {
         }
         return "\(what); there are \(names.joined(separator: ", "))"
     }
-}
-
-extension SettingsFile.Failure {
-    fileprivate init(_ error: any Error, in text: String) {
-        switch error as? YamlError {
-        case .scanner(_, let problem, let mark, _)?, .parser(_, let problem, let mark, _)?,
-            .composer(_, let problem, let mark, _)?:
-            self.init(mark, problem + Self.advice(on: text, mark))
-        case .duplicatedKeysInMapping(let names, let context)?:
-            self.init(
-                context.mark, "\(names.map { "\"\(Table.printable($0))\"" }.joined(separator: ", ")) is given twice")
-        case .reader(let problem, let offset, _, _)?:
-            let before = text.utf8.prefix(offset ?? 0)
-            self.init(line: before.count { $0 == UInt8(ascii: "\n") } + 1, column: 1, problem: problem)
-        default: self.init(nil, "it is no YAML")
-        }
-    }
 
     /// The commonest mistake: `listen: [::]:8443`.
-    private static func advice(on text: String, _ mark: Mark) -> String {
+    private static func advice(on text: String, line: Int) -> String {
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        let near = lines.dropFirst(max(0, mark.line - 2)).prefix(2)
+        let near = lines.dropFirst(max(0, line - 2)).prefix(2)
         let isOpen = near.contains { line in
             let value = line.drop { $0 != ":" }.dropFirst().drop { $0 == " " }
             return value.first.map { "[{&*!|>%@`".contains($0) } ?? false

@@ -1,0 +1,113 @@
+/// A node of a YAML document. Tags are passed over, an alias is the node that it names, and a mapping may have a key twice.
+package struct YAML: Equatable, Sendable {
+    /// Of collections within each other, those that aliases bring included.
+    package static let depthMax = 32
+
+    package let content: Content
+    /// Where it begins.
+    package let place: Place
+    let depth: Int
+
+    package enum Content: Equatable, Sendable {
+        case scalar(String, Style)
+        case sequence([YAML])
+        case mapping([Pair])
+    }
+
+    package enum Style: Sendable {
+        case plain, quoted
+        /// Behind `|` or `>`.
+        case block
+    }
+
+    package struct Pair: Equatable, Sendable {
+        package let key: YAML
+        package let value: YAML
+    }
+
+    /// Counted from 1, in characters.
+    package struct Place: Equatable, Sendable, CustomStringConvertible {
+        package static let start = Place(line: 1, column: 1)
+
+        package let line: Int
+        package let column: Int
+
+        package var description: String { "line \(line), column \(column)" }
+    }
+
+    package struct Mistake: Error, Equatable {
+        package let place: Place
+        package let problem: String
+    }
+
+    init(_ content: Content, at place: Place) {
+        self.content = content
+        self.place = place
+        depth =
+            switch content {
+            case .scalar: 0
+            case .sequence(let elements): elements.reduce(0) { max($0, $1.depth) } + 1
+            case .mapping(let pairs): pairs.reduce(0) { max($0, $1.key.depth, $1.value.depth) } + 1
+            }
+    }
+
+    /// Nil for a collection.
+    package var text: String? {
+        if case .scalar(let text, _) = content { text } else { nil }
+    }
+
+    /// The one document of a text; nil when there is none.
+    package static func document(_ text: String) throws(Mistake) -> YAML? {
+        var composer = Composer(parser: try YAMLParser(text))
+        return try composer.onlyDocument()
+    }
+}
+
+private struct Composer {
+    let parser: YAMLParser
+    var anchors: [String: YAML] = [:]
+
+    mutating func onlyDocument() throws(YAML.Mistake) -> YAML? {
+        guard let root = try node(within: 0) else { return nil }
+        let after = try parser.next()
+        guard case .end = after.kind else {
+            throw YAML.Mistake(place: after.place, problem: "a second document begins here; write all in one")
+        }
+        return root
+    }
+
+    /// Nil at the end of a collection, or of the text.
+    private mutating func node(within depth: Int) throws(YAML.Mistake) -> YAML? {
+        let event = try parser.next()
+        let node: YAML
+        switch event.kind {
+        case .end: return nil
+        case .scalar(let text, let style): node = YAML(.scalar(text, style), at: event.place)
+        case .alias(let name):
+            guard let named = anchors[name] else {
+                throw YAML.Mistake(place: event.place, problem: "found undefined alias")
+            }
+            try check(depth + named.depth, at: event.place)
+            return named
+        case .sequence: node = YAML(.sequence(try children(of: event, within: depth)), at: event.place)
+        case .mapping:
+            let all = try children(of: event, within: depth)
+            let pairs = stride(from: 1, to: all.count, by: 2).map { YAML.Pair(key: all[$0 - 1], value: all[$0]) }
+            node = YAML(.mapping(pairs), at: event.place)
+        }
+        if let anchor = event.anchor { anchors[anchor] = node }
+        return node
+    }
+
+    private mutating func children(of event: YAMLParser.Event, within depth: Int) throws(YAML.Mistake) -> [YAML] {
+        try check(depth + 1, at: event.place)
+        var children: [YAML] = []
+        while let child = try node(within: depth + 1) { children.append(child) }
+        return children
+    }
+
+    private func check(_ depth: Int, at place: YAML.Place) throws(YAML.Mistake) {
+        guard depth > YAML.depthMax else { return }
+        throw YAML.Mistake(place: place, problem: "more than \(YAML.depthMax) lists or maps stand within each other")
+    }
+}

@@ -1,0 +1,94 @@
+import CYAML
+
+/// Owns one parser of libyaml, and the text that it reads.
+@safe final class YAMLParser {
+    struct Event {
+        let kind: Kind
+        let place: YAML.Place
+        var anchor: String?
+    }
+
+    enum Kind {
+        case scalar(String, YAML.Style)
+        case alias(String)
+        /// What they hold follows, up to an `end`.
+        case sequence, mapping
+        /// Of a collection, or of the text.
+        case end
+    }
+
+    /// Neither may move: the parser points at itself and into the text.
+    private let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
+    private let input: UnsafeMutableBufferPointer<UInt8>
+
+    init(_ text: String) throws(YAML.Mistake) {
+        // One more, so that an empty text has an address too.
+        unsafe input = .allocate(capacity: text.utf8.count + 1)
+        _ = unsafe input.initialize(from: text.utf8)
+        unsafe parser.initialize(to: yaml_parser_t())
+        guard unsafe yaml_parser_initialize(parser) == 1 else { throw mistake }
+        unsafe yaml_parser_set_input_string(parser, input.baseAddress, text.utf8.count)
+    }
+
+    deinit {
+        unsafe yaml_parser_delete(parser)
+        unsafe parser.deallocate()
+        unsafe input.deallocate()
+    }
+
+    /// Says nothing of where documents begin and end.
+    func next() throws(YAML.Mistake) -> Event {
+        while true {
+            var event = unsafe yaml_event_t()
+            guard unsafe yaml_parser_parse(parser, &event) == 1 else { throw mistake }
+            defer { unsafe yaml_event_delete(&event) }
+            if let ours = unsafe Event(event) { return ours }
+        }
+    }
+
+    private var mistake: YAML.Mistake {
+        let problem =
+            unsafe parser.pointee.problem.map { unsafe String(cString: $0) } ?? "there is no memory to read it"
+        guard unsafe parser.pointee.error == YAML_READER_ERROR else {
+            return YAML.Mistake(place: YAML.Place(unsafe parser.pointee.problem_mark), problem: problem)
+        }
+        // Of a character that YAML does not allow, only the offset is known.
+        let before = unsafe Array(input.dropLast().prefix(parser.pointee.problem_offset))
+        let lines = before.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let column = String(decoding: lines.last ?? [], as: UTF8.self).unicodeScalars.count + 1
+        return YAML.Mistake(place: YAML.Place(line: lines.count, column: column), problem: problem)
+    }
+}
+
+extension YAMLParser.Event {
+    fileprivate init?(_ event: yaml_event_t) {
+        func name(_ bytes: UnsafeMutablePointer<UInt8>?) -> String? { unsafe bytes.map { unsafe String(cString: $0) } }
+        place = YAML.Place(unsafe event.start_mark)
+        switch unsafe event.type {
+        case YAML_SCALAR_EVENT:
+            let scalar = unsafe event.data.scalar
+            let text = unsafe String(
+                decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
+            (kind, anchor) = unsafe (.scalar(text, YAML.Style(scalar.style)), name(scalar.anchor))
+        case YAML_ALIAS_EVENT: kind = .alias(unsafe name(event.data.alias.anchor) ?? "")
+        case YAML_SEQUENCE_START_EVENT: (kind, anchor) = (.sequence, unsafe name(event.data.sequence_start.anchor))
+        case YAML_MAPPING_START_EVENT: (kind, anchor) = (.mapping, unsafe name(event.data.mapping_start.anchor))
+        case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT, YAML_DOCUMENT_END_EVENT: return nil
+        default: kind = .end
+        }
+    }
+}
+
+extension YAML.Style {
+    fileprivate init(_ style: yaml_scalar_style_t) {
+        switch style {
+        case YAML_SINGLE_QUOTED_SCALAR_STYLE, YAML_DOUBLE_QUOTED_SCALAR_STYLE: self = .quoted
+        case YAML_LITERAL_SCALAR_STYLE, YAML_FOLDED_SCALAR_STYLE: self = .block
+        default: self = .plain
+        }
+    }
+}
+
+extension YAML.Place {
+    fileprivate init(_ mark: yaml_mark_t) { self.init(line: mark.line + 1, column: mark.column + 1) }
+}

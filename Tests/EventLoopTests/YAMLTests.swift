@@ -1,0 +1,61 @@
+import EventLoop
+import Testing
+
+@Suite("YAML")
+struct YAMLTests {
+    private func values(_ text: String) throws -> [YAML] {
+        guard case .mapping(let pairs)? = try YAML.document(text)?.content else { return [] }
+        return pairs.map(\.value)
+    }
+
+    private func mistake(in text: String) throws -> YAML.Mistake {
+        try #require(throws: YAML.Mistake.self) { try YAML.document(text) }
+    }
+
+    @Test("a scalar has its whole text, its style and its place")
+    func scalars() throws {
+        let found = try values("ä: b\nc:   \"d\\0e\"\nf: |\n  g\n")
+        #expect(found.map(\.content) == [.scalar("b", .plain), .scalar("d\0e", .quoted), .scalar("g\n", .block)])
+        #expect(found.map(\.place.description) == ["line 1, column 4", "line 2, column 6", "line 3, column 4"])
+    }
+
+    @Test("an alias is the last node of its name, and none can hold itself")
+    func aliases() throws {
+        #expect(try values("a: &x 1\nb: *x\nc: &x 2\nd: *x").map(\.text) == ["1", "1", "2", "2"])
+        #expect(try mistake(in: "a: &x [*x]").problem == "found undefined alias")
+    }
+
+    @Test("a text of comments has no document, and a second one is refused, not passed over")
+    func documents() throws {
+        #expect(try YAML.document("") == nil && YAML.document("# nothing\n") == nil)
+        let second = try mistake(in: "a: 1\n---\nb: 2\n")
+        #expect(second.place.line == 3 && second.problem.contains("second document"))
+    }
+
+    @Test("a character that YAML does not allow is named by its place, however wide those before it are")
+    func forbiddenCharacter() throws {
+        #expect(try mistake(in: "# äöüäöüäöü\n\na: é\u{1}").place.description == "line 3, column 5")
+    }
+
+    @Test("collections nest up to the limit, and no further")
+    func depth() throws {
+        func nested(_ depth: Int) -> String {
+            String(repeating: "[", count: depth) + String(repeating: "]", count: depth)
+        }
+        #expect(try YAML.document(nested(YAML.depthMax)) != nil)
+        for depth in [YAML.depthMax + 1, 30_000] {
+            #expect(try mistake(in: nested(depth)).place.column == YAML.depthMax + 1)
+        }
+    }
+
+    @Test("aliases count with their depth, and are not written out")
+    func aliasesOfAliases() throws {
+        func doubling(_ times: Int) -> String {
+            (1...times).reduce("0: &0 x\n") { $0 + "\($1): &\($1) [*\($1 - 1), *\($1 - 1), *\($1 - 1)]\n" }
+        }
+        let count = try values(doubling(YAML.depthMax - 1)).count
+        #expect(count == YAML.depthMax)
+        let isRefused = (try? YAML.document(doubling(YAML.depthMax))).map { _ in false } ?? true
+        #expect(isRefused)
+    }
+}
