@@ -24,7 +24,7 @@ actor Node {
     let timing: MemberTiming
     let logger: Logger
 
-    var core: RaftCore
+    var core: HeldCore
     var state: TrustState
     var keys: KeyRing
     /// Where the state stands, and the hashes over how it came there.
@@ -101,7 +101,7 @@ actor Node {
         storage = parts.storage
         timing = parts.timing
         logger = parts.logger
-        core = parts.core
+        core = HeldCore(parts.core)
         state = parts.state
         keys = parts.keys
         applied = parts.applied
