@@ -185,6 +185,8 @@ row_members() {
         python3 Benchmarks/last_refusal.py "$rounds" "$work/$leader/credence.sock" "${sockets[@]}" >"$work/refusals"
         limit "$count members: from a revocation's answer to the last refusal" "$(cut -d ' ' -f 1 "$work/refusals" | median)" ms at-most 100
         limit "$count members: from its request" "$(cut -d ' ' -f 2 "$work/refusals" | median)" ms
+        limit "$count members: wait=everywhere through the leader" "$(cut -d ' ' -f 3 "$work/refusals" | median)" ms
+        limit "$count members: through a replica" "$(cut -d ' ' -f 4 "$work/refusals" | median)" ms
     done
     stop_cluster
 }

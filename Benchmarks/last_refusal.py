@@ -4,11 +4,13 @@
 
 Each SOCKET is a member's Unix socket, LEADER the one through which tokens are made and revoked. All members are asked at the same
 moment, again and again, on connections that are open already, until each has refused. Prints one line for each time: the
-milliseconds since the answer, and since the request.
+milliseconds since the answer, and since the request; then those that another revocation takes with wait=everywhere, through
+LEADER and through the last SOCKET.
 """
 
 import http.client
 import json
+import secrets
 import selectors
 import socket
 import sys
@@ -53,7 +55,15 @@ def main():
             refused = refusing(asked, question)
             asked = [one for one in asked if one not in refused]
         ended = time.monotonic()
-        print(f"{(ended - begun) * 1000:.1f} {(ended - requested) * 1000:.1f}", flush=True)
+        waits = [everywhere(leader), everywhere(Local(paths[-1]))]
+        print(*(f"{seconds * 1000:.1f}" for seconds in [ended - begun, ended - requested, *waits]), flush=True)
+
+
+def everywhere(member):
+    """Seconds until a revocation is answered as holding on all members."""
+    begun = time.monotonic()
+    ask(member, "/1.0/revocations", {"token_id": secrets.token_hex(11), "wait": "everywhere"})
+    return time.monotonic() - begun
 
 
 def refusing(sockets, question):

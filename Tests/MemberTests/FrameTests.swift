@@ -25,7 +25,7 @@ struct FrameTests {
                 appliedIndex: .zero, commitIndex: .zero, term: .zero, isLeader: false, ageMilliseconds: nil,
                 wallClockMilliseconds: 0, version: "", featureLevel: 1, lineageCounter: 0, digest: nil)),
         .sight(PeerSight(hears: [member, other], judged: JudgedTotals(accepted: .max, refused: 3))), .sight(PeerSight(hears: [], judged: JudgedTotals(accepted: 0, refused: 0))),
-        .accountsAsked, .accounts([]),
+        .accountsAsked, .accounts([]), .reportWanted(LogIndex(7)), .accountsWanted(.max),
         .accounts([
             PeerAccount(
                 member: other, ageMilliseconds: 700,

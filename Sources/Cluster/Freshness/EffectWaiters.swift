@@ -38,6 +38,8 @@ struct EffectWaiters {
 
     var isWaiting: Bool { !waits.isEmpty }
 
+    var indexes: some Collection<LogIndex> { waits.lazy.map(\.index) }
+
     mutating func add(_ index: LogIndex, key: UInt64, until: MonotonicInstant, _ waiter: @escaping Waiter) {
         guard waits.count < Self.countMax else { return waiter(.failure(.busy)) }
         waits.append(Wait(index: index, key: key, until: until, waiter: waiter))

@@ -45,7 +45,6 @@ extension Node {
         return try await cancellable { waiter in
             waiters.effects.add(index, key: key, until: until, waiter)
             settleEffects(now: .now())
-            askForAccounts(now: .now())
         } onCancel: {
             $0.waiters.effects.cancel(key)
         }
@@ -56,6 +55,7 @@ extension Node {
 
     func settleEffects(now: MonotonicInstant) {
         waiters.effects.settle(now: now) { effectProgress(now: now) }
+        inquire()
     }
 
     func effectProgress(now: MonotonicInstant) -> [EffectWaiters.Progress] {

@@ -106,6 +106,7 @@ extension Node {
         step(.applied(through: last))
         settle(batch.commands)
         // Somebody may wait until all have it.
+        report(to: owedReports.takeDue(applied: last), now: .now())
         reportToPeers(now: .now())
         listeners.applied.call(AppliedChanges(first: batch.first ?? last, through: last, commands: batch.commands))
         if state.removedMembers[identity.id] != nil { fence(Self.removedReason) }

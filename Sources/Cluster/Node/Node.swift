@@ -86,6 +86,8 @@ actor Node {
     private var progress: ProgressReport?
     var stamps = LogStamps()
     var reportTimes = ReportTimes()
+    var inquiry = Inquiry()
+    var owedReports = OwedReports()
 
     enum RunState: Equatable {
         case running

@@ -30,7 +30,7 @@ extension Node {
         }
     }
 
-    private func releasePaced() {
+    func releasePaced() {
         guard run == .running else { return }
         for message in pacing.release() { send(.raft(message), to: message.to) }
     }

@@ -54,6 +54,7 @@ extension Node {
         lineage.follow(members: Set(state.members.keys))
         news.keep(known)
         pacing.keep(known)
+        owedReports.keep(known)
         timekeeper.keep(known)
         appliedTimes.keep { known.contains($0) || $0 == identity.id }
         whereabouts.told = whereabouts.told.filter { known.contains($0.key) }
@@ -204,8 +205,10 @@ extension Node {
         case .reached(let addresses): told(where: member, isReached: addresses)
         case .rosterAsked: send(.roster(roster(for: member)), to: member)
         case .sight(let sight): news.heard(sight, from: member)
-        case .accountsAsked: send(.accounts(news.ownAccounts(now: .now()) + removals.accounts(now: .now())), to: member)
+        case .accountsAsked: sendAccounts(to: member)
         case .accounts(let told): heard(told, from: member)
+        case .reportWanted(let index): owe(reportOf: index, to: member)
+        case .accountsWanted(let index): owe(accountsOf: index, to: member)
         case .roster(let roster): search.introductions.heard(roster, from: member)
         // Only the answer to this member's own hello may say so (`PeerConnection`); unasked it is nobody's to say.
         case .fenced(let reason):
@@ -227,8 +230,9 @@ extension Node {
         appliedTimes.applied(report.appliedIndex, by: member, at: .now(), time: timekeeper.now(at: .now()))
         heardGrowth(of: member, to: report.lineageCounter)
         timekeeper.warn(ofWall: report.wallClockMilliseconds, at: received.at, of: member) { name(of: member) }
-        // Each look goes over all members, so the reports of hundreds of replicas share that of the next tick.
-        if !isSparse || votes(member) { settleEffects(now: .now()) }
+        // Each look goes over all members, so the reports of hundreds of replicas share one.
+        let isLast = inquiry.isLastAnswer(report.appliedIndex, from: member)
+        if isLast || !isSparse || votes(member) { settleEffects(now: .now()) }
         compare(with: report, of: member)
     }
 }

@@ -96,7 +96,7 @@ extension Node {
 
     func report(to member: MemberID, now: MonotonicInstant) { report(to: [member], now: now) }
 
-    private func report(to members: [MemberID], now: MonotonicInstant) {
+    func report(to members: [MemberID], now: MonotonicInstant) {
         guard run == .running, !members.isEmpty else { return }
         var report = ownReport(now: now)
         let time = timekeeper.now(at: now)

@@ -22,6 +22,8 @@ extension PeerFrame {
         static let sight: UInt8 = 19
         static let accountsAsked: UInt8 = 20
         static let accounts: UInt8 = 21
+        static let reportWanted: UInt8 = 22
+        static let accountsWanted: UInt8 = 23
     }
 
     /// Appends the whole frame, length first.
@@ -87,6 +89,12 @@ extension PeerFrame {
         case .accounts(let accounts):
             bytes.append(Kind.accounts)
             PeerAccount.encode(accounts, into: &bytes)
+        case .reportWanted(let index):
+            bytes.append(Kind.reportWanted)
+            bytes.appendInteger(index.rawValue)
+        case .accountsWanted(let index):
+            bytes.append(Kind.accountsWanted)
+            bytes.appendInteger(index.rawValue)
         }
     }
 
@@ -110,6 +118,8 @@ extension PeerFrame {
         case Kind.sight: frame = PeerSight(from: &reader).map(PeerFrame.sight)
         case Kind.accountsAsked: frame = .accountsAsked
         case Kind.accounts: frame = PeerAccount.list(from: &reader).map(PeerFrame.accounts)
+        case Kind.reportWanted: frame = reader.index().map(PeerFrame.reportWanted)
+        case Kind.accountsWanted: frame = reader.index().map(PeerFrame.accountsWanted)
         default: throw .unknownKind(kind)
         }
         guard let frame, reader.isAtEnd else { throw .malformed(kind: kind) }
@@ -213,6 +223,8 @@ struct FrameFieldReader {
         defer { rest = rest.dropFirst(8) }
         return rest.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
     }
+
+    mutating func index() -> LogIndex? { integer().flatMap { $0 <= LogIndex.max.rawValue ? LogIndex($0) : nil } }
 
     mutating func member() -> MemberID? {
         guard let high = integer(), let low = integer() else { return nil }

@@ -27,11 +27,15 @@ package enum PeerFrame: Equatable, Sendable {
     /// A replica wants to know of those that it does not hear.
     case accountsAsked
     case accounts([PeerAccount])
+    /// The sender waits for the reader's report of having applied this entry.
+    case reportWanted(LogIndex)
+    /// A replica waits until all have applied this entry, and wants the accounts then.
+    case accountsWanted(LogIndex)
 
     /// What closes the connection of a member that does not know it.
     var needsBothWays: Bool {
         switch self {
-        case .reached, .rosterAsked, .roster, .sight, .accountsAsked, .accounts: true
+        case .reached, .rosterAsked, .roster, .sight, .accountsAsked, .accounts, .reportWanted, .accountsWanted: true
         case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
         }
     }

@@ -20,7 +20,9 @@ enum VerifierFrame: Equatable {
         case .proposal(let encoded):
             let question = (try? TrustStore.Proposal(decoding: encoded))?.change as? AskForIssuerKeys
             self = question.map { .wantsKeys(issuer: $0.issuer) } ?? .ignored
-        case .hello, .goodbye, .proposalRejected, .transfer, .fenced, .reached, .roster, .accounts: self = .ignored
+        case .hello, .goodbye, .proposalRejected, .transfer, .fenced, .reached, .roster, .accounts, .reportWanted,
+            .accountsWanted:
+            self = .ignored
         }
     }
 
