@@ -72,7 +72,9 @@ enum SettingsFile {
             let place = pair.key.place
             guard let name = pair.key.text else { throw Failure(place, "an option's name is a word") }
             guard names.contains(name) else { throw Failure(place, explanation(of: name, names)) }
-            guard object[name] == nil else { throw Failure(place, "\"\(name)\" is given twice") }
+            if object[name] != nil, let first = pairs.first(where: { $0.key.text == name }) {
+                throw Failure(first.key.place, "\"\(name)\" is given twice, here and in line \(place.line)")
+            }
             object[name] = try json(pair.value, of: name)
         }
         return object
