@@ -10,9 +10,17 @@ enum StateFiles {
         return try paths.dropFirst().flatMap { try differences(first, $0) }
     }
 
+    /// With the column that tells their rows apart, and that which holds them. Members have the same bundles too.
+    private static func tables(_ db: Database) throws -> [(name: String, key: String, value: String)] {
+        let hasBundles = try count(db, "SELECT count(*) FROM sqlite_master WHERE name LIKE '%_bundles'") > 0
+        return StateCollection.allCases.map { ($0.rawValue, "key", "value") }
+            + (hasBundles ? StateCollection.withOrigins : []).map { ($0.rawValue + "_bundles", "first", "rows") }
+    }
+
+    /// A bundle counts as one.
     static func rowCount(_ path: String) throws -> Int {
         try reading(path) { db in
-            try StateCollection.allCases.reduce(0) { try $0 + count(db, "SELECT count(*) FROM \($1.rawValue)") }
+            try tables(db).reduce(0) { try $0 + count(db, "SELECT count(*) FROM \($1.name)") }
         }
     }
 
@@ -25,14 +33,14 @@ enum StateFiles {
                 SELECT count(*) FROM main.applied a JOIN other.applied b USING (idx) WHERE (a.effects, a.chain) <> (b.effects, b.chain)
                 """
             if try count(db, digests) != 0 { found.append("the digests of \(otherPath) and \(path) differ") }
-            for table in StateCollection.allCases.map(\.rawValue) {
+            for (table, key, value) in try tables(db) {
                 let count = try count(
                     db,
                     """
                         SELECT
-                            (SELECT count(*) FROM main.\(table) a LEFT JOIN other.\(table) b USING (key)
-                                WHERE b.value IS NOT a.value) +
-                            (SELECT count(*) FROM other.\(table) b LEFT JOIN main.\(table) a USING (key) WHERE a.key IS NULL)
+                            (SELECT count(*) FROM main.\(table) a LEFT JOIN other.\(table) b USING (\(key))
+                                WHERE b.\(value) IS NOT a.\(value)) +
+                            (SELECT count(*) FROM other.\(table) b LEFT JOIN main.\(table) a USING (\(key)) WHERE a.\(key) IS NULL)
                         """)
                 if count > 0 { found.append("\(count) rows of \(table) in \(otherPath) are not those of \(path)") }
             }

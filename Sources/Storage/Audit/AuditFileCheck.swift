@@ -23,10 +23,11 @@ package struct AuditFileCheck {
     private static func kind(of path: String) throws(AuditFileError) -> Kind {
         let kind: Kind? = try reading(path) { db in
             guard try db.tableExists(FileHeader.table) else { return nil }
-            _ = try FileHeader.read(db, file: path)
+            let isState = try db.tableExists("applied")
+            _ = try isState ? FileHeader.read(db, file: path, formats: FileHeader.stateFormats) : FileHeader.read(db, file: path)
             if try db.tableExists("starts") { return .archive }
             if try db.tableExists("hard_state") { return .log }
-            return try db.tableExists("applied") ? .state : nil
+            return isState ? .state : nil
         }
         guard let kind else { throw .unknown(file: path) }
         return kind

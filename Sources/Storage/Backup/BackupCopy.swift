@@ -8,6 +8,7 @@ package struct BackupCopy: Sendable {
     package let path: String
     package let point: AppliedPoint
     package let rowCounts: [(collection: String, count: Int)]
+    let format: Int
     package let byteCount: UInt64
     package let hash: [UInt8]
 
@@ -27,8 +28,8 @@ extension SnapshotFiles {
             try SQLiteFile.reading(path: statePath) { try $0.execute("VACUUM INTO ?", [.string(path)]) }
             try onDisk(path) { try PrivateFile.protect(path) }
             let clusterID = clusterID
-            let (point, counts) = try SQLiteFile.reading(path: path) { db in
-                try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
+            let (point, counts, format) = try SQLiteFile.reading(path: path) { db in
+                try FileHeader.checkState(db, clusterID: clusterID, file: path)
                 let finding = try db.firstRow("PRAGMA integrity_check(1)")?.text(0)
                 guard finding == "ok" else { throw StorageError.corrupt(file: path, index: nil, what: finding ?? "no finding") }
                 var found: [StateCollection: Int] = [:]
@@ -36,11 +37,12 @@ extension SnapshotFiles {
                     found[collection, default: 0] += 1
                 }
                 let counts = StateCollection.allCases.map { (collection: $0.rawValue, count: found[$0] ?? 0) }
-                return (try StateSchema.applied(db, file: path), counts)
+                let format = try FileHeader.hasBundles(db) ? FileHeader.formatWithBundles : FileHeader.format
+                return (try StateSchema.applied(db, file: path), counts, format)
             }
             let byteCount = try onDisk(path) { try FileFacts(of: path).byteCount }
             return BackupCopy(
-                path: path, point: point, rowCounts: counts, byteCount: byteCount, hash: try Self.hash(of: path))
+                path: path, point: point, rowCounts: counts, format: format, byteCount: byteCount, hash: try Self.hash(of: path))
         } catch {
             try? PrivateFile.discard(path)
             throw error

@@ -19,6 +19,8 @@ package struct BackupManifest: Sendable, Equatable {
     /// `EffectsDigest` there: equal on every member that applied the same.
     package var effects: [UInt8]
     package var featureLevel: Int64
+    /// That of the state inside.
+    var filesFormat: Int64
     /// Unix seconds.
     package var madeAt: Int64
     /// Whether the member could prove that its state was current. One that could not may have lacked changes.
@@ -40,6 +42,7 @@ package struct BackupManifest: Sendable, Equatable {
         chain = copy.point.chain
         effects = copy.point.effects
         self.featureLevel = featureLevel
+        filesFormat = Int64(copy.format)
         self.madeAt = madeAt
         self.isCurrent = isCurrent
         rows = JSONObject(copy.rowCounts.map { ($0.collection, .integer(Int64($0.count))) })
@@ -68,7 +71,7 @@ package struct BackupManifest: Sendable, Equatable {
             "cluster_id": .string(clusterID), "cluster_name": .string(clusterName), "member": .string(memberName),
             "index": .integer(Int64(clamping: position.index.rawValue)), "term": .integer(Int64(clamping: position.term.rawValue)),
             "chain": .string(Hex.encode(chain)), "effects": .string(Hex.encode(effects)),
-            "feature_level": .integer(featureLevel), "files_format": .integer(Int64(FileHeader.format)),
+            "feature_level": .integer(featureLevel), "files_format": .integer(filesFormat),
             "made_at": .string(RFC3339.text(madeAt)), "is_current": .bool(isCurrent), "rows": .object(rows),
             "state_bytes": .integer(Int64(clamping: stateByteCount)), "state_sha256": .string(Hex.encode(stateHash)),
         ]
@@ -83,9 +86,10 @@ package struct BackupManifest: Sendable, Equatable {
     init(decoding bytes: ArraySlice<UInt8>, file: String) throws(BackupError) {
         do {
             var reader = try JSONObjectReader(JSON(parsing: bytes))
-            let format = try reader.integer("files_format")
-            guard format == Int64(FileHeader.format) else {
-                throw BackupError.storage(.unsupportedVersion(file: file, found: String(format), supported: FileHeader.format))
+            filesFormat = try reader.integer("files_format")
+            let known = FileHeader.stateFormats
+            guard known.contains(Int(filesFormat)) else {
+                throw BackupError.storage(.unsupportedVersion(file: file, found: String(filesFormat), supported: known.upperBound))
             }
             clusterID = try reader.string("cluster_id", min: 1, max: 64)
             clusterName = try reader.string("cluster_name")

@@ -3,8 +3,11 @@ import Raft
 /// The table that says what a file is, read before anything else in it.
 enum FileHeader {
     static let table = "store"
-    /// The newest layout this binary writes and the only one it reads.
+    /// The layout of every new file.
     static let format = 4
+    /// That of a state from its first bundle on (`BundleTable`).
+    static let formatWithBundles = 5
+    static let stateFormats = format...formatWithBundles
 
     static func write(_ db: Database, _ fields: [String: String]) throws {
         try db.execute("CREATE TABLE \(table) (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID")
@@ -14,7 +17,7 @@ enum FileHeader {
     }
 
     /// - Throws: `unsupportedVersion` before any other field is looked at.
-    static func read(_ db: Database, file: String) throws -> [String: String] {
+    static func read(_ db: Database, file: String, formats: ClosedRange<Int> = format...format) throws -> [String: String] {
         var fields: [String: String] = [:]
         for row in try db.rows("SELECT name, value FROM \(table)") {
             guard let name = row.text(0), let value = row.text(1) else {
@@ -25,10 +28,22 @@ enum FileHeader {
         guard let found = fields["format"] else {
             throw StorageError.corrupt(file: file, index: nil, what: "its header names no format")
         }
-        guard found == String(format) else {
-            throw StorageError.unsupportedVersion(file: file, found: found, supported: format)
+        guard formats.contains(where: { String($0) == found }) else {
+            throw StorageError.unsupportedVersion(file: file, found: found, supported: formats.upperBound)
         }
         return fields
+    }
+
+    static func checkState(_ db: Database, clusterID: String, file: String) throws {
+        try check(read(db, file: file, formats: stateFormats), clusterID: clusterID, file: file)
+    }
+
+    static func hasBundles(_ db: Database) throws -> Bool {
+        try db.firstRow("SELECT value FROM \(table) WHERE name = 'format'")?.text(0) == String(formatWithBundles)
+    }
+
+    static func noteBundles(_ db: Database) throws {
+        try db.execute("UPDATE \(table) SET value = ? WHERE name = 'format'", [.string(String(formatWithBundles))])
     }
 
     static func check(_ fields: [String: String], clusterID: String, file: String) throws {

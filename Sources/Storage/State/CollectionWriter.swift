@@ -3,22 +3,35 @@ import TrustStore
 /// Writes rows of one collection, within one transaction.
 final class CollectionWriter {
     let collection: StateCollection
+    private let db: Database
     private let insertion: Cursor
     private let deletion: Cursor
     private var checksums: RowChecksum
+    /// From the first row with an origin on.
+    private var bundles: BundleWriter?
 
     init(_ collection: StateCollection, in db: Database) throws {
         let table = collection.rawValue
         self.collection = collection
+        self.db = db
         insertion = try db.repeated("INSERT OR REPLACE INTO \(table) (key, value, checksum) VALUES (?, ?, ?)")
         deletion = try db.repeated("DELETE FROM \(table) WHERE key = ?")
         checksums = RowChecksum(table: table)
     }
 
-    func put(key: Span<UInt8>, value: Span<UInt8>) throws {
+    /// Nil removes.
+    func change(key: Span<UInt8>, to value: Span<UInt8>?, origin: RowOrigin?) throws {
+        if let origin {
+            let bundles = try bundles ?? BundleWriter(collection, in: db)
+            self.bundles = bundles
+            if origin.isNew, let value { return try bundles.add(key: key, value: value, origin: origin.index) }
+            if try bundles.change(key: key, to: value, origin: origin.index) { return }
+        }
+        guard let value else { return try deletion.execute(key: key) }
         let checksum = checksums.of(key: key, value: value)
         try insertion.execute(key: key, value: value, checksum: checksum.span)
     }
 
-    func remove(key: Span<UInt8>) throws { try deletion.execute(key: key) }
+    /// Before the transaction ends.
+    func finish() throws { try bundles?.finish() }
 }

@@ -8,6 +8,7 @@ package struct PackedChanges: Sendable {
         let keyBytes: Int
         /// Nil removes.
         let valueBytes: Int?
+        let origin: RowOrigin?
     }
 
     private var bytes: [UInt8] = []
@@ -39,7 +40,9 @@ package struct PackedChanges: Sendable {
             bytes.append(contentsOf: change.key.utf8)
             if let value = change.value { bytes.append(contentsOf: value) }
             rows.append(
-                Row(collection: change.collection, keyBytes: change.key.utf8.count, valueBytes: change.value?.count))
+                Row(
+                    collection: change.collection, keyBytes: change.key.utf8.count, valueBytes: change.value?.count,
+                    origin: change.origin))
         }
     }
 
@@ -49,11 +52,10 @@ package struct PackedChanges: Sendable {
         meta = later.meta ?? meta
     }
 
-    /// In their order, but for that of `meta`.
-    func forEach(
-        put: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>) throws -> Void,
-        remove: (StateCollection, _ key: Span<UInt8>) throws -> Void
-    ) rethrows {
+    /// In their order, but for that of `meta`. Without a value a row is to be removed.
+    func forEach(_ body: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>?, RowOrigin?) throws -> Void)
+        rethrows
+    {
         let all = bytes.span
         var start = 0
         for row in rows {
@@ -61,17 +63,17 @@ package struct PackedChanges: Sendable {
             let key = all.extracting(start..<keyEnd)
             start = keyEnd + (row.valueBytes ?? 0)
             if row.valueBytes == nil {
-                try remove(row.collection, key)
+                try body(row.collection, key, nil, row.origin)
             } else {
-                try put(row.collection, key, all.extracting(keyEnd..<start))
+                try body(row.collection, key, all.extracting(keyEnd..<start), row.origin)
             }
         }
         guard let meta else { return }
         let key = meta.key
         if let value = meta.value {
-            try put(.meta, key.utf8.span, value.span)
+            try body(.meta, key.utf8.span, value.span, nil)
         } else {
-            try remove(.meta, key.utf8.span)
+            try body(.meta, key.utf8.span, nil, nil)
         }
     }
 }

@@ -144,7 +144,7 @@ package final class SnapshotFiles {
         let clusterID = clusterID
         do throws(StorageError) {
             let (point, state) = try SQLiteFile.reading(path: path) { db in
-                try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
+                try FileHeader.checkState(db, clusterID: clusterID, file: path)
                 let finding = try db.firstRow("PRAGMA integrity_check(1)")?.text(0)
                 guard finding == "ok" else { throw StorageError.corrupt(file: path, index: nil, what: finding ?? "no finding") }
                 return (try StateSchema.applied(db, file: path), try StateStore.load(db, file: path))

@@ -12,14 +12,10 @@ final class StateLoading {
     private struct Batch {
         /// Of each row its key, its value and its checksum.
         var bytes: [UInt8] = []
-        var rows: [(key: Range<Int>, value: Range<Int>, checksum: Range<Int>)] = []
+        /// One without a checksum was checked with its bundle.
+        var rows: [(key: Range<Int>, value: Range<Int>, checksum: Range<Int>?)] = []
         /// Each has the rows from there on, up to those of the next.
         var collections: [(collection: StateCollection, firstRow: Int)] = []
-
-        mutating func append(_ more: Span<UInt8>) -> Range<Int> {
-            unsafe more.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
-            return bytes.count - more.count..<bytes.count
-        }
 
         /// The rows before this one fit their checksums.
         var firstUnchecked = 0
@@ -39,10 +35,10 @@ final class StateLoading {
                 var checksums = RowChecksum(table: collection.rawValue)
                 for place in range.clamped(to: firstUnchecked..<rows.count) {
                     let row = rows[place]
+                    guard let checksum = row.checksum else { continue }
                     guard goesOn(),
                         checksums.matches(
-                            all.extracting(row.checksum), key: all.extracting(row.key), value: all.extracting(row.value)
-                        )
+                            all.extracting(checksum), key: all.extracting(row.key), value: all.extracting(row.value))
                     else { return place }
                 }
             }
@@ -97,8 +93,19 @@ final class StateLoading {
 
     /// - Throws: what was wrong with an earlier row.
     func add(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws(StorageError) {
-        let row = (batch.append(key), batch.append(value), batch.append(checksum))
+        let row = (batch.bytes.append(key), batch.bytes.append(value), batch.bytes.append(checksum))
         batch.rows.append(row)
+        try handOverIfFull()
+    }
+
+    /// The same for a row of a bundle that fits its checksum.
+    func add(checkedKey key: Span<UInt8>, value: Span<UInt8>) throws(StorageError) {
+        let (key, value) = (batch.bytes.append(key), batch.bytes.append(value))
+        batch.rows.append((key, value, nil))
+        try handOverIfFull()
+    }
+
+    private func handOverIfFull() throws(StorageError) {
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         if let thread { batch.check { thread.isAtWork } }
         try awaitReader()

@@ -2,7 +2,7 @@ import Crypto
 import Raft
 import TrustStore
 
-/// The tables of state.db: one per collection of the trust store, each row with its own checksum.
+/// The tables of state.db: one per collection of the trust store, each row with its own checksum, and those of `BundleTable`.
 enum StateSchema {
     static func create(_ db: Database, clusterID: String) throws {
         // No member id: a copy of this file is a snapshot, and must not be able to start as its member.
@@ -78,8 +78,8 @@ enum StateSchema {
             writers.append(writer)
             return writer
         }
-        try changes.forEach(
-            put: { try writer(of: $0).put(key: $1, value: $2) }, remove: { try writer(of: $0).remove(key: $1) })
+        try changes.forEach { try writer(of: $0).change(key: $1, to: $2, origin: $3) }
+        for writer in writers { try writer.finish() }
     }
 
     /// Every row is checked; a flipped bit in a revocation would otherwise bring its token back to life.
@@ -92,6 +92,7 @@ enum StateSchema {
                 }
                 each(collection)
             }
+            try BundleTable(of: collection, in: db)?.readAll(db, file: file) { _, _ in each(collection) }
         }
     }
 
@@ -118,15 +119,18 @@ enum StateSchema {
             "SELECT key, value, checksum FROM \(table) WHERE key BETWEEN ? AND ?",
             [.string(RequestRowKey.text(range.lowerBound)), .string(RequestRowKey.text(range.upperBound))])
         var outcomes: [LogIndex: [UInt8]] = [:]
+        func keep(_ key: Span<UInt8>, _ value: Span<UInt8>) {
+            guard let index = RequestRowKey.index(key), range.contains(index), let place = CommandOutcome.range(inRow: value)
+            else { return }
+            outcomes[index] = unsafe value.extracting(place).withUnsafeBufferPointer { unsafe Array($0) }
+        }
         var checksums = RowChecksum(table: table)
         while try rows.advance() {
             rows.withKeyValueChecksum { key, value, checksum in
-                guard checksums.matches(checksum, key: key, value: value), let index = RequestRowKey.index(key),
-                    let range = CommandOutcome.range(inRow: value)
-                else { return }
-                outcomes[index] = unsafe value.extracting(range).withUnsafeBufferPointer { unsafe Array($0) }
+                if checksums.matches(checksum, key: key, value: value) { keep(key, value) }
             }
         }
+        try BundleTable(of: .requests, in: db)?.read(db, around: range, each: keep)
         return outcomes
     }
 

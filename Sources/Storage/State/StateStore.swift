@@ -67,7 +67,7 @@ package final class StateStore {
     ) throws(StorageError) -> (SQLiteFile, AppliedPoint) {
         let file = try SQLiteFile.open(path: path, durability: .normal, letsReadersIn: true)
         let applied = try file.read { db in
-            try FileHeader.check(FileHeader.read(db, file: path), clusterID: clusterID, file: path)
+            try FileHeader.checkState(db, clusterID: clusterID, file: path)
             return try StateSchema.applied(db, file: path)
         }
         return (file, applied)
@@ -93,6 +93,7 @@ package final class StateStore {
         for collection in StateCollection.allCases {
             loader.begin(collection)
             try StateSchema.uncheckedRows(db, of: collection, file: path) { try loader.add(key: $0, value: $1, checksum: $2) }
+            try BundleTable(of: collection, in: db)?.readAll(db, file: path) { try loader.add(checkedKey: $0, value: $1) }
         }
         return try loader.finish()
     }

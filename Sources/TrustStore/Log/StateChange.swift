@@ -1,3 +1,5 @@
+package import Raft
+
 /// The name under which a part of the state is stored: a table each.
 package struct StateCollection: Sendable, Hashable {
     package let rawValue: String
@@ -11,6 +13,9 @@ package struct StateCollection: Sendable, Hashable {
     }
 
     package static let allCases = Registry.things.flatMap(\.rows).map { $0.collection }
+
+    /// Those whose changes name a `RowOrigin`.
+    package static let withOrigins = [revokedTokens, requests]
 
     // Those that somebody looks at changes for.
     package static let meta = Self("meta")
@@ -32,15 +37,33 @@ package struct StateCollection: Sendable, Hashable {
     package static let clusterList = ClusterListRecord.collection
 }
 
+/// The entry that made a row, said with every change of rows that come by the million, so that they can be stored in that order.
+package struct RowOrigin: Sendable, Equatable {
+    /// Below it a state may go to a member that expects each row under its key.
+    static let featureLevel: Int64 = 2
+
+    package let index: LogIndex
+    /// This change makes the row: there is none of its key yet.
+    package let isNew: Bool
+
+    package init(index: LogIndex, isNew: Bool) {
+        self.index = index
+        self.isNew = isNew
+    }
+}
+
 /// One row to store (or, without a value, to remove). The value is JSON text.
 package struct StateChange: Sendable, Equatable {
     package let collection: StateCollection
     package let key: String
     package let value: [UInt8]?
+    /// No part of the state, nor of its digest.
+    package let origin: RowOrigin?
 
-    package init(collection: StateCollection, key: String, value: [UInt8]?) {
+    package init(collection: StateCollection, key: String, value: [UInt8]?, origin: RowOrigin? = nil) {
         self.collection = collection
         self.key = key
         self.value = value
+        self.origin = origin
     }
 }

@@ -31,11 +31,12 @@ struct Step {
 
     // MARK: The only places where the state changes
 
-    mutating func put(_ record: some Row) {
+    /// - Parameter origin: for every row of `StateCollection.withOrigins`.
+    mutating func put(_ record: some Row, origin: RowOrigin? = nil) {
         var record = record
         record.willBeStored(by: index)
         record.put(into: &state)
-        note(type(of: record).collection, record.rowKey, RecordEncoder.encode(record))
+        note(type(of: record).collection, record.rowKey, RecordEncoder.encode(record), origin)
     }
 
     mutating func remove<Record: TableRow>(_ type: Record.Type, _ key: Record.Key) {
@@ -51,9 +52,9 @@ struct Step {
         }
     }
 
-    mutating func removeRevocation(ofToken id: String) {
-        state.revokedTokens.remove(id)
-        note(RevocationRecord.collection, id, nil)
+    mutating func remove(_ revocation: RevocationRecord) {
+        state.revokedTokens.remove(revocation.tokenID)
+        note(RevocationRecord.collection, revocation.tokenID, nil, RowOrigin(index: revocation.index, isNew: false))
     }
 
     /// Of a list that goes.
@@ -62,8 +63,9 @@ struct Step {
         state.revokedSerials[id] = nil
     }
 
-    private mutating func note(_ collection: StateCollection, _ key: String, _ value: [UInt8]?) {
-        changes.append(StateChange(collection: collection, key: key, value: value))
+    private mutating func note(_ collection: StateCollection, _ key: String, _ value: [UInt8]?, _ origin: RowOrigin? = nil) {
+        let said = state.featureLevel >= RowOrigin.featureLevel ? origin : nil
+        changes.append(StateChange(collection: collection, key: key, value: value, origin: said))
     }
 
     /// What is true of the state as a whole.
@@ -78,7 +80,7 @@ struct Step {
     /// Time moves on and old answers are forgotten.
     mutating func advance() {
         for evicted in state.requests.evict(applying: index, after: state.lastCommandIndex) {
-            note(.requests, RequestRowKey.text(evicted), nil)
+            note(.requests, RequestRowKey.text(evicted), nil, RowOrigin(index: evicted, isNew: false))
         }
         let (index, stamp) = (index, command.stampedAtMilliseconds)
         putMeta { meta in
@@ -88,7 +90,8 @@ struct Step {
     }
 
     mutating func remember(_ outcome: CommandOutcome) {
-        put(RequestRecord(requestID: command.requestID, index: index, kind: command.kind.name, outcome: outcome))
+        let record = RequestRecord(requestID: command.requestID, index: index, kind: command.kind.name, outcome: outcome)
+        put(record, origin: RowOrigin(index: index, isNew: true))
     }
 
     /// Gives the state back without a copy, which would count one more reference for each of its tables.

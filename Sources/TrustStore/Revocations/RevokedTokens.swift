@@ -175,10 +175,9 @@ package struct ForgetRevocations: AppliedChange {
     /// further behind its stamp. What has not, or is not revoked, is left alone, so a late repetition is harmless.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in tokenIDs {
-            guard let end = step.state.revokedTokens[id]?.expiresAt, end < step.now - Self.endedSecondsMin else {
-                continue
-            }
-            step.removeRevocation(ofToken: id)
+            guard let record = step.state.revokedTokens[id], let end = record.expiresAt, end < step.now - Self.endedSecondsMin
+            else { continue }
+            step.remove(record)
         }
         return step.done("")
     }
@@ -193,14 +192,15 @@ extension Step {
             RevocationRecord(
                 tokenID: tokenID, reason: reason, expiresAt: end(of: tokenID, said: expiresAt),
                 createdAt: now, createdBy: author,
-                index: index, ordinal: ordinal))
+                index: index, ordinal: ordinal), origin: RowOrigin(index: index, isNew: true))
     }
 
     /// Whoever revoked it first may have been wrong about its end, and then it would come back to life.
     fileprivate mutating func prolong(_ earlier: RevocationRecord, until expiresAt: Int64?) {
         var record = earlier
         record.expiresAt = end(of: earlier.tokenID, said: expiresAt)
-        if state.correctsTokenEnds, record.expiresAt ?? .max > earlier.expiresAt ?? .max { put(record) }
+        guard state.correctsTokenEnds, record.expiresAt ?? .max > earlier.expiresAt ?? .max else { return }
+        put(record, origin: RowOrigin(index: earlier.index, isNew: false))
     }
 
     private func end(of tokenID: String, said: Int64?) -> Int64? {

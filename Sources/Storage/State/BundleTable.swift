@@ -1,0 +1,106 @@
+import Raft
+import TrustStore
+
+/// The bundles of one collection, each under the index of the entry that made its first row. A row lies in the last bundle that begins
+/// at its origin or before, or else in the collection's own table: those of before feature level 2 stay there.
+struct BundleTable {
+    let collection: StateCollection
+    let name: String
+
+    private static let all = StateCollection.withOrigins.map { BundleTable($0) }
+    private static let columns = "first, rows, checksum"
+
+    init(_ collection: StateCollection) {
+        self.collection = collection
+        name = collection.rawValue + "_bundles"
+    }
+
+    /// Of a collection whose rows may lie in bundles in this file. The tables and the format come together, and either counts: one
+    /// flipped bit must not hide the rows.
+    init?(of collection: StateCollection, in db: Database) throws {
+        guard StateCollection.withOrigins.contains(collection) else { return nil }
+        self.init(collection)
+        guard try db.tableExists(name) || FileHeader.hasBundles(db) else { return nil }
+    }
+
+    /// From here on the file has a format that a program refuses which would miss these rows.
+    static func createAll(_ db: Database) throws {
+        for table in all {
+            try db.executeScript(
+                "CREATE TABLE \(table.name) (first INTEGER PRIMARY KEY, rows BLOB NOT NULL, checksum BLOB NOT NULL)")
+        }
+        try FileHeader.noteBundles(db)
+    }
+
+    // MARK: Reading
+
+    /// Every row, oldest first.
+    func readAll(_ db: Database, file: String, each body: (_ key: Span<UInt8>, _ value: Span<UInt8>) throws -> Void)
+        throws
+    {
+        let rows = try db.cursor("SELECT \(Self.columns) FROM \(name) ORDER BY first")
+        while let row = try rows.next() {
+            guard let bytes = checkedBytes(of: row), try RowBundle.read(bytes.span, each: body) else {
+                throw StateSchema.damagedRow(of: collection, file: file)
+            }
+        }
+    }
+
+    /// The rows of the sound bundles that may hold one of these origins.
+    func read(
+        _ db: Database, around origins: ClosedRange<LogIndex>,
+        each body: (_ key: Span<UInt8>, _ value: Span<UInt8>) -> Void
+    ) throws {
+        let start = "coalesce((SELECT max(first) FROM \(name) WHERE first <= ?), 0)"
+        let rows = try db.cursor(
+            "SELECT \(Self.columns) FROM \(name) WHERE first BETWEEN \(start) AND ?",
+            [.counter(origins.lowerBound.rawValue), .counter(origins.upperBound.rawValue)])
+        while let row = try rows.next() {
+            if let bytes = checkedBytes(of: row) { _ = RowBundle.read(bytes.span, each: body) }
+        }
+    }
+
+    /// Where a row of this origin would lie. The bundle is nil before the first, and for one that is damaged.
+    func find(_ origin: LogIndex, in db: Database) throws -> (origins: Range<LogIndex>, bundle: RowBundle?) {
+        let place = [SQLValue.counter(origin.rawValue)]
+        let row = try db.firstRow(
+            "SELECT \(Self.columns) FROM \(name) WHERE first <= ? ORDER BY first DESC LIMIT 1", place)
+        let next = try db.firstRow("SELECT min(first) FROM \(name) WHERE first > ?", place)?.counter(0)
+        // Neither is believed beyond the origin itself: damage may have put the keys out of order.
+        let first = LogIndex(min(row?.counter(0) ?? 0, origin.rawValue))
+        let end = max(LogIndex(min(next ?? .max, LogIndex.max.rawValue)), origin.next)
+        guard let bytes = row.flatMap(checkedBytes) else { return (first..<end, nil) }
+        return (first..<end, RowBundle(decoding: bytes.span))
+    }
+
+    private func checkedBytes(of row: Row) -> [UInt8]? {
+        guard let first = row.counter(0), let bytes = row.blob(1), row.blob(2) == checksum(first, bytes) else {
+            return nil
+        }
+        return bytes
+    }
+
+    /// That of a row whose key is the first index in decimal digits.
+    private func checksum(_ first: UInt64, _ bytes: [UInt8]) -> [UInt8] {
+        var checksums = RowChecksum(table: name)
+        let key = String(first)
+        let checksum = checksums.of(key: key.utf8.span, value: bytes.span)
+        return checksum.indices.map { checksum[$0] }
+    }
+
+    // MARK: Writing
+
+    /// - Parameter isNew: it never takes the place of another, which might be a damaged one.
+    func put(_ bundle: RowBundle, at first: LogIndex, isNew: Bool, in db: Database) throws {
+        let bytes = bundle.encoded
+        try db.execute(
+            isNew
+                ? "INSERT INTO \(name) (\(Self.columns)) VALUES (?, ?, ?)"
+                : "UPDATE \(name) SET rows = ?2, checksum = ?3 WHERE first = ?1",
+            [.counter(first.rawValue), .blob(bytes), .blob(checksum(first.rawValue, bytes))])
+    }
+
+    func remove(at first: LogIndex, in db: Database) throws {
+        try db.execute("DELETE FROM \(name) WHERE first = ?", [.counter(first.rawValue)])
+    }
+}

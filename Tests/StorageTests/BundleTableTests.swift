@@ -1,0 +1,194 @@
+import JOSE
+import Raft
+import Testing
+import TrustStore
+
+@testable import Storage
+
+@Suite("Revocations and answers in bundles")
+struct BundleTableTests {
+    private let scratch = Scratch()
+    private var path: String { scratch.file("state.db") }
+    private var cluster: String { Samples.identity.clusterID }
+
+    private static func id(_ number: Int) -> String { "token-0000000000-\(1_000 + number)A" }
+
+    private static func revoking(_ numbers: some Sequence<Int>, until end: Int64? = nil) -> RevokeTokens {
+        RevokeTokens(numbers.map { RevokeTokens.Token(id: id($0), expiresAt: end) }, reason: "leak")
+    }
+
+    /// Ten revocations of before feature level 2, and three bundles of later ones: one by one, and then many in an entry.
+    private static let usual = {
+        var history = History()
+        history.apply(revoking(0..<10))
+        history.apply(RaiseFeatureLevel(2))
+        for number in 10..<10 + RowBundle.fullRows + 5 { history.apply(revoking([number])) }
+        history.apply(revoking(200..<500))
+        history.apply(revoking(500..<510))
+        return history
+    }()
+
+    /// Tokens are revoked, prolonged and forgotten in any order, on both sides of the feature level, and answers leave their window.
+    private static func eventful(seed: UInt64) -> History {
+        var (history, random) = (History(), SeededRandom(seed: seed))
+        func numbers(_ countMax: Int) -> [Int] {
+            let first = Int.random(in: 0..<900, using: &random)
+            return (0..<Int.random(in: 1...countMax, using: &random)).map { first + $0 - $0 % 7 / 6 * 3 }
+        }
+        for step in 0..<400 {
+            if step == 30 { history.apply(RaiseFeatureLevel(2)) }
+            history.seconds += 10
+            let end = history.seconds + Int64.random(in: 0..<300, using: &random)
+            switch Int.random(in: 0..<20, using: &random) {
+            case 0: history.apply(revoking(numbers(300), until: end))
+            case 1...3: history.apply(ForgetRevocations(tokenIDs: numbers(400).map(id)))
+            default: history.apply(revoking(numbers(3), until: end), skipping: 450)
+            }
+        }
+        return history
+    }
+
+    private func create(_ history: History, batch: Int = .max, at path: String? = nil) throws -> StateStore {
+        let store = try StateStore.create(path: path ?? self.path, clusterID: cluster)
+        try history.write(to: store, batch: batch)
+        return store
+    }
+
+    private func rows(_ sql: String, at path: String? = nil) throws -> [[SQLValue]] {
+        try SQLiteFile.reading(path: path ?? self.path) { try $0.rows(sql).map(\.values) }
+    }
+
+    private func count(_ table: String) throws -> SQLValue? { try rows("SELECT count(*) FROM \(table)").first?.first }
+
+    private func edit(_ sql: String) throws { try Database(path: path, isReadOnly: false).executeScript(sql) }
+
+    private func isLoaded(as history: History, from store: StateStore) throws -> Bool {
+        try store.loadState() == history.state
+    }
+
+    @Test("below feature level 2 the file stays one that the released program reads")
+    func firstLevel() throws {
+        var history = History()
+        history.apply(Self.revoking(0..<10))
+        try create(history).close()
+        #expect(try rows("SELECT value FROM store WHERE name = 'format'") == [[.string("4")]])
+        #expect(try count("revoked_tokens") == .integer(10))
+    }
+
+    @Test("from there on it says that it is of another format, and earlier rows stay where they are")
+    func secondLevel() throws {
+        try create(Self.usual).close()
+        #expect(try rows("SELECT value FROM store WHERE name = 'format'") == [[.string("5")]])
+        #expect(try count("revoked_tokens") == .integer(10))
+        #expect(try count("revoked_tokens_bundles") == .integer(3))
+        let isSame = try StateStore.load(path: path, clusterID: cluster).1 == Self.usual.state
+        #expect(isSame)
+    }
+
+    @Test(
+        "whatever happens to them, the state comes back, and from the same bundles however it was batched",
+        arguments: 0..<UInt64(3))
+    func anyOrder(seed: UInt64) throws {
+        let history = Self.eventful(seed: seed)
+        var files: [[[SQLValue]]] = []
+        for batch in [3, 37, .max] {
+            let path = scratch.file("state-\(batch).db")
+            let store = try create(history, batch: batch, at: path)
+            #expect(try isLoaded(as: history, from: store), "\(batch)")
+            try store.close()
+            files.append(
+                try rows("SELECT * FROM revoked_tokens_bundles UNION ALL SELECT * FROM requests_bundles", at: path))
+        }
+        let areSame = files.allSatisfy { $0 == files[0] }
+        #expect(areSame && files[0].count > 3)
+    }
+
+    @Test("bundles go with their last row")
+    func emptied() throws {
+        var history = History()
+        history.apply(RaiseFeatureLevel(2))
+        for first in [0, 200, 400] { history.apply(Self.revoking(first..<first + 200, until: History.startSeconds)) }
+        history.seconds += 3_600
+        history.apply(ForgetRevocations(tokenIDs: (0..<600).reversed().map(Self.id)), skipping: 70_000)
+        try create(history, batch: 1).close()
+        #expect(try count("revoked_tokens_bundles") == .integer(0))
+        #expect(try count("requests_bundles") == .integer(1))
+    }
+
+    @Test(
+        "the outcomes of a range are found on both sides of the feature level, and in the middle of a bundle",
+        arguments: [1...9, 100...135])
+    func outcomes(range: ClosedRange<Int>) throws {
+        let entries = Self.usual.entries[range].map { ($0.index, $0.outcome.encodedJSON.encoded()) }
+        let indexes = Self.usual.entries[range.lowerBound].index...Self.usual.entries[range.upperBound].index
+        #expect(try create(Self.usual).outcomes(in: indexes) == Dictionary(uniqueKeysWithValues: entries))
+    }
+
+    @Test("a backup counts their rows, and names the format")
+    func backup() throws {
+        let store = try create(Self.usual)
+        let copy = try SnapshotFiles(directory: scratch.file("snapshots"), statePath: path, clusterID: cluster)
+            .makeBackup()
+        #expect(
+            copy.rowCounts.first { $0.collection == "revoked_tokens" }?.count == Self.usual.state.revokedTokens.count)
+        #expect(copy.format == 5)
+        try store.close()
+    }
+
+    private static let damages = [
+        "UPDATE revoked_tokens_bundles SET rows = CAST(replace(rows, '-1', '-2') AS BLOB)",
+        "UPDATE revoked_tokens_bundles SET first = first - 1",
+    ]
+
+    @Test(
+        "damage is an error at a start and in a scrub, not a token come back to life",
+        arguments: damages + ["ALTER TABLE revoked_tokens_bundles RENAME TO revoked_tokens_bundler"])
+    func damaged(sql: String) throws {
+        try create(Self.usual).close()
+        try edit(sql)
+        #expect(throws: StorageError.self) { try StateStore.load(path: path, clusterID: cluster) }
+        #expect(throws: StorageError.self) { try StateStore.scrub(path: path) }
+    }
+
+    @Test("a bit that turns the format into the one before hides no bundle")
+    func formatFlipped() throws {
+        try create(Self.usual).close()
+        try edit("UPDATE store SET value = '4' WHERE name = 'format'")
+        #expect(try isLoaded(as: Self.usual, from: StateStore.open(path: path, clusterID: cluster)))
+    }
+
+    @Test("writing goes on beside a damaged bundle, and gives it no new checksum", arguments: damages)
+    func damageStays(sql: String) throws {
+        var history = History()
+        history.apply(RaiseFeatureLevel(2))
+        history.apply(Self.revoking(0..<5, until: History.startSeconds))
+        try create(history).close()
+        try edit(sql)
+        history.apply(Self.revoking(4..<8))
+        let store = try StateStore.open(path: path, clusterID: cluster)
+        try history.write(to: store)
+        #expect(throws: StateSchema.damagedRow(of: .revokedTokens, file: path)) { try store.loadState() }
+    }
+
+    @Test("a full disk at the first bundle changes nothing; the same call succeeds once there is space")
+    func diskFull() throws {
+        // Opened anew, so that nothing is read from the WAL, where the fault gives zeros.
+        try create(History()).close()
+        let store = try StateStore.open(path: path, clusterID: cluster)
+        let fault = try #require(DescriptorFault(DescriptorFault.full, under: path + "-wal"))
+        #expect(throws: StorageError.diskFull(file: path)) { try Self.usual.write(to: store) }
+        fault.heal()
+        #expect(try isLoaded(as: History(), from: store))
+        try Self.usual.write(to: store)
+        #expect(try isLoaded(as: Self.usual, from: store))
+    }
+
+    @Test("a state of a later format is refused")
+    func laterFormat() throws {
+        try create(Self.usual).close()
+        try edit("UPDATE store SET value = '6' WHERE name = 'format'")
+        #expect(throws: StorageError.unsupportedVersion(file: path, found: "6", supported: 5)) {
+            try StateStore.open(path: path, clusterID: cluster)
+        }
+    }
+}

@@ -1,0 +1,90 @@
+import Testing
+
+@testable import Storage
+
+@Suite("Rows as one run of bytes")
+struct RowBundleTests {
+    private struct Pair: Equatable {
+        let key: [UInt8]
+        let value: [UInt8]
+    }
+
+    private static func bundle(_ pairs: [Pair]) -> RowBundle {
+        var bundle = RowBundle()
+        for pair in pairs { bundle.append(key: pair.key.span, value: pair.value.span) }
+        return bundle
+    }
+
+    private static func pairs(in bytes: [UInt8]) -> [Pair]? {
+        var pairs: [Pair] = []
+        let isWhole = RowBundle.read(bytes.span) { key, value in
+            pairs.append(Pair(key: key.indices.map { key[$0] }, value: value.indices.map { value[$0] }))
+        }
+        return isWhole ? pairs : nil
+    }
+
+    /// Of few letters, so that rows are alike in many places; some values contain their key.
+    private static func samples(_ random: inout SeededRandom) -> [Pair] {
+        func bytes(_ countMax: Int) -> [UInt8] {
+            (0..<Int.random(in: 0...countMax, using: &random)).map { _ in UInt8.random(in: 0...2, using: &random) }
+        }
+        return (0..<20).map { number in
+            let key = bytes(20)
+            return Pair(key: key, value: number % 3 == 0 ? bytes(300) : bytes(20) + key + bytes(number % 2 * 200))
+        }
+    }
+
+    @Test("come back as they were, whatever their bytes and lengths", arguments: 0..<UInt64(10))
+    func roundTrip(seed: UInt64) {
+        var random = SeededRandom(seed: seed)
+        let pairs = Self.samples(&random)
+        let bytes = Self.bundle(pairs).encoded
+        #expect(Self.pairs(in: bytes) == pairs)
+        #expect(RowBundle(decoding: bytes.span)?.encoded == bytes)
+    }
+
+    @Test("are stored in this form for ever")
+    func form() {
+        let pairs = [("abcdefgh", "<abcdefgh>1"), ("abcdefgX", "<abcdefgX>1"), ("k", "<abcde")].map {
+            Pair(key: Array($0.0.utf8), value: Array($0.1.utf8))
+        }
+        let first: [UInt8] = [11, 1, 8, 0, 11] + "<abcdefgh>1".utf8
+        let second: [UInt8] = [11, 1, 8, 8, 3] + "X>1".utf8
+        let third: [UInt8] = [6, 6, 1, 6, 1] + "k".utf8
+        #expect(Self.bundle(pairs).encoded == first + second + third)
+        #expect(Self.pairs(in: first + second + third) == pairs)
+    }
+
+    @Test("a key that is the beginning of another is not taken for it")
+    func wholeKey() {
+        let long = Pair(key: [1, 2], value: [7])
+        var bundle = Self.bundle([long, Pair(key: [1], value: [8])])
+        let key: [UInt8] = [1]
+        let found = (0..<2).map { _ in bundle.change(key: key.span, to: nil) }
+        #expect(found == [true, false])
+        #expect(Self.pairs(in: bundle.encoded) == [long])
+    }
+
+    @Test(
+        "bytes that promise what is not there are refused",
+        arguments: [
+            // Cut short; as in a row before the first; more than the text has; a text of 256 MiB; a number without an end.
+            [2, 0, 1, 0, 2, 9], [2, 0, 1, 1, 1, 9], [1, 0, 1, 0, 2, 9, 9], [0xFF, 0xFF, 0xFF, 0x7F, 0, 0, 0, 1, 9],
+            [UInt8](repeating: 0xFF, count: 20),
+        ] as [[UInt8]])
+    func malformed(bytes: [UInt8]) {
+        #expect(Self.pairs(in: bytes) == nil)
+        #expect(RowBundle(decoding: bytes.span) == nil)
+    }
+
+    @Test("no bytes make the reader trap, and both readers take the same", arguments: 0..<UInt64(4))
+    func mutations(seed: UInt64) {
+        var random = SeededRandom(seed: seed)
+        let sound = Self.bundle(Self.samples(&random)).encoded
+        for _ in 0..<100 {
+            var bytes = sound
+            bytes[Int.random(in: bytes.indices, using: &random)] = UInt8.random(in: 0...255, using: &random)
+            #expect(RowBundle(decoding: bytes.span).flatMap { Self.pairs(in: $0.encoded) } == Self.pairs(in: bytes))
+        }
+    }
+}
