@@ -11,8 +11,8 @@ package struct MemberStores {
 }
 
 extension MemberStores {
-    /// Finishes or undoes an installation that a crash interrupted, then loads the state, then opens the log with the
-    /// state's help (`LogStore.open`).
+    /// Finishes or undoes an installation that a crash interrupted, then loads the state while the log is checked, then
+    /// opens the log with the state's help (`LogStore.open`).
     ///
     /// - Parameter isSpaceShort: the archive is opened later, and the log gets no journal that it lacks; both take space.
     package static func open(
@@ -20,8 +20,14 @@ extension MemberStores {
     ) throws(StorageError) -> (stores: MemberStores, state: TrustState) {
         let base = try LogStore.basePosition(path: logPath, identity: identity)
         try SnapshotFiles.finishInstallation(statePath: statePath, logBase: base)
-        let (state, loaded) = try StateStore.load(path: statePath, clusterID: identity.clusterID)
-        let log = try LogStore.open(path: logPath, identity: identity, applied: state.applied, isSpaceShort: isSpaceShort)
+        var checked: LogScan?
+        // What goes wrong there, opening meets again.
+        let check = SideThread { checked = try? LogStore.check(path: logPath) }
+        let loading = Result { () throws(StorageError) in try StateStore.load(path: statePath, clusterID: identity.clusterID) }
+        check.join()
+        let (state, loaded) = try loading.get()
+        let log = try LogStore.open(
+            path: logPath, identity: identity, applied: state.applied, isSpaceShort: isSpaceShort, checked: checked)
         let archive = AuditArchive(path: archivePath, identity: identity)
         let trouble = isSpaceShort ? .diskFull(file: archivePath) : try trouble(opening: archive)
         return (MemberStores(log: log, state: state, archive: archive, archiveTrouble: trouble), loaded)
@@ -42,6 +48,18 @@ extension MemberStores {
 }
 
 extension LogStore {
+    /// The walk through a log that is whole. Mends nothing: the state may turn out to be one that this program must leave alone.
+    fileprivate static func check(path: String) throws(StorageError) -> LogScan {
+        let file = try SQLiteFile.open(path: path, durability: .full)
+        let scan = try file.read { db in
+            var scan = LogScan(file: path, after: try LogSchema.base(db, file: path).tail)
+            try scan.walk(db)
+            return scan
+        }
+        try file.close()
+        return scan
+    }
+
     /// What the log begins after, without reading the rest of it.
     static func basePosition(path: String, identity: StoreIdentity) throws(StorageError) -> LogPosition {
         let file = try SQLiteFile.open(path: path, durability: .full)

@@ -80,6 +80,13 @@ package final class LogStore {
     package static func open(
         path: String, identity: StoreIdentity, applied: AppliedPoint? = nil, isSpaceShort: Bool = false
     ) throws(StorageError) -> LogStore {
+        try open(path: path, identity: identity, applied: applied, isSpaceShort: isSpaceShort, checked: nil)
+    }
+
+    /// - Parameter checked: a walk through this file from its base, since which nothing was written to it.
+    static func open(
+        path: String, identity: StoreIdentity, applied: AppliedPoint?, isSpaceShort: Bool, checked: LogScan?
+    ) throws(StorageError) -> LogStore {
         // Synced by `acknowledgeTail`.
         let file = try SQLiteFile.open(path: path, durability: .normal)
         // Before anything is read that a vote or an acknowledgement will stand on.
@@ -90,7 +97,7 @@ package final class LogStore {
         try file.read { try $0.execute("PRAGMA wal_autocheckpoint = 0") }
         // What is deleted here stays in the archive, so nothing is hidden by writing zeros over it.
         try file.read { try $0.execute("PRAGMA secure_delete = FAST") }
-        let (base, scan, damage) = try walk(file, acknowledged, applied)
+        let (base, scan, damage) = try walk(file, acknowledged, applied, checked)
         let hardState = try Self.hardState(file, acknowledged.hardState)
         let store = try LogStore(file: file, acknowledged: acknowledged, base: base, scan: scan, hardState: hardState)
         store.damage = damage.map { "\($0); \(store.remedy(applied))" }
@@ -104,12 +111,12 @@ package final class LogStore {
     }
 
     private static func walk(
-        _ file: SQLiteFile, _ acknowledged: Acknowledgements, _ applied: AppliedPoint?
+        _ file: SQLiteFile, _ acknowledged: Acknowledgements, _ applied: AppliedPoint?, _ checked: LogScan?
     ) throws(StorageError) -> (StoredBase, LogScan, String?) {
         let (path, mark) = (file.path, acknowledged.mark)
         let (base, scan, damage) = try file.read { db in
             let base = try LogSchema.base(db, file: path)
-            var scan = LogScan(file: path, after: base.tail)
+            var scan = checked ?? LogScan(file: path, after: base.tail)
             if let damage = try scan.walkToDamage(db) { return (base, scan, Optional(damage)) }
             try putBack(acknowledged.entriesLost(after: scan.tail), after: scan.tail, in: db)
             let damage = try scan.walkToDamage(db)
