@@ -1,3 +1,4 @@
+import EventLoop
 import Raft
 import Testing
 
@@ -46,6 +47,38 @@ struct InquiryTests {
         owed.keep([first])
         let left = owed.takeDue(applied: LogIndex(9))
         #expect(left.isEmpty)
+    }
+
+    @Test("a replica that asks without end takes one place among the waits, for its newest question")
+    func onePlace() {
+        var waiters = EffectWaiters()
+        waiters.add(LogIndex(1), key: 0, until: .now()) { _ in }
+        waiters.add(LogIndex(2), key: 1, until: .now(), inPlaceOf: second) { _ in }
+        for number in UInt64(3)...UInt64(2 * EffectWaiters.countMax) {
+            waiters.add(LogIndex(number), key: number, until: .now(), inPlaceOf: first) { _ in }
+        }
+        #expect(waiters.indexes.map(\.rawValue) == [1, 2, UInt64(2 * EffectWaiters.countMax)])
+    }
+
+    @Test("a voter does not wait for an entry that is not committed")
+    func farAhead() async throws {
+        let home = try TestDirectory()
+        let member = try await home.ready()
+        #expect(await Self.waits(on: member.node, for: first) == false)
+        await member.stop()
+    }
+
+    private static func waits(on node: isolated Node, for replica: MemberID) -> Bool {
+        node.owe(accountsOf: node.core.commitIndex.next, to: replica)
+        return node.waiters.effects.isWaiting
+    }
+
+    @Test("an index beyond all logs is no question", arguments: [PeerFrame.reportWanted(.max), .accountsWanted(.max)])
+    func beyondMax(frame: PeerFrame) throws {
+        var body = Array(FrameTests.encoded([frame]).dropFirst(PeerFrame.lengthBytes))
+        #expect(try PeerFrame(decoding: body) == frame)
+        body[body.count - 1] += 1
+        #expect(throws: PeerFrameError.self) { try PeerFrame(decoding: body) }
     }
 
     @Test("a verifier makes nobody ask or wait", arguments: [PeerFrame.reportWanted(.max), .accountsWanted(.max)])

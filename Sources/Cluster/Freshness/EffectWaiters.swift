@@ -29,6 +29,7 @@ struct EffectWaiters {
         let index: LogIndex
         let key: UInt64
         let until: MonotonicInstant
+        let replica: MemberID?
         let waiter: Waiter
     }
 
@@ -40,9 +41,13 @@ struct EffectWaiters {
 
     var indexes: some Collection<LogIndex> { waits.lazy.map(\.index) }
 
-    mutating func add(_ index: LogIndex, key: UInt64, until: MonotonicInstant, _ waiter: @escaping Waiter) {
+    /// - Parameter replica: each has one wait here, its newest, so that none takes the places of clients.
+    mutating func add(
+        _ index: LogIndex, key: UInt64, until: MonotonicInstant, inPlaceOf replica: MemberID? = nil, _ waiter: @escaping Waiter
+    ) {
+        if let replica, let earlier = waits.first(where: { $0.replica == replica }) { cancel(earlier.key) }
         guard waits.count < Self.countMax else { return waiter(.failure(.busy)) }
-        waits.append(Wait(index: index, key: key, until: until, waiter: waiter))
+        waits.append(Wait(index: index, key: key, until: until, replica: replica, waiter: waiter))
     }
 
     struct Progress {

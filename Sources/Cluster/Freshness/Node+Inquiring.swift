@@ -25,11 +25,12 @@ extension Node {
         report(to: owedReports.takeDue(applied: appliedIndex), now: .now())
     }
 
-    /// Waits in the replica's place, though not for a member that is gone.
+    /// Waits in the replica's place, though not for a member that is gone. Not for an entry that is not committed either: no
+    /// answer would come to the inquiry about that, and none would follow it.
     func owe(accountsOf index: LogIndex, to member: MemberID) {
-        guard !isReplica else { return }
+        guard !isReplica, index <= core.commitIndex else { return }
         let until = MonotonicInstant.now() + AccountTable.patience
-        waiters.effects.add(index, key: waiters.reads.makeKey(), until: until) { result in
+        waiters.effects.add(index, key: waiters.reads.makeKey(), until: until, inPlaceOf: member) { result in
             guard case .success = result else { return }
             self.report(to: member, now: .now())
             self.sendAccounts(to: member)
