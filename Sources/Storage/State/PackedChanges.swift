@@ -53,7 +53,7 @@ package struct PackedChanges: Sendable {
     }
 
     /// In their order, but for that of `meta`. Without a value a row is to be removed.
-    func forEach(_ body: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>?, RowOrigin?) throws -> Void)
+    func read(each body: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>?, RowOrigin?) throws -> Void)
         rethrows
     {
         let all = bytes.span

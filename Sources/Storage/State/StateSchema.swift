@@ -78,7 +78,7 @@ enum StateSchema {
             writers.append(writer)
             return writer
         }
-        try changes.forEach { try writer(of: $0).change(key: $1, to: $2, origin: $3) }
+        try changes.read { try writer(of: $0).change(key: $1, to: $2, origin: $3) }
         for writer in writers { try writer.finish() }
     }
 
@@ -120,7 +120,8 @@ enum StateSchema {
             [.string(RequestRowKey.text(range.lowerBound)), .string(RequestRowKey.text(range.upperBound))])
         var outcomes: [LogIndex: [UInt8]] = [:]
         func keep(_ key: Span<UInt8>, _ value: Span<UInt8>) {
-            guard let index = RequestRowKey.index(key), range.contains(index), let place = CommandOutcome.range(inRow: value)
+            guard let index = RequestRowKey.index(key), range.contains(index),
+                let place = CommandOutcome.range(inRow: value)
             else { return }
             outcomes[index] = unsafe value.extracting(place).withUnsafeBufferPointer { unsafe Array($0) }
         }

@@ -63,7 +63,9 @@ struct Step {
         state.revokedSerials[id] = nil
     }
 
-    private mutating func note(_ collection: StateCollection, _ key: String, _ value: [UInt8]?, _ origin: RowOrigin? = nil) {
+    private mutating func note(
+        _ collection: StateCollection, _ key: String, _ value: [UInt8]?, _ origin: RowOrigin? = nil
+    ) {
         let said = state.featureLevel >= RowOrigin.featureLevel ? origin : nil
         changes.append(StateChange(collection: collection, key: key, value: value, origin: said))
     }
@@ -90,7 +92,8 @@ struct Step {
     }
 
     mutating func remember(_ outcome: CommandOutcome) {
-        let record = RequestRecord(requestID: command.requestID, index: index, kind: command.kind.name, outcome: outcome)
+        let record = RequestRecord(
+            requestID: command.requestID, index: index, kind: command.kind.name, outcome: outcome)
         put(record, origin: RowOrigin(index: index, isNew: true))
     }
 

@@ -175,7 +175,8 @@ package struct ForgetRevocations: AppliedChange {
     /// further behind its stamp. What has not, or is not revoked, is left alone, so a late repetition is harmless.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in tokenIDs {
-            guard let record = step.state.revokedTokens[id], let end = record.expiresAt, end < step.now - Self.endedSecondsMin
+            guard let record = step.state.revokedTokens[id], let end = record.expiresAt,
+                end < step.now - Self.endedSecondsMin
             else { continue }
             step.remove(record)
         }
