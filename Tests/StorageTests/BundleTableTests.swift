@@ -103,6 +103,20 @@ struct BundleTableTests {
         #expect(areSame && files[0].count > 3)
     }
 
+    @Test("when the last bundle goes, new rows join the one before as it is by then")
+    func lastGoes() throws {
+        var history = History()
+        history.apply(RaiseFeatureLevel(2))
+        for first in [0, 200] { history.apply(Self.revoking(first..<first + 200, until: History.startSeconds)) }
+        history.seconds += 3_600
+        history.apply(ForgetRevocations(tokenIDs: (0..<100).map(Self.id)))
+        let store = try create(history)
+        history.apply(ForgetRevocations(tokenIDs: ([100] + Array(200..<400)).map(Self.id)))
+        history.apply(Self.revoking([500]))
+        try history.write(to: store)
+        #expect(try isLoaded(as: history, from: store))
+    }
+
     @Test("bundles go with their last row")
     func emptied() throws {
         var history = History()
