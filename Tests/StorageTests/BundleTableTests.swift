@@ -117,6 +117,17 @@ struct BundleTableTests {
         #expect(try isLoaded(as: history, from: store))
     }
 
+    @Test("the most tokens of an entry, with the longest ids and reason, come back")
+    func largest() throws {
+        var history = History()
+        history.apply(RaiseFeatureLevel(2))
+        let padding = String(repeating: "x", count: StateLimits.tokenIDBytesMax - Self.id(0).count)
+        let tokens = (0..<RevokeTokens.countMax).map { RevokeTokens.Token(id: Self.id($0) + padding, expiresAt: nil) }
+        history.apply(RevokeTokens(tokens, reason: String(repeating: "\"", count: StateLimits.textBytesMax)))
+        try #require(history.state.revokedTokens.count == tokens.count)
+        #expect(try isLoaded(as: history, from: create(history)))
+    }
+
     @Test("bundles go with their last row")
     func emptied() throws {
         var history = History()

@@ -77,6 +77,19 @@ struct RowBundleTests {
         #expect(RowBundle(decoding: bytes.span) == nil)
     }
 
+    @Test("a few bytes do not unfold into more than the limit", arguments: [0, 1])
+    func unfolding(rowsBeyond: Int) {
+        let rowBytes = 1 << 20
+        let length: [UInt8] = [0x80, 0x80, 0x40]
+        let head: [UInt8] = length + [0, 0]
+        var bytes = head + [0] + length
+        bytes += [UInt8](repeating: 7, count: rowBytes)
+        for _ in 1..<RowBundle.bytesMax / rowBytes + rowsBeyond { bytes += head + length + [0] }
+        let isRead = RowBundle.read(bytes.span) { _, _ in }
+        let isDecoded = RowBundle(decoding: bytes.span) != nil
+        #expect([isRead, isDecoded] == [rowsBeyond == 0, rowsBeyond == 0])
+    }
+
     @Test("no bytes make the reader trap, and both readers take the same", arguments: 0..<UInt64(4))
     func mutations(seed: UInt64) {
         var random = SeededRandom(seed: seed)

@@ -8,6 +8,8 @@ struct RowBundle {
     /// About one page of the file. The last bundle is written again with each transaction.
     static let fullRows = 128
     static let fullBytes = 32 << 10
+    /// Of all its texts, since a few bytes can repeat a row of any length. The rows of one entry take some megabytes at most.
+    static let bytesMax = 32 << 20
 
     /// Within a text.
     private struct Layout {
@@ -126,6 +128,7 @@ struct RowBundle {
         private(set) var position = 0
         /// Of the last row; the next is written over it.
         private(set) var text: [UInt8] = []
+        private var bytesLeft = RowBundle.bytesMax
 
         mutating func next(in bytes: Span<UInt8>) -> Layout? {
             guard let valueCount = number(bytes), let keyStart = number(bytes), let keyCount = number(bytes) else {
@@ -133,7 +136,8 @@ struct RowBundle {
             }
             let layout = Layout(valueCount: valueCount, key: keyStart..<keyStart + keyCount)
             let (count, beforeCount) = (layout.textCount, text.count)
-            guard count <= beforeCount + bytes.count - position else { return nil }
+            guard count <= bytesLeft, count <= beforeCount + bytes.count - position else { return nil }
+            bytesLeft -= count
             if count > beforeCount { text += repeatElement(0, count: count - beforeCount) }
             var end = 0
             while end < count {
