@@ -184,6 +184,36 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...5))
     }
 
+    @Test(
+        "what found no space together may be tried again in parts, as the reserve allows",
+        arguments: ["log.db.journal", "log.db.mark"])
+    func triedInParts(file: String) throws {
+        if file == "log.db.mark" { store.featureLevel = LogJournal.featureLevel - 1 }
+        let operations = (UInt64(3)...6).map { StorageOperation(id: $0, entries: [Samples.entry($0)]) }
+        let fault = try #require(DescriptorFault(DescriptorFault.full, under: scratch.file(file)))
+        #expect(throws: StorageError.diskFull(file: scratch.file(file))) { try store.perform(Array(operations[..<3])) }
+        fault.heal()
+        for part in [0..<1, 1..<2, 2..<4] { try store.perform(Array(operations[part])) }
+        logReachesDisk()
+        try expectWhole(try cutPower(), Samples.entries(1...6))
+    }
+
+    @Test("a second try that finds no space for later entries leaves the earlier ones written")
+    func noSpaceTwice() throws {
+        let operations = (UInt64(3)...4).map { StorageOperation(id: $0, entries: [Samples.entry($0)]) }
+        let fault = try #require(DescriptorFault(DescriptorFault.full, under: scratch.file("log.db.journal")))
+        #expect(throws: StorageError.self) { try store.perform([operations[0]]) }
+        fault.heal()
+        // SQLite takes a file that may not grow for a full disk, and can still sync it.
+        try store.file.read { try $0.execute("PRAGMA max_page_count = 1") }
+        let long = StorageOperation(id: 5, entries: Samples.entries(5...500))
+        #expect(throws: StorageError.diskFull(file: scratch.file("log.db"))) { try store.perform(operations + [long]) }
+        try store.file.read { try $0.execute("PRAGMA max_page_count = 1000") }
+        try store.perform(operations + [long])
+        logReachesDisk()
+        try expectWhole(try cutPower(), Samples.entries(1...500))
+    }
+
     @Test("a log that was closed needs no journal, and does without while space is short")
     func closed() throws {
         try append(3...5)

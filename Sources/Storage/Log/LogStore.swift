@@ -25,8 +25,9 @@ package final class LogStore {
     /// The cluster's, as far as this member has applied.
     package var featureLevel: Int64 = 1
     private var bytesSinceCheckpoint = 0
-    /// Operations up to this one are in the log, and the mark, which comes after them, found no space.
-    private var unmarkedThrough: UInt64?
+    /// Operations up to this one are in the log, and their caller does not know: journal or mark, which come after them, found no
+    /// space. Kept until a call with that very one has succeeded.
+    private var untoldThrough: UInt64?
     private var hasGarbage = true
 
     package var lastPosition: LogPosition { tail.position }
@@ -206,19 +207,27 @@ package final class LogStore {
         return restored
     }
 
-    /// Makes all of `operations` durable, in their order, as one transaction. After an error none of
-    /// them is. After `diskFull` the same call may be tried again; after any other error no call ever
-    /// succeeds again on this object.
+    /// Makes all of `operations` durable, in their order, as one transaction. After an error none of them can be relied on.
+    /// After `diskFull` they may be given again, in one call or in several, also with later ones; after any other error no call
+    /// ever succeeds again on this object.
     ///
     /// - Parameter installing: where the snapshot stands that an `install` among the operations puts in place.
     package func perform(_ operations: [StorageOperation], installing: AppliedPoint? = nil) throws(StorageError) {
-        if let unmarkedThrough {
-            let news = operations.drop { $0.id <= unmarkedThrough }
+        var news = operations
+        if let untoldThrough {
             try acknowledgeTail()
-            self.unmarkedThrough = nil
-            guard !news.isEmpty else { return }
-            return try perform(Array(news), installing: installing)
+            news.removeAll { $0.id <= untoldThrough }
         }
+        if let last = news.last {
+            try write(news, installing: installing)
+            untoldThrough = last.id
+            if try !acknowledgeByJournal(news) { try acknowledgeTail() }
+        }
+        if operations.last?.id == untoldThrough { untoldThrough = nil }
+    }
+
+    /// One transaction, not synced.
+    private func write(_ operations: [StorageOperation], installing: AppliedPoint?) throws(StorageError) {
         var newTail = tail
         var newHardState = hardState
         var bytes = 0
@@ -263,9 +272,6 @@ package final class LogStore {
         hardState = newHardState
         scan = nil
         bytesSinceCheckpoint += bytes + Self.pageBytes
-        unmarkedThrough = operations.last?.id
-        if try !acknowledgeByJournal(operations) { try acknowledgeTail() }
-        unmarkedThrough = nil
     }
 
     /// False unless they only append, and the journal takes that.
