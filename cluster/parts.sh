@@ -4,7 +4,7 @@
 scratch="$(mktemp -d)"
 # A line for each part that has ended: tests passed, tests failed, seconds, name. Parts that run at once all add to it.
 results="$scratch/results"
-# A line for each test that failed, with the first thing that it found wrong.
+# A line for each test that failed, with the first thing that it found wrong; and the last lines of each check that did.
 broken_tests="$scratch/broken"
 : >"$results"
 : >"$broken_tests"
@@ -32,10 +32,16 @@ prepare() { # name command...
 }
 
 check() { # name command...
-    local since=$SECONDS
+    local since=$SECONDS output
+    output="$(mktemp -p "$scratch")"
     step "$1"
     say "\$ ${*:2}"
-    if "${@:2}"; then record 1 0 "$since" "$1"; else record 0 1 "$since" "$1"; fi
+    if "${@:2}" 2>&1 | tee "$output"; then
+        record 1 0 "$since" "$1"
+    else
+        record 0 1 "$since" "$1"
+        tail -n 8 "$output" | cut -c 1-400 | sed 's/^/  /' >>"$broken_tests"
+    fi
 }
 
 # Most tests wait most of the time, for an election or a bound to pass, and others can compute meanwhile. A lane is a

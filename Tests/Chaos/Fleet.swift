@@ -139,7 +139,8 @@ final class Fleet {
     func noteUnexpectedExit(of slot: Int) {
         guard let process = processes[slot], !process.isRunning else { return }
         let how = process.terminationReason == .uncaughtSignal ? "signal" : "status"
-        unexpectedExits.append("\(names[slot]) ended by itself, \(how) \(process.terminationStatus); see \(log(slot))")
+        let lastLine = (try? String(contentsOfFile: log(slot), encoding: .utf8))?.split(separator: "\n").last ?? ""
+        unexpectedExits.append("\(names[slot]) ended by itself, \(how) \(process.terminationStatus): \(lastLine); see \(log(slot))")
         processes[slot] = nil
     }
 
