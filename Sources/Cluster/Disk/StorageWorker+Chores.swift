@@ -36,7 +36,8 @@ extension StorageWorker {
 
     private func beginSaving() {
         stateTimer.cancel()
-        guard !isDead, let through = changesThrough.take() else { return }
+        // Whoever checks the files of a member that was killed expects the log to have all that the state has.
+        guard writeBacklog(), let through = changesThrough.take() else { return }
         let saved = exchange(&changes, with: PackedChanges())
         // The log cannot be cut before this is stored.
         beginWithReserve { [stateStore] () throws(StorageError) in

@@ -57,7 +57,7 @@ final class StorageWorker {
     let side: SideWork
     /// The oldest first, and each once.
     var chores: [Chore] = []
-    private let log: LogStore
+    let log: LogStore
     let stateStore: StateStore
     private let files: InstallationPaths
     let entriesPerSync: Int
@@ -68,6 +68,7 @@ final class StorageWorker {
 
     private var operations: [StorageOperation] = []
     private var isDrainScheduled = false
+    private var rhythm = BatchRhythm()
     var changes = PackedChanges()
     var changesThrough: AppliedPoint?
     /// What the state's file holds, known also while that is lent.
@@ -177,7 +178,8 @@ final class StorageWorker {
             }
             let batch = Array(operations[..<first])
             let start = MonotonicInstant.now()
-            try log.perform(batch)
+            rhythm.noteBatch(at: start)
+            try log.perform(batch, allowsBacklog: rhythm.isStream(at: start) && canOweSpace)
             syncs?.addAlone(.now() - start)
             operations.removeFirst(first)
             left -= first
@@ -186,6 +188,20 @@ final class StorageWorker {
             if batch.contains(where: { $0.base != nil }) { scheduleHousekeeping() }
         }
         checkpoint()
+    }
+
+    var canOweSpace: Bool { !isTroubleReported && reserve.heldBytes >= LogStore.backlogReserveBytes }
+
+    /// It was acknowledged, so the reserve is for it too. False when it has to wait.
+    @discardableResult func writeBacklog() -> Bool {
+        guard !isDead else { return false }
+        do throws(StorageError) {
+            try withReserve(log.writeBacklog)
+            return true
+        } catch {
+            failed(error, isLogWaiting: true)
+            return false
+        }
     }
 
     /// File, log, file: after a crash between any two the next start sees from the log's base which came last
@@ -224,6 +240,7 @@ final class StorageWorker {
     }
 
     func load(_ request: LoadRequest) {
+        writeBacklog()
         guard !isDead else { return }
         do throws(StorageError) {
             let entries = try log.entries(from: request.first, through: request.last, bytesMax: request.bytesMax)

@@ -28,22 +28,18 @@ struct Pacing {
     /// Voters, first the one that was last in time for a commit.
     private var quickest: [MemberID] = []
     private var askedAt: [MemberID: MonotonicInstant] = [:]
-    private var lastBatchAt: MonotonicInstant?
-    private var batchesInRow = 0
+    private var rhythm = BatchRhythm()
     private var lastRound: UInt64?
     /// The commit index of the newest append, and what that was when nothing was held for the last time.
     private var commit = (newest: LogIndex.zero, told: LogIndex.zero)
 
     var isHolding: Bool { !held.isEmpty }
 
-    func isStream(at now: MonotonicInstant) -> Bool { batchesInRow == Self.streamBatchesMin && followsBatch(now) }
+    func isStream(at now: MonotonicInstant) -> Bool { rhythm.isStream(at: now) }
 
     // MARK: - What the leader notices
 
-    mutating func proposedBatch(at now: MonotonicInstant) {
-        batchesInRow = followsBatch(now) ? min(batchesInRow + 1, Self.streamBatchesMin) : 1
-        lastBatchAt = now
-    }
+    mutating func proposedBatch(at now: MonotonicInstant) { rhythm.noteBatch(at: now) }
 
     mutating func asked(by member: MemberID, at now: MonotonicInstant) { askedAt[member] = now }
 
@@ -105,10 +101,6 @@ struct Pacing {
             if let joined = earlier.joined(with: append) { whole = joined } else { leaving.append(earlier) }
         }
         if holds, Self.isSmall(whole) { held[append.to] = Held(append: whole) } else { leaving.append(whole) }
-    }
-
-    private func followsBatch(_ now: MonotonicInstant) -> Bool {
-        lastBatchAt.map { now - $0 < Self.gatheringTime } ?? false
     }
 
     private func hasAsked(_ member: MemberID, _ now: MonotonicInstant) -> Bool {

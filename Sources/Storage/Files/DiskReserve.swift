@@ -14,6 +14,8 @@ package final class DiskReserve {
     private let bytesMax: UInt64
     /// Some of the space was given away and is owed.
     package private(set) var isReleased: Bool
+    /// As the last `refill` left it; zero unless it is whole.
+    package private(set) var heldBytes: UInt64 = 0
 
     /// - Parameters:
     ///   - bytesMax: 0 keeps none.
@@ -38,6 +40,7 @@ package final class DiskReserve {
         guard let piece = Self.files(path).last(where: { PrivateFile.exists($0) }), (try? PrivateFile.discard(piece)) != nil
         else { return false }
         isReleased = true
+        heldBytes = 0
         return true
     }
 
@@ -64,6 +67,7 @@ package final class DiskReserve {
     /// Takes the space when there is enough of it; what was given away only when as much again is left, so that giving and
     /// taking do not alternate. True when the reserve is held, or none is wanted.
     package func refill() -> Bool {
+        heldBytes = 0
         guard bytesMax > 0 else {
             // One from a time when it was wanted.
             for file in Self.files(path) { try? PrivateFile.discard(file) }
@@ -83,6 +87,7 @@ package final class DiskReserve {
             }
         }
         isReleased = false
+        heldBytes = piece * Self.pieces
         return true
     }
 

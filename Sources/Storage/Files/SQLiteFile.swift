@@ -154,6 +154,11 @@ final class SQLiteFile {
         do { try database?.close() } catch { throw .from(error, file: path) }
     }
 
+    /// For work that may do without this file, but not after it has failed or was closed.
+    func checkUsable() throws(StorageError) {
+        if let failure { throw failure }
+    }
+
     /// From now on every call fails with `error`.
     private func fail(with error: StorageError) {
         if failure == nil { failure = error }

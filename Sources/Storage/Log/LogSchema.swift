@@ -22,6 +22,9 @@ enum LogSchema {
 
     static let columns = "idx, term, kind, payload, chain"
 
+    /// What a row takes beside its payload, about.
+    static let rowBytes = 64
+
     /// Takes `values`.
     static let insertion = "INSERT INTO entries (\(columns)) VALUES (?, ?, ?, ?, ?)"
 

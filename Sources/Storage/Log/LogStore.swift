@@ -2,7 +2,7 @@ package import Raft
 
 /// The log and the hard state of one member, in one SQLite file (`log.db`).
 ///
-/// What `perform` has returned from is on the disk: one transaction per call, however many operations it is given, and
+/// What `perform` has returned from is on the disk: one transaction per call at most, however many operations it is given, and
 /// then a sync of the journal, or of the WAL and the mark. Not thread-safe; the storage thread owns it.
 package final class LogStore {
     /// From so many bytes on, the WAL is worth moving into the file: some four thousand small entries, or a thousand
@@ -10,11 +10,15 @@ package final class LogStore {
     package static let checkpointBytes = 4 << 20
     /// Entries below the base that are deleted at a time.
     package static let purgeMax = 10_000
+    /// Whoever allows a backlog has so much space to give when the disk is full.
+    package static let backlogReserveBytes = UInt64(16 * LogBacklog.bytesMax)
 
     let file: SQLiteFile
     private let acknowledged: Acknowledgements
     private(set) var base: StoredBase
     private var tail: LogTail
+    /// Ends at `tail`.
+    private var backlog = LogBacklog()
     /// What opening learnt; dropped at the first change.
     private var scan: LogScan?
     package private(set) var hardState: HardState
@@ -73,7 +77,7 @@ package final class LogStore {
 
     /// Reads and checks the whole log, one entry at a time.
     ///
-    /// What a power cut took is put back from the journal.
+    /// What a power cut took, or a kill of the backlog, is put back from the journal.
     /// With an ack mark beside it, damage after the marked entry is cut off, because nobody was ever told of what
     /// was there. Damage at or before it leaves a log that ends before it, which makes the member recover
     /// (docs/consensus.md §10), unless `applied`, the sound applied state, covers the damage: then the log begins
@@ -125,7 +129,7 @@ package final class LogStore {
         }
         let end = scan.tail.position.index
         if let applied, end < applied.position.index, damage != nil || mark != nil, end >= base.tail.position.index {
-            let (newBase, kept) = try rebase(file, on: applied)
+            let (newBase, kept) = try rebase(file, on: applied, acknowledged)
             return (newBase, kept, damage.map(named) ?? "\(path) ends at entry \(end)")
         }
         guard let damage else { return (base, scan, nil) }
@@ -149,8 +153,10 @@ package final class LogStore {
     }
 
     /// The applied state holds all that the damaged part says, so the log can do without that part. What follows
-    /// the applied entry is kept if it is whole.
-    private static func rebase(_ file: SQLiteFile, on applied: AppliedPoint) throws(StorageError) -> (StoredBase, LogScan) {
+    /// the applied entry is kept if it is whole, here or in the journal.
+    private static func rebase(
+        _ file: SQLiteFile, on applied: AppliedPoint, _ acknowledged: Acknowledgements
+    ) throws(StorageError) -> (StoredBase, LogScan) {
         let path = file.path
         let base = StoredBase(
             tail: LogTail(position: applied.position, chain: applied.chain), configuration: applied.configuration)
@@ -162,6 +168,10 @@ package final class LogStore {
         try file.write { db in
             try LogSchema.truncate(db, from: end.next)
             try LogSchema.put(db, base)
+        }
+        try file.read { db in
+            try putBack(acknowledged.entriesLost(after: kept.tail), after: kept.tail, in: db)
+            try kept.walk(db)
         }
         return (base, kept)
     }
@@ -194,7 +204,7 @@ package final class LogStore {
         restored.base = base.tail.position
         restored.baseConfiguration = base.configuration
         restored.mark = mark.flatMap { $0.position == .zero ? nil : $0 }
-        try file.read { db in
+        try read { db in
             var whole = known ?? LogScan(file: path, after: base.tail)
             if known == nil { try whole.walk(db) }
             restored.termRuns = whole.termRuns
@@ -211,30 +221,52 @@ package final class LogStore {
     /// After `diskFull` they may be given again, in one call or in several, also with later ones; after any other error no call
     /// ever succeeds again on this object.
     ///
-    /// - Parameter installing: where the snapshot stands that an `install` among the operations puts in place.
-    package func perform(_ operations: [StorageOperation], installing: AppliedPoint? = nil) throws(StorageError) {
+    /// - Parameters:
+    ///   - installing: where the snapshot stands that an `install` among the operations puts in place.
+    ///   - allowsBacklog: entries that the journal takes may wait for `writeBacklog`, or for whatever needs them in the file.
+    package func perform(
+        _ operations: [StorageOperation], installing: AppliedPoint? = nil, allowsBacklog: Bool = false
+    ) throws(StorageError) {
+        try file.checkUsable()
         var news = operations
         if let untoldThrough {
             try acknowledgeTail()
             news.removeAll { $0.id <= untoldThrough }
         }
         if let last = news.last {
-            try write(news, installing: installing)
+            let appended = entriesForJournal(news)
+            if allowsBacklog, let appended, let newTail = try file.failing({ () throws(StorageError) in try backlog.take(appended, after: tail) }) {
+                (tail, scan) = (newTail, nil)
+            } else {
+                try write(news, installing: installing)
+            }
             untoldThrough = last.id
-            if try !acknowledgeByJournal(news) { try acknowledgeTail() }
+            if try appended.map(acknowledgeByJournal) != true { try acknowledgeTail() }
         }
         if operations.last?.id == untoldThrough { untoldThrough = nil }
     }
 
-    /// One transaction, not synced.
+    /// Not synced. After `diskFull` it may be tried again.
+    package func writeBacklog() throws(StorageError) {
+        if !backlog.rows.isEmpty { try write([], installing: nil) }
+    }
+
+    /// Of a file that has all entries.
+    func read<Value>(_ work: (Database) throws -> Value) throws(StorageError) -> Value {
+        try writeBacklog()
+        return try file.read(work)
+    }
+
+    /// One transaction, with the backlog, and not synced.
     private func write(_ operations: [StorageOperation], installing: AppliedPoint?) throws(StorageError) {
         var newTail = tail
         var newHardState = hardState
-        var bytes = 0
+        var bytes = backlog.byteCount
         let path = file.path
         var newBase = base
         let cuts = Self.laterCuts(operations)
         try file.write { db in
+            try backlog.insert(into: db)
             let insertion = try db.repeated(LogSchema.insertion)
             for (operation, cut) in zip(operations, cuts) {
                 if let snapshot = operation.install {
@@ -252,12 +284,12 @@ package final class LogStore {
                 }
                 for entry in operation.entries where entry.index < cut {
                     try Self.append(insertion, entry, to: &newTail)
-                    bytes += entry.payload.count + Self.rowBytes
+                    bytes += entry.payload.count + LogSchema.rowBytes
                 }
                 if let state = operation.hardState {
                     try LogSchema.put(db, state)
                     newHardState = state
-                    bytes += Self.rowBytes
+                    bytes += LogSchema.rowBytes
                 }
                 if let base = operation.base {
                     newBase = StoredBase(
@@ -269,18 +301,22 @@ package final class LogStore {
         if newBase != base { hasGarbage = true }
         base = newBase
         tail = newTail
+        backlog = LogBacklog()
         hardState = newHardState
         scan = nil
         bytesSinceCheckpoint += bytes + Self.pageBytes
     }
 
-    /// False unless they only append, and the journal takes that.
-    private func acknowledgeByJournal(_ operations: [StorageOperation]) throws(StorageError) -> Bool {
+    /// Nil unless they only append, and the journal may stand for the mark.
+    private func entriesForJournal(_ operations: [StorageOperation]) -> [Entry]? {
         let onlyAppend = operations.allSatisfy { $0.hardState == nil && $0.truncateFrom == nil && $0.base == nil && $0.install == nil }
-        guard onlyAppend, !isRecovering, featureLevel >= LogJournal.featureLevel else { return false }
-        return try file.failing { () throws(StorageError) in
-            try acknowledged.keep(operations.flatMap(\.entries), through: tail, in: hardState.term)
-        }
+        guard onlyAppend, !isRecovering, featureLevel >= LogJournal.featureLevel else { return nil }
+        return operations.flatMap(\.entries)
+    }
+
+    /// False when it does not take them.
+    private func acknowledgeByJournal(_ entries: [Entry]) throws(StorageError) -> Bool {
+        try file.failing { () throws(StorageError) in try acknowledged.keep(entries, through: tail, in: hardState.term) }
     }
 
     /// For each operation, from where on a later one removes what it appends. That is not written at all: what a member on a
@@ -298,6 +334,7 @@ package final class LogStore {
     /// The log's sync and then the mark's, before anybody is told (docs/consensus.md §2). While this member recovers, the mark goes
     /// on saying what it owes.
     private func acknowledgeTail() throws(StorageError) {
+        try writeBacklog()
         if isRecovering, let mark {
             let isMet = mark.isMet(holdsPosition: try holds(mark.position), lastTerm: tail.position.term)
             isRecovering = !isMet
@@ -312,7 +349,7 @@ package final class LogStore {
         if position.index <= base.tail.position.index { return true }
         guard position.index <= lastIndex else { return false }
         let path = file.path
-        return try file.read { try LogSchema.tail($0, at: position.index, file: path).position == position }
+        return try read { try LogSchema.tail($0, at: position.index, file: path).position == position }
     }
 
     /// To be called when nothing waits: deletes a bounded number of entries below the base, and none that the audit archive
@@ -324,7 +361,7 @@ package final class LogStore {
         guard hasGarbage, index > .zero else { return false }
         var count = 0
         try file.write { count = try LogSchema.purge($0, through: index, countMax: Self.purgeMax) }
-        bytesSinceCheckpoint += count * Self.rowBytes
+        bytesSinceCheckpoint += count * LogSchema.rowBytes
         let isMoreLeft = count == Self.purgeMax
         hasGarbage = isMoreLeft || index < base.tail.position.index
         return isMoreLeft
@@ -345,7 +382,7 @@ package final class LogStore {
         let path = file.path
         let end = min(last, lastIndex)
         guard first > base.tail.position.index, first <= end else { return [] }
-        return try file.read { try Self.entries($0, file: path, from: first, through: end, bytesMax: bytesMax) }
+        return try read { try Self.entries($0, file: path, from: first, through: end, bytesMax: bytesMax) }
     }
 
     /// The chain up to and including `index`; nil beyond the end.
@@ -353,7 +390,7 @@ package final class LogStore {
         if index == lastIndex { return lastChain }
         guard index < lastIndex, index >= base.tail.position.index else { return nil }
         let path = file.path
-        return try file.read { try LogSchema.tail($0, at: index, file: path).chain }
+        return try read { try LogSchema.tail($0, at: index, file: path).chain }
     }
 
     /// Leaves files that need no journal, if the disk lets it.
@@ -364,18 +401,12 @@ package final class LogStore {
 
     // MARK: - Inside a transaction
 
-    /// What a row takes beside its payload, about.
-    private static let rowBytes = 64
     /// Each transaction writes the last page again, however little it adds to it.
     private static let pageBytes = 4_096
 
     private static func append(_ insertion: Cursor, _ entry: Entry, to tail: inout LogTail) throws {
-        guard entry.index == tail.position.index.next, entry.term >= tail.position.term else {
-            throw StorageError.outOfOrder(expected: tail.position.index.next, found: entry.index)
-        }
-        let chain = LogChain.link(entry, after: tail.chain)
-        try insertion.execute(LogSchema.values(entry, chain: chain))
-        tail = LogTail(position: entry.position, chain: chain)
+        try tail.advance(past: entry)
+        try insertion.execute(LogSchema.values(entry, chain: tail.chain))
     }
 
     private static func entries(

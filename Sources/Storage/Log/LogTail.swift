@@ -11,3 +11,12 @@ struct StoredBase: Sendable, Equatable {
     var tail = LogTail()
     var configuration = Configuration.empty
 }
+
+extension LogTail {
+    mutating func advance(past entry: Entry) throws(StorageError) {
+        guard entry.index == position.index.next, entry.term >= position.term else {
+            throw .outOfOrder(expected: position.index.next, found: entry.index)
+        }
+        self = LogTail(position: entry.position, chain: LogChain.link(entry, after: chain))
+    }
+}
