@@ -40,9 +40,12 @@ final class LoopInbox: Sendable {
         }
     }
 
-    /// Wakes nobody: it goes with the next that does.
-    func addQuietly(_ work: sending Work) {
-        state.withLock { if $0.isOpen { $0.waiting.append(work) } }
+    /// Wakes nobody: it goes with the next that does. False when the loop has ended.
+    @discardableResult func addQuietly(_ work: sending Work) -> Bool {
+        state.withLock { state in
+            if state.isOpen { state.waiting.append(work) }
+            return state.isOpen
+        }
     }
 
     /// True when something waits of which the loop has not been told; the caller tells it.
