@@ -129,9 +129,21 @@ extension Node {
         if let new = proposal.change(SetTime.self) { stamps.proposed(new, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
         let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
-        guard offer.isFirst else { return }
-        let propose: @Sendable () -> Void = { [weak self] in self?.assumeIsolated { $0.proposeBatch() } }
-        if isWriteUnderWay { gatheringTimer?.schedule(after: Self.gatheringMax, propose) } else { loop.execute(propose) }
+        if isWriteUnderWay {
+            if offer.isFirst { gatheringTimer?.schedule(after: Self.gatheringMax, proposingBatch) }
+        } else if offer.isFirst || gatheringTimer?.isScheduled == true, !holdThinBatch() {
+            gatheringTimer?.cancel()
+            loop.execute(proposingBatch)
+        }
+    }
+
+    private var proposingBatch: @Sendable () -> Void { { [weak self] in self?.assumeIsolated { $0.proposeBatch() } } }
+
+    /// True when the batch waits for more, though the disks are free; it then leaves by the timer at the latest.
+    func holdThinBatch() -> Bool {
+        guard offers.batch.count < offers.filling.countWanted, pacing.isStream(at: .now()) else { return false }
+        if offers.filling.beginWaiting() { gatheringTimer?.schedule(after: BatchFilling.waitMax, proposingBatch) }
+        return true
     }
 
     /// What comes while the leader's disk is at work waits for it, as it would there, and leaves as one batch: syncs, messages

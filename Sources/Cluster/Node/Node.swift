@@ -238,7 +238,9 @@ actor Node {
 
     private func perform(_ output: RaftOutput) {
         handOut(output)
-        guard gatheringTimer?.isScheduled == true, !isWriteUnderWay, let batch = takeBatch() else { return takeIn(output) }
+        guard gatheringTimer?.isScheduled == true, !isWriteUnderWay, !holdThinBatch(), let batch = takeBatch() else {
+            return takeIn(output)
+        }
         // Before what has just been committed is applied, so that the disks work meanwhile.
         let next = core.step(batch)
         handOut(next)

@@ -22,9 +22,11 @@ struct OfferTable {
     private(set) var batch: [Raft.Proposal] = []
     /// Taken by this leader, and neither rejected nor applied yet.
     private(set) var underWay: Set<RequestID> = []
+    var filling = BatchFilling()
 
     mutating func add(_ payload: [UInt8], requestID: RequestID, origin: Origin) -> (id: UInt64, isFirst: Bool) {
         underWay.insert(requestID)
+        filling.note(underWay: underWay.count)
         let id = reserve(requestID: requestID, origin: origin)
         batch.append(Raft.Proposal(id: id, payload: payload))
         return (id, batch.count == 1)
@@ -38,6 +40,7 @@ struct OfferTable {
 
     mutating func takeBatch() -> [Raft.Proposal] {
         defer { batch.removeAll(keepingCapacity: true) }
+        filling.batchLeft()
         return batch
     }
 
