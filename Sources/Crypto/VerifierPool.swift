@@ -94,6 +94,13 @@ internal import Synchronization
 
     /// Digest and DER signature live on the stack.
     func verify(_ signature: Span<UInt8>, _ message: Span<UInt8>) -> Outcome {
+        if let pkcs1, hash == .sha256 {
+            // RS256 is so quick that what `EVP` allocates for a digest counts.
+            var stream = SHA256Stream()
+            stream.update(message)
+            let digest = stream.finalizeAndRestart()
+            return pkcs1.isValid(signature, digest: digest.span).map { $0 ? .valid : .invalid } ?? .failed
+        }
         let (context, hashing, hash, isECDSA) = unsafe (context, hashing, hash, algorithm.isECDSA)
         let status: Int32? = unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 64) { digest in
             let done = unsafe message.withUnsafeBytes { message in

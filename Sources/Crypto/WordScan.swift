@@ -1,4 +1,6 @@
-/// Looking at eight bytes at a time, for the passes over every byte of a head, of a token and of its claims. Here, since HTTP and
+internal import Glibc
+
+/// Looking at many bytes at a time, for the passes over every byte of a head, of a token and of its claims. Here, since HTTP and
 /// JOSE both have this layer below them.
 extension Span<UInt8> {
     private static var highBits: UInt64 { 0x8080_8080_8080_8080 }
@@ -19,18 +21,23 @@ extension Span<UInt8> {
     private static func controlBytes(_ word: UInt64) -> UInt64 { (word &- (ones &* 0x20)) & ~word & highBits }
 
     package func firstIndex(of byte: UInt8, from start: Int) -> Int? {
-        let pattern = Self.ones &* UInt64(byte)
-        var at = start
-        while at + 8 <= count {
-            let found = Self.zeroBytes(word(at: at) ^ pattern)
-            if found != 0 { return at + found.trailingZeroBitCount / 8 }
-            at += 8
+        unsafe extracting(droppingFirst: start).withUnsafeBytes { rest in
+            guard let first = rest.baseAddress, let found = unsafe memchr(first, CInt(byte), rest.count) else {
+                return nil
+            }
+            return unsafe start + first.distance(to: found)
         }
-        while at < count {
-            if self[at] == byte { return at }
-            at += 1
+    }
+
+    /// Not for secrets: it ends at the first difference.
+    package func hasSameBytes(as other: Span<UInt8>) -> Bool {
+        guard count == other.count else { return false }
+        return unsafe withUnsafeBytes { own in
+            unsafe other.withUnsafeBytes { other in
+                guard let first = own.baseAddress, let second = other.baseAddress else { return own.count == 0 }
+                return unsafe memcmp(first, second, own.count) == 0
+            }
         }
-        return nil
     }
 
     /// The place of the first byte from `start` on that does not stand for itself in a JSON string: a quote, a backslash, a
@@ -50,22 +57,5 @@ extension Span<UInt8> {
             at += 1
         }
         return count
-    }
-
-    /// The place of the first control character of ASCII, DEL included, in `range`.
-    package func firstControlCharacter(in range: Range<Int>) -> Int? {
-        let deletes = Self.ones &* 0x7F
-        var at = range.lowerBound
-        while at + 8 <= range.upperBound {
-            let word = word(at: at)
-            let found = Self.controlBytes(word) | Self.zeroBytes(word ^ deletes)
-            if found != 0 { return at + found.trailingZeroBitCount / 8 }
-            at += 8
-        }
-        while at < range.upperBound {
-            if self[at] < 0x20 || self[at] == 0x7F { return at }
-            at += 1
-        }
-        return nil
     }
 }

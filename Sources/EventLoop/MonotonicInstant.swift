@@ -36,9 +36,11 @@ package struct MonotonicInstant: Comparable, Hashable, Sendable {
 
     /// How long after `earlier` this instant is; negative when it is before.
     package static func - (later: MonotonicInstant, earlier: MonotonicInstant) -> Duration {
-        later >= earlier
-            ? .nanoseconds(Int64(clamping: later.nanoseconds - earlier.nanoseconds))
-            : .nanoseconds(-Int64(clamping: earlier.nanoseconds - later.nanoseconds))
+        let nanoseconds =
+            later >= earlier
+            ? Int64(clamping: later.nanoseconds - earlier.nanoseconds)
+            : -Int64(clamping: earlier.nanoseconds - later.nanoseconds)
+        return Duration(attoseconds: Int128(nanoseconds) * 1_000_000_000)
     }
 }
 
@@ -73,6 +75,8 @@ private func clockNanoseconds(_ clock: clockid_t) -> UInt64 {
 extension Duration {
     /// Whole nanoseconds, at most ±292 years; never `Int64.min`, so it can be negated.
     package var nanosecondsClamped: Int64 {
+        // Up to two hours without dividing 128 bits, which a request would do three times: 10⁹ is 2⁹ × 5⁹.
+        if let short = UInt64(exactly: self.attoseconds >> 9) { return Int64(short / 1_953_125) }
         let (seconds, attoseconds) = components
         let (scaled, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
         if overflow { return seconds < 0 ? -.max : .max }

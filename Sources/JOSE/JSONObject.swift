@@ -3,8 +3,17 @@ package struct JSONObject: Equatable, Sendable {
     package struct Member: Equatable, Sendable {
         package let name: String
         package var value: JSON
+        fileprivate let mark: UInt32
 
-        package init(name: String, value: JSON) { (self.name, self.value) = (name, value) }
+        package init(name: String, value: JSON) { (self.name, self.value, mark) = (name, value, Self.mark(of: name)) }
+
+        /// Equal for equal names, and seldom for others of one object: a token's claims are searched for 15 names.
+        fileprivate static func mark(of name: String) -> UInt32 {
+            unsafe name.utf8.withContiguousStorageIfAvailable { bytes in
+                let ends = unsafe UInt32(bytes.first ?? 0) << 8 | UInt32(bytes.last ?? 0)
+                return UInt32(truncatingIfNeeded: bytes.count) << 16 | ends
+            } ?? mark(of: String(decoding: Array(name.utf8), as: UTF8.self))
+        }
     }
 
     package private(set) var members: [Member]
@@ -44,9 +53,14 @@ package struct JSONObject: Equatable, Sendable {
         }
     }
 
+    func position(of name: String) -> Int? { members.position(of: name) }
+}
+
+extension [JSONObject.Member] {
     func position(of name: String) -> Int? {
+        let mark = JSONObject.Member.mark(of: name)
         // By place, since a closure would be given copies of all members, which count references.
-        for place in members.indices where members[place].name.hasSameBytes(as: name) { return place }
+        for place in indices where self[place].mark == mark && self[place].name.hasSameBytes(as: name) { return place }
         return nil
     }
 }

@@ -172,11 +172,10 @@ private struct UniqueMembers {
 
     func isNew(_ name: String) -> Bool {
         guard names.isEmpty else { return !names.contains(Name(text: name)) }
-        for place in list.indices where list[place].name.hasSameBytes(as: name) { return false }
-        return true
+        return list.position(of: name) == nil
     }
 
-    mutating func append(_ name: String, _ value: JSON) {
+    mutating func append(_ name: String, _ value: consuming JSON) {
         if list.isEmpty { list.reserveCapacity(Self.usualCount) }
         list.append(JSONObject.Member(name: name, value: value))
         if !names.isEmpty {

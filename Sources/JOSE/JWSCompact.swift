@@ -16,12 +16,12 @@ package struct JWSCompact: Equatable, Sendable {
     /// - Parameter known: of an earlier token; taken for this one's if that has the very same bytes.
     package init(parsing token: Span<UInt8>, known: KnownHeader? = nil) throws(JWSError) {
         let segments = try JWSSegments(token)
-        let same = known?.header(of: token.extracting(segments.header))
+        let same = known?.begins(token) == true ? known : nil
         let headerBytes = same == nil ? try segments.decoded(.header, of: token) : []
         payload = try segments.decoded(.payload, of: token)
         signature = try segments.decoded(.signature, of: token)
         signedByteCount = segments.payload.upperBound
-        if let same { header = same } else { header = try JOSEHeader(parsing: headerBytes) }
+        if let same { header = same.header } else { header = try JOSEHeader(parsing: headerBytes) }
     }
 }
 

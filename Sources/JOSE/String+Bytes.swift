@@ -1,3 +1,5 @@
+internal import Crypto
+
 extension String {
     /// So many bytes a string holds in itself. Two such are compared in a few instructions, and slowly by their spans.
     private static var inlineBytesMax: Int { 15 }
@@ -16,7 +18,6 @@ extension String {
     private func hasEachByte(of other: String) -> Bool {
         let mine = utf8.span
         let theirs = other.utf8.span
-        for index in mine.indices where mine[index] != theirs[index] { return false }
-        return true
+        return mine.hasSameBytes(as: theirs)
     }
 }

@@ -47,49 +47,44 @@ enum Base64Coding {
     /// Without a branch on the digits: those of a token are as good as random, and the processor would guess wrong.
     ///
     /// - Parameter digitValues: as `digitValues(last:)` makes them.
-    static func decode(_ digits: Span<UInt8>, digitValues: Span<UInt8>) -> [UInt8]? {
-        let rest = digits.count % 4
-        guard rest != 1 else { return nil }
-        let wholeCount = digits.count - rest
-        /// All values so far in one: at least 64 as soon as one was no digit.
-        var seen: UInt8 = 0
-        func word(_ count: Int, at index: Int) -> UInt32 {
-            var word: UInt32 = 0
-            for place in index..<index + count {
-                let value = digitValues[Int(digits[place])]
-                seen |= value
-                word = word << 6 | UInt32(value)
-            }
-            return word
-        }
-        var spareBits: UInt32 = 0
+    static func decode(_ digits: Span<UInt8>, digitValues: Span<Int8>) -> [UInt8]? {
+        guard digits.count % 4 != 1 else { return nil }
+        let values = digitValues.extracting(0..<256)
+        let (groupsCount, byteCount) = (digits.count / 8, digits.count * 3 / 4)
+        // Eight digits are six bytes, written as a word whose end the next one covers.
+        let room = groupsCount * 6 + 8
         var bytes: [UInt8] = []
-        bytes.append(addingCapacity: digits.count * 3 / 4) { (output: inout OutputSpan<UInt8>) in
-            for index in stride(from: 0, to: wholeCount, by: 4) {
-                let word = word(4, at: index)
-                output.append(UInt8(truncatingIfNeeded: word >> 16))
-                output.append(UInt8(truncatingIfNeeded: word >> 8))
-                output.append(UInt8(truncatingIfNeeded: word))
-            }
-            let word = word(rest, at: wholeCount)
-            switch rest {
-            case 2:
-                output.append(UInt8(truncatingIfNeeded: word >> 4))
-                spareBits = word & 0b1111
-            case 3:
-                output.append(UInt8(truncatingIfNeeded: word >> 10))
-                output.append(UInt8(truncatingIfNeeded: word >> 2))
-                spareBits = word & 0b11
-            default: break
-            }
+        bytes.append(addingCapacity: room) { $0.append(repeating: 0, count: room) }
+        var span = bytes.mutableSpan
+        // Safe: whatever is stored is bytes, and each store is bounds-checked.
+        var output = unsafe span.mutableBytes
+        /// All groups so far in one: negative as soon as a byte was no digit.
+        var seen: Int64 = 0
+        for group in 0..<groupsCount {
+            seen |= decode(digits.extracting(group * 8..<group * 8 + 8), values, into: &output, at: group * 6)
         }
-        return seen < 64 && spareBits == 0 ? bytes : nil
+        seen |= decode(digits.extracting(droppingFirst: groupsCount * 8), values, into: &output, at: groupsCount * 6)
+        // The unused bits have come to lie behind the end.
+        guard seen >= 0, bytes[byteCount] == 0 else { return nil }
+        bytes.removeLast(room - byteCount)
+        return bytes
     }
 
-    /// The value of each byte as a digit, and 255 for a byte that is none.
-    static func digitValues(last: LastDigits) -> [UInt8] {
-        var values = [UInt8](repeating: .max, count: 256)
-        for value in UInt8(0)..<64 { values[Int(digit(for: value, last))] = value }
+    /// - Returns: the bits of up to eight digits; negative if one of them is none.
+    @inline(__always)
+    private static func decode(
+        _ group: Span<UInt8>, _ values: Span<Int8>, into output: inout MutableRawSpan, at offset: Int
+    ) -> Int64 {
+        var bits: Int64 = 0
+        for place in group.indices { bits |= Int64(values[Int(group[place])]) &<< (42 &- 6 &* place) }
+        output.storeBytes(of: (bits << 16).bigEndian, toByteOffset: offset, as: Int64.self)
+        return bits
+    }
+
+    /// The value of each byte as a digit, and -1 for a byte that is none.
+    static func digitValues(last: LastDigits) -> [Int8] {
+        var values = [Int8](repeating: -1, count: 256)
+        for value in UInt8(0)..<64 { values[Int(digit(for: value, last))] = Int8(value) }
         return values
     }
 

@@ -61,8 +61,7 @@ package final class SignatureCache {
     }
 
     private func evictOldest() {
-        guard let entry = slots[oldest] else { preconditionFailure("the ring has a hole") }
-        slots[oldest] = nil
+        guard let entry = slots[oldest].take() else { preconditionFailure("the ring has a hole") }
         slotByHash[entry.hash] = nil
         oldest = (oldest + 1) % entriesMax
         count -= 1

@@ -22,7 +22,7 @@ package struct TokenLineage: Sendable {
     init(ofSignIn claims: JWTClaims) { issuedAt = claims.object["auth_time"]?.integerValue }
 
     /// What a token says that it came from must be readable, or it would outlive that.
-    init(_ claims: JWTClaims, faults: inout [TokenFault]) {
+    init(_ claims: borrowing JWTClaims, faults: inout [TokenFault]) {
         tokenIDs = Self.line("parent_jti", claims, &faults)
         keyIDs = Self.line("parent_kid", claims, &faults)
         clients = Self.line("parent_client", claims, &faults)

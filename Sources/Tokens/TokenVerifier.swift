@@ -44,10 +44,11 @@ package enum TokenVerifier {
     private static func signatureChecked(
         _ token: Span<UInt8>, in view: TokenView, at now: Int64, cache: SignatureCache?
     ) throws(RejectionReason) -> VerifiedToken {
+        let known = cache?.lastHeader
+        let jws: JWSCompact
+        do { jws = try JWSCompact(parsing: token, known: known) } catch { throw .malformed }
         // An empty payload is legal in a JWS, but never claims.
-        guard let jws = try? JWSCompact(parsing: token, known: cache?.lastHeader), !jws.payload.isEmpty else {
-            throw .malformed
-        }
+        guard !jws.payload.isEmpty else { throw .malformed }
         try TokenRules.checkType(jws.header)
         guard let algorithm = jws.header.algorithm else { throw .unsupportedAlgorithm }
         let asked = try AskedSigner(jws, algorithm, in: view)
@@ -55,8 +56,16 @@ package enum TokenVerifier {
         guard key.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) else {
             throw .badSignature
         }
-        if let cache, cache.lastHeader?.header != jws.header { cache.lastHeader = KnownHeader(of: jws, token) }
-        guard let claims = try? asked.claims ?? view.claims(jws.payload) else { throw .malformed }
+        if let cache, known?.begins(token) != true { cache.lastHeader = KnownHeader(of: jws, token) }
+        if let claims = asked.claims { return try verified(claims, of: jws, token, by: signer) }
+        let claims: JWTClaims
+        do { claims = try view.claims(jws.payload) } catch { throw .malformed }
+        return try verified(claims, of: jws, token, by: signer)
+    }
+
+    private static func verified(
+        _ claims: JWTClaims, of jws: JWSCompact, _ token: Span<UInt8>, by signer: TokenSigner
+    ) throws(RejectionReason) -> VerifiedToken {
         var faults: [TokenFault] = []
         let verified = VerifiedToken(claims, by: signer, id: signer.tokenID(claims, jws, token), faults: &faults)
         if let fault = faults.first { throw fault.reason }

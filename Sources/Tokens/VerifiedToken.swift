@@ -70,7 +70,7 @@ package final class VerifiedToken: Sendable {
 
     /// - Parameter faults: what is wrong with the claims is added here. With one of them it is no verified token, and only an
     ///   explanation goes on with it, to tell what else is wrong.
-    init(_ claims: JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
+    init(_ claims: borrowing JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
         var lineage = TokenLineage()
         var client: String?
         var authorityClient: AuthorityClient?
@@ -128,7 +128,7 @@ package final class VerifiedToken: Sendable {
             (self.keyID, keyVersion) = (keyID ?? key.text, record.version)
             issuer = claims.issuer
             subject = ForeignOrigin.subject(claims, of: record)
-            let origin = ForeignOrigin(claims, of: record, signedBy: key)
+            let origin = ForeignOrigin(copy claims, of: record, signedBy: key)
             let missing = [("sub", claims.subject?.isEmpty ?? true), ("exp", claims.expiresAt == nil)].filter(\.1).map(
                 \.0)
             if !missing.isEmpty { faults.append(.missing(missing)) }
@@ -136,7 +136,7 @@ package final class VerifiedToken: Sendable {
             if !Self.canBeRevoked(subject: subject) { faults.append(.subjectNotRevocable) }
             if ForeignOrigin.outlivesItsSession(claims) { faults.append(.outlivesSession) }
             scopes = ScopeSet(origin.grant?.scopes ?? [])
-            lineage = TokenLineage(ofSignIn: claims)
+            lineage = TokenLineage(ofSignIn: copy claims)
             foreign = origin
             strangeKeyID = keyID
             certificates = []
@@ -147,8 +147,9 @@ package final class VerifiedToken: Sendable {
         notBeforeAt = claims.notBeforeAt
         issuedAt = claims.issuedAt
         self.claims = claims.object
+        let confirmation = claims.confirmation
         binding =
-            switch claims.confirmation {
+            switch confirmation {
             case nil: .none
             case .certificate(let thumbprint): .certificate(Hex.encode(thumbprint))
             case .unsupported: .unsatisfiable
@@ -161,8 +162,10 @@ package final class VerifiedToken: Sendable {
         subjectRevocationName = RevocationTarget.name(ofSubject: subject)
         let issuerName = foreign?.issuer ?? lineage.issuer
         issuerRevocationName = issuerName.map(RevocationTarget.name(ofIssuer:))
-        sessionRevocationName = issuerName.flatMap { issuer in
-            claims.object["sid"]?.stringValue.map { RevocationTarget.name(ofSession: $0, issuer: issuer) }
+        if let issuerName, let session = claims.object["sid"]?.stringValue {
+            sessionRevocationName = RevocationTarget.name(ofSession: session, issuer: issuerName)
+        } else {
+            sessionRevocationName = nil
         }
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
         self.strangeKeyID = strangeKeyID
@@ -184,7 +187,9 @@ package final class VerifiedToken: Sendable {
 
     /// Whether a `jti` is one that the log takes; what another issuer wrote may not be, and could not be revoked.
     private static func canBeRevoked(_ tokenID: String) -> Bool {
-        tokenID.utf8.count <= StateLimits.tokenIDBytesMax && tokenID.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+        let bytes = tokenID.utf8.span
+        for place in bytes.indices where bytes[place] <= 0x20 || bytes[place] >= 0x7F { return false }
+        return bytes.count <= StateLimits.tokenIDBytesMax
     }
 
     /// As the log takes it. The cluster's own tokens have no other, and those of nodes have one of the cluster's making.

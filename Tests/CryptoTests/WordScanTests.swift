@@ -10,6 +10,17 @@ struct WordScanTests {
     ]
     private static let plain = bytes.filter { $0 >= 0x20 && $0 != 0x7F && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") && $0 != UInt8(ascii: ".") }
 
+    @Test("bytes are the same only when all are, and as many")
+    func sameBytes() {
+        let texts: [[UInt8]] = [[], [0], [0, 1], [0, 2], Self.bytes, Self.bytes.dropLast() + [0]]
+        for one in texts {
+            for other in texts {
+                let isSame = one.span.hasSameBytes(as: other.span)
+                #expect(isSame == (one == other), "\(one), \(other)")
+            }
+        }
+    }
+
     @Test("finds what a look at each byte finds, from wherever it starts", arguments: 1...40)
     func agrees(seed: Int) throws {
         var generator = SeededRandom(seed)
@@ -22,8 +33,6 @@ struct WordScanTests {
                 let rest = text[start...]
                 let end = rest.firstIndex { $0 < 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") } ?? text.count
                 #expect(text.span.endOfPlainText(from: start) == end, "\(text) from \(start)")
-                let control = rest.firstIndex { $0 < 0x20 || $0 == 0x7F }
-                #expect(text.span.firstControlCharacter(in: start..<text.count) == control, "\(text) from \(start)")
                 #expect(text.span.firstIndex(of: UInt8(ascii: "."), from: start) == rest.firstIndex(of: UInt8(ascii: ".")), "\(text) from \(start)")
             }
         }

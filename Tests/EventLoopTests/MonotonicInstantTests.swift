@@ -34,6 +34,13 @@ struct MonotonicInstantTests {
         #expect(MonotonicInstant(nanoseconds: .max) - early == .nanoseconds(Int64.max))
     }
 
+    @Test("a duration of any length keeps its whole nanoseconds", arguments: 0..<63)
+    func wholeNanoseconds(power: Int) {
+        let count = Int64(1) << power
+        #expect(Duration.nanoseconds(count).nanosecondsClamped == count)
+        #expect((Duration.nanoseconds(count) - Duration(attoseconds: 1)).nanosecondsClamped == count - 1)
+    }
+
     @Test("a duration beyond 292 years is cut, and can be negated", arguments: [
         (Duration.seconds(Int64.max), Int64.max), (.seconds(Int64.min), -Int64.max),
         (.nanoseconds(Int64.min), -Int64.max), (.nanoseconds(-3), -3), (.milliseconds(2), 2_000_000),

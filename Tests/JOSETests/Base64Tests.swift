@@ -36,6 +36,19 @@ struct Base64Tests {
         #expect(Base64.decode(text) == nil)
     }
 
+    @Test("with any byte at any place, a text is refused or is the one spelling of its bytes", arguments: 1...24)
+    func anyByte(count: Int) {
+        var others: [[UInt8]] = []
+        for place in 0..<count {
+            for byte in UInt8.min...UInt8.max {
+                var text = [UInt8](repeating: UInt8(ascii: "w"), count: count)
+                text[place] = byte
+                if let bytes = Base64URL.decode(text.span), Array(Base64URL.encode(bytes).utf8) != text { others.append(text) }
+            }
+        }
+        #expect(others.isEmpty)
+    }
+
     @Test("two different texts never decode to the same bytes")
     func injective() {
         let alphabet = (0...127).map { UInt8($0) }

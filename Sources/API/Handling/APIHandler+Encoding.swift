@@ -90,13 +90,13 @@ extension APIHandler {
         bytes += viewFields(at: view.index)
         // A member that never proved its state current has no age to tell.
         if let age = freshness.ageMilliseconds {
-            bytes += "Credence-Age: ".utf8
+            bytes.append(literal: "Credence-Age: ")
             bytes.append(decimal: UInt64(clamping: age))
-            bytes += "\r\n".utf8
+            bytes.append(literal: "\r\n")
         }
-        bytes += "X-Request-Id: ".utf8
+        bytes.append(literal: "X-Request-Id: ")
         label.append(to: &bytes)
-        bytes += "\r\n".utf8
+        bytes.append(literal: "\r\n")
         return bytes
     }
 

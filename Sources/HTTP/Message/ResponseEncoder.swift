@@ -18,26 +18,26 @@ enum ResponseEncoder {
         for field in response.fields where !isFraming(field.name) { out.append(field: field) }
         out.append(contentsOf: response.preencodedFields)
         if hasContent, let byteCount = byteCount(response) {
-            out.append(contentsOf: "Content-Length: ".utf8)
+            out.append(literal: "Content-Length: ")
             out.append(decimal: UInt64(byteCount))
-            out.append(contentsOf: "\r\n".utf8)
+            out.append(literal: "\r\n")
         }
         if let webSocket = response.webSocket {
             out.append(contentsOf: "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: \(webSocket.accept)\r\n".utf8)
         }
-        if closes { out.append(contentsOf: "Connection: close\r\n".utf8) }
-        out.append(contentsOf: "\r\n".utf8)
+        if closes { out.append(literal: "Connection: close\r\n") }
+        out.append(literal: "\r\n")
         if hasContent, !isHead, response.content == nil { out.append(contentsOf: response.body) }
     }
 
     private static func append(statusLineOf status: HTTPResponse.Status, to out: inout [UInt8]) {
         // Most answers, at the cost of one copy.
-        if status.code == 200 { return out.append(contentsOf: "HTTP/1.1 200 OK\r\n".utf8) }
-        out.append(contentsOf: "HTTP/1.1 ".utf8)
+        if status.code == 200 { return out.append(literal: "HTTP/1.1 200 OK\r\n") }
+        out.append(literal: "HTTP/1.1 ")
         out.append(decimal: UInt64(status.code))
         out.append(ASCII.space)
         out.append(contentsOf: status.reasonPhrase.utf8)
-        out.append(contentsOf: "\r\n".utf8)
+        out.append(literal: "\r\n")
     }
 
     /// Nil for content that ends with the connection (RFC 9112 §6.3, rule 8).
@@ -60,10 +60,10 @@ enum ResponseEncoder {
 extension [UInt8] {
     mutating func append(field: HTTPField) {
         append(contentsOf: field.name.rawName.utf8)
-        append(contentsOf: ": ".utf8)
+        append(literal: ": ")
         // `HTTPField` has already replaced CR, LF and NUL, so a value cannot begin another line.
         append(contentsOf: field.value.utf8)
-        append(contentsOf: "\r\n".utf8)
+        append(literal: "\r\n")
     }
 
     package mutating func append(decimal value: UInt64) {

@@ -110,7 +110,7 @@ package struct RequestParser: Sendable {
                     if head.framing.announces(moreThan: limits.bodyBytesMax), let more = bodyBytesMax(head) { bodyLimits.bodyBytesMax = more }
                     try head.framing.requireFits(bodyLimits)
                 }
-                phase = .body(BodyDecoder(head.framing))
+                phase = head.framing.announcesBytes ? .body(BodyDecoder(head.framing)) : .complete
                 return .head
             }
         }

@@ -1,3 +1,5 @@
+internal import Crypto
+
 /// Comparing and moving runs of bytes, bounds-checked.
 extension [UInt8] {
     /// Appends a span with one copy.
@@ -6,11 +8,18 @@ extension [UInt8] {
         unsafe span.withUnsafeBufferPointer { unsafe append(contentsOf: $0) }
     }
 
+    /// Without making a `String` of it.
+    package mutating func append(literal: StaticString) {
+        literal.withUTF8Buffer { unsafe append(contentsOf: $0) }
+    }
+
     /// Whether the bytes in `range` are `text`, whatever the case of ASCII letters.
     func equalsIgnoringCase(_ range: Range<Int>, _ text: String) -> Bool {
         guard range.count == text.utf8.count else { return false }
         let (bytes, wanted) = (self.span.extracting(range), text.utf8.span)
-        for at in wanted.indices where bytes[at].asciiLowercased != wanted[at].asciiLowercased { return false }
+        for at in wanted.indices where bytes[at] != wanted[at] {
+            if bytes[at].asciiLowercased != wanted[at].asciiLowercased { return false }
+        }
         return true
     }
 
@@ -18,8 +27,7 @@ extension [UInt8] {
     func equals(_ range: Range<Int>, _ text: String) -> Bool {
         guard range.count == text.utf8.count else { return false }
         let (bytes, wanted) = (self.span.extracting(range), text.utf8.span)
-        for at in wanted.indices where bytes[at] != wanted[at] { return false }
-        return true
+        return bytes.hasSameBytes(as: wanted)
     }
 
     /// `range` without the blanks at its two ends (OWS of RFC 9110 §5.6.3).

@@ -22,7 +22,7 @@ package final class AuthorityClient: Sendable {
     /// Nil where there is no such claim.
     ///
     /// - Parameter client: that got the token.
-    init?(_ claims: JWTClaims, client: String?) throws(RejectionReason) {
+    init?(_ claims: borrowing JWTClaims, client: String?) throws(RejectionReason) {
         guard let value = claims.object[Self.claim] else { return nil }
         let texts = value.arrayValue?.compactMap(\.stringValue) ?? []
         let certificates = texts.compactMap { text in Base64URL.decode(text).flatMap { try? Certificate(der: $0) } }
