@@ -14,6 +14,27 @@ struct StreamListenerTests {
         }
     }
 
+    @Test("lets a crowd in a few at a time, and all of it")
+    func crowd() async throws {
+        try await onLoop { loop in
+            let isArrival = Events<Bool>()
+            let otherWork = LoopTimer(on: loop)
+            let listener = try StreamListener.listen(on: .loopback(port: 0), loop: loop) {
+                $0.close()
+                isArrival.send(true)
+                otherWork.schedule(after: .zero) { isArrival.send(false) }
+            }
+            for _ in 0..<100 {
+                ByteStream.connect(to: listener.localAddress, on: loop, timeout: .seconds(30)) { try? $0.get().close() }
+            }
+            var turns = [0]
+            while turns.reduce(0, +) < 100 {
+                if await isArrival.next() { turns[turns.count - 1] += 1 } else { turns.append(0) }
+            }
+            #expect(turns.max() == 8)
+        }
+    }
+
     @Test("on a port in use names the address", arguments: [false, true])
     func portInUse(firstShares: Bool) async throws {
         try await onLoop { loop in

@@ -54,6 +54,114 @@ struct PeerDialTests {
         #expect(dialled == [true, false, true, true])
     }
 
+    @Test("of many replicas a few are dialled at a time, and a voter does not wait for them")
+    func crowd() async throws {
+        let loop = try EventLoop(name: "dial-test")
+        defer { loop.shutdown() }
+        let counts: [Int] = try await serving(on: loop) { [self] address, finish in
+            let connections = connections(toMembers: 1...40, at: address, on: loop)
+            let (voters, now) = ([MemberID(high: 0, low: 1)], MonotonicInstant.now())
+            var counts: [Int] = []
+            for sweep in 0..<2 {
+                connections.dialUnconnected(except: voters, now: now + Connections.sweepPeriod * sweep)
+                counts.append(connections.links.values.count(where: \.isDialing))
+            }
+            connections.dial(voters, now: now)
+            counts.append(connections.links.values.count(where: \.isDialing))
+            connections.closeLinks()
+            finish(counts)
+        }
+        #expect(counts == [0, 0, 1].map { Connections.dialsAtOnceMax + $0 })
+    }
+
+    @Test("a replica is not dialled while its own connection serves both ways", arguments: [true, false])
+    func connectedAlready(bothWays: Bool) async throws {
+        let loop = try EventLoop(name: "dial-test")
+        defer { loop.shutdown() }
+        let dialled: [Bool] = try await serving(on: loop) { [self] address, finish in
+            let dialer = PeerDialer(loop: loop, identity: own) { _, _ in }
+            dialer.dial(address, attempt: 0, publicKey: other.publicKey) { [self] result in
+                guard let transport = try? result.get().transport else { return finish([]) }
+                let connections = connections(toMembers: 2...2, at: address, on: loop)
+                let inbound = connection(transport, bothWays ? .bothWays : .oneWay, isDialled: false)
+                connections.accepted(inbound, from: other.id)
+                inbound.start()
+                var hello: [UInt8] = []
+                PeerFrame.hello(
+                    PeerHello(
+                        clusterID: own.clusterID, member: other.id, featureLevel: 2,
+                        lineage: Lineage(counter: 1, nonce: 1), known: nil)
+                ).encode(into: &hello)
+                transport.onBytes?(hello.span)
+                let dialled = [0, 1].map { sweep in
+                    connections.dialUnconnected(except: [], now: .now() + Connections.sweepPeriod * sweep)
+                    connections.closeInbound { _, _ in true }
+                    return connections.links.values.contains(where: \.isDialing)
+                }
+                connections.closeLinks()
+                finish(dialled)
+            }
+        }
+        #expect(dialled == [!bothWays, true])
+    }
+
+    @Test(
+        "a new connection that is silent ends at the second look, and later among hundreds",
+        arguments: [(3, [true, false, false, false]), (300, [true, true, true, false])])
+    func silence(members: Int, lasts: [Bool]) async throws {
+        let loop = try EventLoop(name: "dial-test")
+        defer { loop.shutdown() }
+        let found: [Bool] = try await serving(on: loop) { [self] address, finish in
+            let (connections, later) = (Connections(), LoopTimer(on: loop))
+            func look() {
+                guard let link = connections.links[other.id] else { return finish([]) }
+                link.patience = Patience(amongMembers: members)
+                let found = [4, 5, 19, 20].map { seconds in
+                    link.resetIfSilent(lastHeard: nil, now: .now() + .seconds(seconds))
+                    return link.isReady
+                }
+                connections.closeLinks()
+                finish(found)
+            }
+            _ = connections.link(to: [peer(2, at: address)]) { peer in
+                link(to: peer, on: loop) { later.schedule(after: .zero, look) }
+            }
+            connections.dial([other.id], now: .now())
+        }
+        #expect(found == lasts)
+    }
+
+    /// All have the other member's key.
+    private func peer(_ number: UInt64, at address: String) -> MemberFile.Peer {
+        MemberFile.Peer(
+            id: MemberID(high: 0, low: number), name: "n\(number)", addresses: [address], publicKey: other.publicKey)
+    }
+
+    private func connections(toMembers numbers: ClosedRange<UInt64>, at address: String, on loop: EventLoop)
+        -> Connections
+    {
+        let connections = Connections()
+        _ = connections.link(to: numbers.map { peer($0, at: address) }) { link(to: $0, on: loop) {} }
+        return connections
+    }
+
+    private func link(to peer: MemberFile.Peer, on loop: EventLoop, onConnect: @escaping () -> Void) -> PeerLink {
+        PeerLink(
+            to: peer, hints: [], dial: PeerDialer(loop: loop, identity: own) { _, _ in },
+            connect: { transport, peerProtocol, _ in
+                onConnect()
+                return connection(transport, peerProtocol, isDialled: true)
+            }, onProblem: { _ in })
+    }
+
+    private func connection(_ transport: any Transport, _ spoken: PeerProtocol, isDialled: Bool) -> PeerConnection {
+        PeerConnection(
+            transport, with: other.id, speaking: spoken, isDialled: isDialled, clusterID: own.clusterID,
+            owner: PeerConnection.Owner(
+                greeting: { [] }, objection: { _ in nil }, onHello: {}, onFrame: { _ in }, onGoodbye: { _ in },
+                onFenced: { _ in }, onEnd: { _ in }))
+    }
+
     private func dialOther(pinning expected: MemberIdentity) async throws -> [Event] {
         let loop = try EventLoop(name: "dial-test")
         defer { loop.shutdown() }

@@ -12,6 +12,21 @@ struct ReplicaPaceTests {
         #expect(delays == [200, 197, 176, 225, 201, 200].map { .milliseconds($0) })
     }
 
+    @Test("a replica's report and sight go with its question, whenever the last ones went")
+    func withQuestion() {
+        var times = ReportTimes()
+        func due() -> [Bool] {
+            let (period, now) = (Node.distantReportPeriod, MonotonicInstant(nanoseconds: 0))
+            return [
+                times.isDue(.far, applied: .zero, period: period, afterApplying: period, now: now),
+                times.sights.admits(now),
+            ]
+        }
+        #expect([due(), due()] == [[true, true], [false, false]])
+        times.accompanyQuestion()
+        #expect([due(), due()] == [[true, true], [false, false]])
+    }
+
     @Test("a replica that got a report with an answer is left out once, and many answers bring one report")
     func reports() {
         let members = [MemberID(high: 0, low: 1), MemberID(high: 0, low: 2)]

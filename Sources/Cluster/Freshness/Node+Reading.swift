@@ -128,6 +128,7 @@ extension Node {
             bound: box.view.freshnessRule.maxStalenessMilliseconds, age: age, isReplica: isReplica)
         if let last = waiters.reads.lastFreshnessAskedAt, now - last < period { return }
         guard core.leader != nil, quarantine == nil else { return }
+        if isReplica, period == Self.distantReportPeriod { reportTimes.accompanyQuestion() }
         step(.readIndex(id: waiters.reads.askFreshness(at: now)))
     }
 }

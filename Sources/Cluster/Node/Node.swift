@@ -181,7 +181,7 @@ actor Node {
         scrub(now: now)
         repair(now: now)
         sayCatchUp(now: now)
-        connections.dial(now: now)
+        dial(now: now)
     }
 
     /// What takes longer the more members there are, and need not be known at every tick.

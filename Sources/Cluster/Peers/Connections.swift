@@ -4,8 +4,12 @@ import Raft
 /// This member's connections with the others: a link to each one that it dials, and what others have dialled. Confined to
 /// the cluster loop.
 final class Connections {
-    /// Handshakes that one turn of the loop may begin: a voter that starts has hundreds to make.
+    /// Handshakes that one turn of the loop may begin.
     private static let dialsPerTurn = 16
+    /// A voter that starts may have hundreds to make, which hold up its election; and most replicas dial it anyway.
+    static let dialsAtOnceMax = 4
+    /// Between two looks for those without a connection; longer where there are many.
+    static let sweepPeriod: Duration = .milliseconds(100)
 
     private(set) var links: [MemberID: PeerLink] = [:]
     var hintTurns = HintTurns()
@@ -13,10 +17,11 @@ final class Connections {
     /// Those on which something was put that has not left yet.
     private var unflushed: [PeerConnection] = []
     private var isFlushDue = false
+    private var nextSweep = MonotonicInstant(nanoseconds: 0)
 
     /// Everybody with whom there is a connection, whoever opened it.
     var members: [MemberID] {
-        links.filter { $0.value.isReady }.map(\.key) + inbound.keys.filter { links[$0]?.isReady != true }
+        Array(inbound.keys) + links.compactMap { $1.isReady && inbound[$0] == nil ? $0 : nil }
     }
 
     // MARK: - Those that this member dials
@@ -39,12 +44,25 @@ final class Connections {
         return !missing.isEmpty
     }
 
-    func dial(now: MonotonicInstant) {
-        var left = Self.dialsPerTurn
-        for link in links.values where link.tick(now: now, hints: &hintTurns) {
-            left -= 1
-            if left == 0 { return }
-        }
+    /// Those of them whose time has come, whatever else is under way.
+    func dial(_ members: [MemberID], now: MonotonicInstant) {
+        dial(members.compactMap { links[$0] }, atMost: Self.dialsPerTurn, now: now)
+    }
+
+    /// Those with whom there is no connection in either direction, as far as there is room. First who has waited
+    /// longest, so that members that are gone do not hide one that is there.
+    func dialUnconnected(except others: [MemberID], now: MonotonicInstant) {
+        guard now >= nextSweep else { return }
+        nextSweep = now + Patience(amongMembers: links.count).stretch(Self.sweepPeriod)
+        let unconnected = links.compactMap { inbound[$0]?.servesBothWays == true || others.contains($0) ? nil : $1 }
+        let waiting = unconnected.compactMap { link in link.dueAt.map { (at: $0, link: link) } }
+        let room = Self.dialsAtOnceMax - unconnected.count(where: \.isDialing)
+        dial(waiting.sorted { $0.at < $1.at }.map(\.link), atMost: room, now: now)
+    }
+
+    private func dial(_ links: [PeerLink], atMost count: Int, now: MonotonicInstant) {
+        var left = count
+        for link in links where left > 0 && link.tick(now: now, hints: &hintTurns) { left -= 1 }
     }
 
     func closeLinks() {

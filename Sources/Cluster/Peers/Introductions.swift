@@ -21,6 +21,9 @@ struct Introductions {
     private(set) var rosters: [MemberID: PeerRoster] = [:]
     private var asked: Set<MemberID> = []
 
+    /// By any teller, believed or not.
+    var named: Set<MemberID> { Set(rosters.values.flatMap { $0.members.map(\.id) }) }
+
     mutating func ask(_ tellers: [MemberID]) {
         rosters = [:]
         asked = Set(tellers)

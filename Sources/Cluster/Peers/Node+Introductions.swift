@@ -8,11 +8,10 @@ import TrustStore
 
 /// What a member that finds no leader has asked and learnt so far.
 struct MemberSearch {
-    var rounds = Throttle(.milliseconds(500), waitsFirst: true)
+    var pace = SearchPace()
     var introductions = Introductions()
     /// Whom a replica turns to, besides the voters that it knows.
     var guides: Set<MemberID> = []
-    var choicesOfGuides = Throttle(.seconds(5))
     /// Members that this one knows only by the word of others, until its own state has come as far as theirs.
     var introduced: [MemberFile.Peer] = []
     var introducedUntil = LogIndex.zero
@@ -47,7 +46,8 @@ extension Node {
         let own = MemberFile.Peer(
             id: identity.id, name: name(of: identity.id), addresses: whereabouts.own,
             publicKey: identity.key.publicKey.spki)
-        let others = ownPeers.filter { !isSparse || rank($0.id) < 3 }.sorted {
+        let named = isSparse ? Set(otherVoters + [asker, core.leader ?? asker]).compactMap(ownPeer) : ownPeers
+        let others = named.sorted {
             (rank($0.id), $0.id) < (rank($1.id), $1.id)
         }.map { peer in
             let told = whereabouts.told[peer.id] ?? []
@@ -63,14 +63,14 @@ extension Node {
     func seekMembers(now: MonotonicInstant) {
         if !search.introduced.isEmpty, appliedIndex >= search.introducedUntil { introduce([], until: .zero) }
         guard core.leader == nil else {
-            search.rounds.reset()
+            search.pace = SearchPace()
             // Until its own state says who votes now.
             if !search.guides.isEmpty, box.view.freshness(now: now).isFresh { follow(guides: []) }
             return
         }
-        guard search.rounds.admits(now) else { return }
+        guard search.pace.admitsRound(with: patience, now: now) else { return }
         concludeIntroductions()
-        let heard = ownPeers.map(\.id).filter { !isVerifier($0) && news.hears($0, now: now) }
+        let heard = news.reports.keys.filter { news.hears($0, now: now) && isOwnPeer($0) && !isVerifier($0) }
         if isReplica { seekGuides(hearsSomebody: !heard.isEmpty, now: now) }
         let tellers = Array(heard.shuffled().prefix(Introductions.tellersMax))
         search.introductions.ask(tellers)
@@ -80,10 +80,12 @@ extension Node {
     /// A replica that was away knows the voters of then. Those whom others name it dials too; where nobody answers it tries some
     /// others, and after a while others again.
     private func seekGuides(hearsSomebody: Bool, now: MonotonicInstant) {
-        let known = Set(ownPeers.map(\.id))
-        let named = Set(search.introductions.rosters.values.flatMap { $0.members.map(\.id) }).intersection(known)
-        if hearsSomebody { return follow(guides: search.guides.union(named)) }
-        guard search.choicesOfGuides.admits(now) else { return }
+        if hearsSomebody {
+            search.pace.heardSomebody()
+            return follow(guides: search.guides.union(search.introductions.named.filter(isOwnPeer)))
+        }
+        guard search.pace.admitsChoice(by: identity.id, with: patience, now: now) else { return }
+        let known = ownPeers.map(\.id)
         follow(guides: Set(known.filter { !votes($0) && !isVerifier($0) }.shuffled().prefix(Introductions.tellersMax)))
     }
 
@@ -91,6 +93,7 @@ extension Node {
         for member in search.introductions.rosters.values.flatMap(\.members) where member.id != identity.id {
             connections.links[member.id]?.mayBe(at: member.addresses)
         }
+        guard search.introductions.named.contains(where: { $0 != identity.id && !isOwnPeer($0) }) else { return }
         let listener = Introductions.Listener(
             id: identity.id, publicKey: identity.key.publicKey.spki, appliedIndex: appliedIndex,
             voters: core.configuration.voters, peers: ownPeers)

@@ -23,6 +23,8 @@ extension Node {
     /// A member that keeps to the voters.
     var isReplica: Bool { isSparse && !votes(identity.id) }
 
+    var patience: Patience { isReplica ? Patience(amongMembers: state.members.count) : .usual }
+
     /// Whether these two hear from each other by themselves.
     func areNeighbours(_ one: MemberID, _ other: MemberID) -> Bool { !isSparse || votes(one) || votes(other) }
 
@@ -31,6 +33,13 @@ extension Node {
         guard isReplica else { return knownPeers }
         let others = search.guides.union(peersOfJoin(beyond: state).map(\.id))
         return ownPeers.filter { votes($0.id) || $0.id == core.leader || others.contains($0.id) } + search.introduced
+    }
+
+    /// Voters never wait for their turn behind hundreds of replicas, which mostly come by themselves.
+    func dial(now: MonotonicInstant) {
+        guard isSparse else { return connections.dial(Array(connections.links.keys), now: now) }
+        connections.dial(otherVoters, now: now)
+        connections.dialUnconnected(except: otherVoters, now: now)
     }
 
     /// Whom a member that joins is told of until it has the state: it begins as a replica.

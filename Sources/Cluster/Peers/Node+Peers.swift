@@ -19,6 +19,14 @@ extension Node {
         return told + state.members.values.filter { !left.contains($0.id) }.map(MemberFile.Peer.init)
     }
 
+    /// One of those, in a time that does not grow with their number.
+    func ownPeer(_ member: MemberID) -> MemberFile.Peer? {
+        if let told = peersOfJoin(beyond: state).first(where: { $0.id == member }) { return told }
+        return member == identity.id ? nil : state.members[member].map(MemberFile.Peer.init)
+    }
+
+    func isOwnPeer(_ member: MemberID) -> Bool { ownPeer(member) != nil }
+
     /// Until a joiner has read the log as far as its own join, its state names the members of former times, who may all be gone.
     nonisolated func peersOfJoin(beyond state: TrustState) -> [MemberFile.Peer] {
         isBeforeItsJoin(state) ? bootstrapPeers : []
@@ -46,8 +54,9 @@ extension Node {
         watchMembership()
         // A replica's next tick may be a while off.
         if connections.link(to: neighbours.filter { !isVerifier($0.id) }, making: makeLink) {
-            loop.execute { [weak self] in self?.assumeIsolated { $0.connections.dial(now: .now()) } }
+            loop.execute { [weak self] in self?.assumeIsolated { $0.dial(now: .now()) } }
         }
+        for link in connections.links.values { link.patience = patience }
         // A removed member's key stops working at once, on connections that are open as well.
         let known = Set(knownPeers.map(\.id))
         connections.closeInbound { member, _ in !known.contains(member) }
@@ -61,7 +70,9 @@ extension Node {
     }
 
     func resetSilentLinks(now: MonotonicInstant) {
-        for (peer, link) in connections.links { link.resetIfSilent(lastHeard: news.reports[peer]?.at, now: now) }
+        for (peer, link) in connections.links where link.isReady {
+            link.resetIfSilent(lastHeard: news.reports[peer]?.at, now: now)
+        }
         // Who dials reports there. What a cut network holds back would come after it has healed, and be taken for news.
         for member in connections.closeInbound(where: { $1.looksDead() }) {
             logger.info("a member's silent connection is closed", metadata: ["member": "\(name(of: member))"])
@@ -152,8 +163,8 @@ extension Node {
             logger.debug("a peer connection could not be taken over", metadata: ["reason": "\(error)"])
             return
         }
-        guard let certificate = stream.peerCertificates.first,
-            let peer = knownPeers.first(where: { $0.publicKey == certificate.subjectPublicKeyInfo })
+        guard let key = stream.peerCertificates.first?.subjectPublicKeyInfo,
+            let peer = knownPeers.first(where: { $0.publicKey == key })
         else {
             if let removed = state.removedMember(publicKey: stream.peerCertificates.first?.subjectPublicKeyInfo ?? []) {
                 if removed.isLeftBehind { return PeerConnection.sayGoodbye(Self.formerMemberNotice, over: stream) }

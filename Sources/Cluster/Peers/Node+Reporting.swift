@@ -26,6 +26,12 @@ struct ReportTimes {
         return true
     }
 
+    /// What a replica has to tell goes with its question, so that the leader reads once.
+    mutating func accompanyQuestion() {
+        last[.far] = nil
+        sights.reset()
+    }
+
     /// Those who need a write of their own in this period.
     mutating func takeUnanswered(of members: [MemberID]) -> [MemberID] {
         defer { answered.removeAll(keepingCapacity: true) }

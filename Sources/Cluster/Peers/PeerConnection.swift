@@ -67,6 +67,9 @@ final class PeerConnection {
         if isDialled { greet() }
     }
 
+    /// Whether it is as good as one in the other direction.
+    var servesBothWays: Bool { isHeard && peerProtocol == .bothWays }
+
     func start() {
         transport.onBytes = { [weak self] bytes in self?.received(bytes) }
         transport.onClose = { [weak self] error in self?.owner.onEnd(error.map { "\($0)" } ?? "closed") }

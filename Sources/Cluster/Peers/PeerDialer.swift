@@ -11,6 +11,7 @@ struct PeerDialer {
     let identity: MemberIdentity
     /// Told the key that was shown at an address in place of the pinned one. Nothing has proved it, and the dial fails.
     let onOtherKey: @Sendable (_ publicKey: [UInt8], _ address: String) -> Void
+    var patience = Patience.usual
 
     static let connectTimeout: Duration = .seconds(1)
     static let handshakeTimeout: Duration = .seconds(5)
@@ -18,13 +19,13 @@ struct PeerDialer {
     enum Problem: Error, CustomStringConvertible {
         case noAddress
         case wrongProtocol
-        case handshakeTimedOut
+        case handshakeTimedOut(after: Duration)
 
         var description: String {
             switch self {
             case .noAddress: "its name has no address"
             case .wrongProtocol: "it does not speak the peer protocol; is it a Credence member?"
-            case .handshakeTimedOut: "its TLS handshake took longer than \(handshakeTimeout)"
+            case .handshakeTimedOut(let time): "its TLS handshake took longer than \(time)"
             }
         }
     }
@@ -32,21 +33,19 @@ struct PeerDialer {
     /// `completion` runs once, on the loop, later.
     func dial(_ address: String, attempt: Int, publicKey: [UInt8], completion: @escaping Completion) {
         let target: HostPort
-        let context: TLSContext
+        let pin = PeerVerification.custom { [onOtherKey] chain in
+            if PeerVerification.leafPublicKey(spki: publicKey).accepts(chain) { return true }
+            if let shown = chain.first?.subjectPublicKeyInfo { onOtherKey(shown, address) }
+            return false
+        }
         do {
             target = try HostPort(parsing: address)
-            let verification = PeerVerification.custom { [onOtherKey] chain in
-                if PeerVerification.leafPublicKey(spki: publicKey).accepts(chain) { return true }
-                if let shown = chain.first?.subjectPublicKeyInfo { onOtherKey(shown, address) }
-                return false
-            }
-            context = try TLSContext.client(identity: identity.tls, alpn: PeerProtocol.names, verification: verification)
         } catch {
             let later = LoopBound(confined: completion, on: loop)
             loop.execute { later.value(.failure(error)) }
             return
         }
-        if let literal = SocketAddress(target) { return connect(to: literal, context, completion) }
+        if let literal = SocketAddress(target) { return connect(to: literal, pin, completion) }
         let bound = LoopBound(confined: completion, on: loop)
         Task(executorPreference: loop) { [self] in
             let resolved: Result<[SocketAddress], any Error>
@@ -60,25 +59,27 @@ struct PeerDialer {
                 case .success(let addresses):
                     // Another one at each attempt, so that an unreachable family does not hide the other.
                     guard !addresses.isEmpty else { return bound.value(.failure(Problem.noAddress)) }
-                    connect(to: addresses[attempt % addresses.count], context, bound.value)
+                    connect(to: addresses[attempt % addresses.count], pin, bound.value)
                 case .failure(let error): bound.value(.failure(error))
                 }
             }
         }
     }
 
-    private func connect(to address: SocketAddress, _ context: TLSContext, _ completion: @escaping Completion) {
+    private func connect(to address: SocketAddress, _ pin: PeerVerification, _ completion: @escaping Completion) {
         ByteStream.connect(to: address, on: loop, timeout: Self.connectTimeout) { result in
             switch result {
-            case .success(let stream): shakeHands(over: stream, context, completion)
+            case .success(let stream): shakeHands(over: stream, pin, completion)
             case .failure(let error): completion(.failure(error))
             }
         }
     }
 
-    private func shakeHands(over stream: ByteStream, _ context: TLSContext, _ completion: @escaping Completion) {
+    private func shakeHands(over stream: ByteStream, _ pin: PeerVerification, _ completion: @escaping Completion) {
         let secure: TLSStream
         do {
+            // Only now: it costs far more than to find that nobody listens.
+            let context = try TLSContext.client(identity: identity.tls, alpn: PeerProtocol.names, verification: pin)
             secure = try TLSStream(over: stream, context: context)
         } catch {
             stream.close()
@@ -95,10 +96,11 @@ struct PeerDialer {
             case .failure(let error): completion(.failure(error))
             }
         }
+        let timeout = patience.stretch(Self.handshakeTimeout)
         // The timer is held by the stream's callback, and lets go of the stream when it is cancelled.
-        timer.schedule(after: Self.handshakeTimeout) {
+        timer.schedule(after: timeout) {
             secure.close()
-            completion(.failure(Problem.handshakeTimedOut))
+            completion(.failure(Problem.handshakeTimedOut(after: timeout)))
         }
         secure.start()
     }

@@ -16,14 +16,17 @@ final class PeerLink {
     static let retryDelayMax: Duration = .seconds(1)
     /// Reports come five times a second.
     static let silenceMax: Duration = .seconds(3)
+    /// A member that was held up itself finds all silent, until it has read what came meanwhile.
+    static let silentLooksMax = 1
 
     private(set) var peer: MemberFile.Peer
     private var places: PeerPlaces
-    private let dial: PeerDialer
+    private var dial: PeerDialer
     private let connect: (any Transport, PeerProtocol, @escaping (String) -> Void) -> PeerConnection
     private let onProblem: (String) -> Void
     private var state = State.waiting(until: MonotonicInstant(nanoseconds: 0))
     private var failures = 0
+    private var silentLooks = 0
     private var lastDismissal: String?
 
     /// - Parameters:
@@ -58,7 +61,18 @@ final class PeerLink {
         return true
     }
 
+    /// With a handshake, and with the silence of a connection that is new.
+    var patience: Patience {
+        get { dial.patience }
+        set { dial.patience = newValue }
+    }
+
     var isReady: Bool { connection != nil }
+
+    var isDialing: Bool { if case .dialing = state { true } else { false } }
+
+    /// From when on it would dial; nil unless it waits for that.
+    var dueAt: MonotonicInstant? { if case .waiting(let until) = state { until } else { nil } }
 
     /// Nil while the peer cannot be reached.
     var connection: PeerConnection? {
@@ -127,9 +141,14 @@ final class PeerLink {
     ///
     /// - Parameter lastHeard: when the peer's last report came, over whichever connection.
     func resetIfSilent(lastHeard: MonotonicInstant?, now: MonotonicInstant) {
-        guard case .ready(let connection, let since) = state, now - since >= Self.silenceMax,
-            now - (lastHeard ?? since) >= Self.silenceMax
-        else { return }
+        guard case .ready(let connection, let since) = state, now - (lastHeard ?? since) >= Self.silenceMax,
+            now - since >= patience.stretch(Self.silenceMax)
+        else {
+            silentLooks = 0
+            return
+        }
+        silentLooks += 1
+        guard silentLooks > Self.silentLooksMax else { return }
         lost("silent for \(Self.silenceMax)")
         connection.close()
     }
