@@ -11,13 +11,17 @@ grow_cluster() { # count
             token="$(ask_member m1 cluster add "m$number" 2>>"$work/m1.log")"
             options=(--join "$token")
         fi
-        "$credence" serve --data "$work/m$number" --name "m$number" --listen "127.0.0.1:$(bench_member_port "$number")" --encrypt-keystore false \
-            --disk-reserve 1 "${options[@]}" >>"$work/m$number.log" 2>&1 &
-        pids[m$number]=$!
+        serve_member "$number" "${options[@]}"
         joining+=("$number")
         if [ "${#joining[@]}" -ge "$processors" ] || [ "$number" -le 3 ]; then await_members "${joining[@]}" && joining=(); fi
     done
     await_members "${joining[@]}"
+}
+
+serve_member() { # number serve-option...
+    "$credence" serve --data "$work/m$1" --name "m$1" --listen "127.0.0.1:$(bench_member_port "$1")" --encrypt-keystore false \
+        --disk-reserve 1 "${@:2}" >>"$work/m$1.log" 2>&1 &
+    pids[m$1]=$!
 }
 
 bench_member_port() { # number
@@ -29,10 +33,14 @@ await_members() { # number...
     for number in "$@"; do await "https://127.0.0.1:$(bench_member_port "$number")/readyz" "m$number"; done
 }
 
-stop_cluster() {
+stop_members() {
     local name
     for name in "${!pids[@]}"; do [[ "$name" != m[0-9]* ]] || kill -TERM "${pids[$name]}" 2>/dev/null || true; done
     for name in "${!pids[@]}"; do [[ "$name" != m[0-9]* ]] || stop_server "$name"; done
+}
+
+stop_cluster() {
+    stop_members
     # Or the next row's first member would wait for a majority of this cluster.
     rm -rf "$work"/m[0-9]*
 }
@@ -162,6 +170,21 @@ idle_costs() { # count
     done
 }
 
+# As after a power cut. Asked by their sockets, since handshakes are what they are short of time for.
+restart_all() { # count
+    local number began
+    stop_members
+    began=$SECONDS
+    for number in $(seq "$1"); do serve_member "$number"; done
+    for number in $(seq "$1"); do
+        until curl --silent --fail --max-time 10 --output /dev/null --unix-socket "$work/m$number/credence.sock" http://localhost/readyz; do
+            [ $((SECONDS - began)) -lt 180 ] || fail "of $1 members that were started at once, m$number is not ready after three minutes"
+            sleep 0.5
+        done
+    done
+    limit "$1 members started at once: until all were seen ready" "$((SECONDS - began))" s
+}
+
 row_members() {
     local count number sockets leader needed
     install_missing python3 || { cannot "members: no python3 to ask them all at once" && return 0; }
@@ -187,6 +210,7 @@ row_members() {
         limit "$count members: from its request" "$(cut -d ' ' -f 2 "$work/refusals" | median)" ms
         limit "$count members: wait=everywhere through the leader" "$(cut -d ' ' -f 3 "$work/refusals" | median)" ms
         limit "$count members: through a replica" "$(cut -d ' ' -f 4 "$work/refusals" | median)" ms
+        restart_all "$count"
     done
     stop_cluster
 }

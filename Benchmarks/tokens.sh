@@ -3,10 +3,10 @@
 
 verification=.build/release/Verification
 
-# How many signatures OpenSSL's own benchmark verifies in a second of processor time. Columns are counted from the end, by
+# How many signatures OpenSSL's own benchmark verified in a second of processor time, by its output. Columns are counted from the end, by
 # the heading: versions differ in how many there are.
-openssl_rate() { # algorithm of openssl speed
-    taskset -c "$server_cpus" openssl speed -seconds 1 "$1" 2>/dev/null | awk '
+openssl_rate() {
+    awk '
         { for (i = 1; i <= NF; i++) if ($i == "verify/s") fromEnd = NF - i; if ($NF ~ /^[0-9.]+$/) rate = $(NF - fromEnd) }
         END { printf "%.0f\n", rate }'
 }
@@ -21,7 +21,7 @@ row_verify() {
         if build_other TokenVerification; then with_jwt_kit=true; else cannot "jwt-kit: it could not be built"; fi
     fi
     if ! wants verify && ! $with_jwt_kit; then return 0; fi
-    step "$rounds rounds, by turns: verifying tokens that nobody has seen, in one thread on processor $server_cpus"
+    step "$rounds rounds: verifying tokens that nobody has seen, in one thread on processor $server_cpus"
     for algorithm in ES256 EdDSA RS256; do
         "$verification" make "$algorithm" "$work"
         for number in $(seq "$rounds"); do
@@ -33,12 +33,13 @@ row_verify() {
 
 verify_round() { # algorithm number
     local files=("$work/$1.pem" "$work/$1.tokens") line
-    taskset -c "$server_cpus" "$verification" verify "$1" "${files[@]}" 1 >>"$work/rate.$1.credence"
-    line="credence $(tail -n 1 "$work/rate.$1.credence")"
-    if wants verify; then
-        openssl_rate "$(openssl_name "$1")" >>"$work/rate.$1.openssl"
-        line+="  openssl speed $(tail -n 1 "$work/rate.$1.openssl")"
-    fi
+    # Both at once on one processor, whose speed may change by half from one second to the next.
+    taskset -c "$server_cpus" openssl speed -seconds 2 "$(openssl_name "$1")" 2>&1 | {
+        read -r _ # it has signed, and begins to verify
+        taskset -c "$server_cpus" "$verification" verify "$1" "${files[@]}" 0.9 >>"$work/rate.$1.credence"
+        openssl_rate >>"$work/rate.$1.openssl"
+    }
+    line="credence $(tail -n 1 "$work/rate.$1.credence")  openssl speed $(tail -n 1 "$work/rate.$1.openssl")"
     if $with_jwt_kit; then
         taskset -c "$server_cpus" "$jwt_kit" "$1" "${files[@]}" 1 >>"$work/rate.$1.jwt-kit"
         line+="  jwt-kit $(tail -n 1 "$work/rate.$1.jwt-kit")"
