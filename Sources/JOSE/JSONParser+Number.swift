@@ -32,7 +32,9 @@ extension JSONParser {
     private mutating func digits(_ bytes: Span<UInt8>) throws(JSONError) {
         guard position < bytes.count else { throw error(.endsTooEarly) }
         guard digitFollows(bytes) else { throw error(.invalidNumber) }
-        while digitFollows(bytes) { advance() }
+        var end = position
+        while end < bytes.count, bytes[end] &- UInt8(ascii: "0") < 10 { end += 1 }
+        advance(by: end - position)
     }
 
     private static func converted(

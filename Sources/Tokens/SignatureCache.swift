@@ -17,12 +17,19 @@ package final class SignatureCache {
         let verified: VerifiedToken
     }
 
+    /// Seeded and mixed already, so the table need not do that again at each look.
+    private struct Key: Hashable {
+        let hash: Int
+
+        func _rawHashValue(seed: Int) -> Int { hash }
+    }
+
     private let entriesMax: Int
     private let tokenBytesMax: Int
     /// A ring of at most `entriesMax` entries: `count` of them from `oldest` on, the rest nil.
     private var slots: [Entry?]
     private var oldest = 0
-    private var slotByHash: [Int: Int] = [:]
+    private var slotByHash: [Key: Int] = [:]
     package private(set) var count = 0
     package private(set) var tokenBytes = 0
     /// Of the last token whose signature was good.
@@ -39,21 +46,21 @@ package final class SignatureCache {
     ///
     /// - Parameter hash: of these bytes, by `hash`.
     func verified(_ token: Span<UInt8>, hash: Int) -> VerifiedToken? {
-        guard let slot = slotByHash[hash], let entry = slots[slot] else { return nil }
+        guard let slot = slotByHash[Key(hash: hash)], let entry = slots[slot] else { return nil }
         return Self.areEqual(entry.token.span, token) ? entry.verified : nil
     }
 
     func insert(_ token: Span<UInt8>, _ verified: VerifiedToken, hash: Int) {
         guard token.count <= tokenBytesMax else { return }
         let entry = Entry(hash: hash, token: Self.copy(token), verified: verified)
-        if let slot = slotByHash[hash], let replaced = slots[slot] {
+        if let slot = slotByHash[Key(hash: hash)], let replaced = slots[slot] {
             tokenBytes += token.count - replaced.token.count
             slots[slot] = entry
         } else {
             if count == entriesMax { evictOldest() }
             let slot = (oldest + count) % entriesMax
             slots[slot] = entry
-            slotByHash[hash] = slot
+            slotByHash[Key(hash: hash)] = slot
             count += 1
             tokenBytes += token.count
         }
@@ -62,7 +69,7 @@ package final class SignatureCache {
 
     private func evictOldest() {
         guard let entry = slots[oldest].take() else { preconditionFailure("the ring has a hole") }
-        slotByHash[entry.hash] = nil
+        slotByHash[Key(hash: entry.hash)] = nil
         oldest = (oldest + 1) % entriesMax
         count -= 1
         tokenBytes -= entry.token.count

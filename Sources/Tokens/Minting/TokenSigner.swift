@@ -7,8 +7,8 @@ internal import TrustStore
 enum AskedSigner {
     case cluster(keyID: String)
     /// Claims are read before the signature is checked where they say whose it must be.
-    case certificate(JWTClaims)
-    case issuer(IssuerRecord, JWTClaims)
+    indirect case certificate(JWTClaims)
+    indirect case issuer(IssuerRecord, JWTClaims)
     case imported
 
     init(_ jws: JWSCompact, _ algorithm: JWSAlgorithm, in view: TokenView) throws(RejectionReason) {
@@ -47,9 +47,9 @@ enum AskedSigner {
 enum TokenSigner {
     case cluster(keyID: String, version: LogIndex)
     /// - strangeKeyID: the `kid` that the token carries, which names no key of the cluster.
-    case certificate(TrustedCertificateRecord, validity: ClosedRange<Int64>, strangeKeyID: String?)
+    indirect case certificate(TrustedCertificateRecord, validity: ClosedRange<Int64>, strangeKeyID: String?)
     case imported(keyID: String, version: LogIndex)
-    case issuer(IssuerRecord, IssuerKeyName, keyID: String?)
+    indirect case issuer(IssuerRecord, IssuerKeyName, keyID: String?)
 
     /// What a token is revoked by: `jti` where the cluster gave it, and a hash where it is the signer's own word.
     func tokenID(_ claims: JWTClaims, _ jws: JWSCompact, _ token: Span<UInt8>) -> String {
