@@ -9,7 +9,8 @@ extension Node {
             box.view.proven.clear()
             waiters.reads.dropFreshness()
         }
-        timekeeper.warn(ofWall: WallClock.nowMilliseconds(), at: now, of: identity.id) { name(of: identity.id) }
+        let error = timekeeper.error(ofWall: WallClock.nowMilliseconds(), at: .now())
+        timekeeper.warn(ofError: error, at: now, of: identity.id) { name(of: identity.id) }
     }
 
     /// Whether what is over may be forgotten. While the log is dated ahead it says so too early.

@@ -25,7 +25,19 @@ struct Timekeeper {
 
     /// Milliseconds that a wall clock is ahead of the cluster's time; nil when this member does not know that.
     func error(ofWall wall: Int64, at instant: MonotonicInstant) -> Int64? {
-        guard let time = now(at: instant) else { return nil }
+        now(at: instant).map { Self.error(ofWall: wall, when: $0) }
+    }
+
+    /// Of the sender's clock. A report that was long on its way seems to be behind, so the time in it counts where it is
+    /// earlier than this member's.
+    func error(in received: ReceivedReport) -> Int64? {
+        guard let time = now(at: received.at) else { return nil }
+        let wall = received.report.wallClockMilliseconds
+        let sentAt = min(time, max(wall, received.report.clusterTimeMilliseconds ?? time))
+        return Self.error(ofWall: wall, when: sentAt)
+    }
+
+    private static func error(ofWall wall: Int64, when time: Int64) -> Int64 {
         let (error, overflow) = wall.subtractingReportingOverflow(time)
         return overflow ? (wall < 0 ? .min : .max) : error
     }
@@ -65,8 +77,8 @@ struct Timekeeper {
     }
 
     /// If there is reason to, and it was not done lately.
-    mutating func warn(ofWall wall: Int64, at instant: MonotonicInstant, of member: MemberID, name: () -> String) {
-        guard let error = error(ofWall: wall, at: instant), error.magnitude >= UInt64(Self.errorSaidMilliseconds),
+    mutating func warn(ofError error: Int64?, at instant: MonotonicInstant, of member: MemberID, name: () -> String) {
+        guard let error, error.magnitude >= UInt64(Self.errorSaidMilliseconds),
             warnings[member, default: Throttle(Self.saidPeriod)].admits(instant)
         else { return }
         let message: Logger.Message =

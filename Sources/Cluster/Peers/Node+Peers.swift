@@ -240,7 +240,10 @@ extension Node {
         if !isVerifier(member) { timekeeper.heard(received, from: member) }
         appliedTimes.applied(report.appliedIndex, by: member, at: .now(), time: timekeeper.now(at: .now()))
         heardGrowth(of: member, to: report.lineageCounter)
-        timekeeper.warn(ofWall: report.wallClockMilliseconds, at: received.at, of: member) { name(of: member) }
+        // One that can tell the time soon will, and only then is its clock told from its report's way.
+        if report.clusterTimeMilliseconds != nil || !PeerReport.canTellTime(to: report.version) {
+            timekeeper.warn(ofError: timekeeper.error(in: received), at: received.at, of: member) { name(of: member) }
+        }
         // Each look goes over all members, so the reports of hundreds of replicas share one.
         let isLast = inquiry.isLastAnswer(report.appliedIndex, from: member)
         if isLast || !isSparse || votes(member) { settleEffects(now: .now()) }
