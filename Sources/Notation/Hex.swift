@@ -12,12 +12,14 @@ package enum Hex {
 
     /// Sixteen digits, so that text order is number order.
     package static func digits(_ value: UInt64) -> String {
-        text(count: 16) { digit(of: value, at: $0) }
+        unsafe String(unsafeUninitializedCapacity: 16) { unsafe write(value, into: $0, from: 0) }
     }
 
     /// Thirty-two digits.
     package static func digits(high: UInt64, low: UInt64) -> String {
-        text(count: 32) { digit(of: $0 < 16 ? high : low, at: $0 % 16) }
+        unsafe String(unsafeUninitializedCapacity: 32) {
+            unsafe write(low, into: $0, from: write(high, into: $0, from: 0))
+        }
     }
 
     /// What `digits` wrote of one number; nil for anything else.
@@ -33,11 +35,10 @@ package enum Hex {
         return difference == 0 ? number : nil
     }
 
-    private static func text(count: Int, digitAt: (Int) -> UInt8) -> String {
-        unsafe String(unsafeUninitializedCapacity: count) { buffer in
-            for place in 0..<count { unsafe buffer[place] = digitAt(place) }
-            return count
-        }
+    /// - Returns: where its digits end.
+    private static func write(_ value: UInt64, into buffer: UnsafeMutableBufferPointer<UInt8>, from start: Int) -> Int {
+        for place in 0..<16 { unsafe buffer[start + place] = digit(of: value, at: place) }
+        return start + 16
     }
 
     private static func digit(of value: UInt64, at place: Int) -> UInt8 {
@@ -64,7 +65,7 @@ package enum Hex {
     }
 
     private static func digit(_ value: UInt8) -> UInt8 {
-        value < 10 ? value + UInt8(ascii: "0") : value - 10 + UInt8(ascii: "a")
+        value &+ (value < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10)
     }
 
     private static func value(of digit: UInt8) -> UInt8? {

@@ -32,6 +32,18 @@ struct RevocationEntryTests {
         let command = Command(proposal, stampedAtMilliseconds: 12)
         #expect(expectAgreement(proposal.encode()) && expectAgreement(command.encode()))
         #expect(try Command(decoding: command.encode()) == command)
+        #expect(RevocationEntry.stamped(proposal.encode(), atMilliseconds: 12) == command.encode())
+    }
+
+    @Test("a change that the leader dates is written anew, and not as it was proposed")
+    func dated() throws {
+        let proposal = TrustStore.Proposal(
+            requestID: RequestID(high: 1, low: 2), proposedAfter: LogIndex(3),
+            actor: Actor(id: "alice", method: "token", address: nil),
+            change: Revoke(.subject("bob", before: nil), reason: nil))
+        let command = Command(proposal.revoking(upTo: 7), stampedAtMilliseconds: 12)
+        try #require(command.proposal != proposal)
+        #expect(command.encode(proposedAs: proposal.encode()) == command.encode())
     }
 
     @Test("with any byte in any place, or without one, it is what JSON reads")

@@ -36,6 +36,7 @@ extension FieldVisitor {
 
     mutating func leave(_ record: some Record) {}
 
+    @inline(__always)
     mutating func callAsFunction<Value: FieldValue>(
         _ name: String, _ value: inout Value, _ rule: Rule<Value.Ruled>? = nil, shown: Shown = false,
         absent: Value? = nil, max: Int? = nil,

@@ -104,6 +104,7 @@ struct FieldChecker: FieldVisitor {
     /// The first.
     private(set) var refusal: CommandRefusal?
 
+    @inline(__always)
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value) {
         guard refusal == nil else { return }
         if let rule = field.rule, let ruled = value.ruled {

@@ -6,7 +6,7 @@ package import Raft
 struct RequestWindow: Sendable {
     /// Answers of neighbouring entries lie together, and a page enters and leaves the tree whole: mostly, a state that a reader
     /// keeps costs a copy of the newest page and no more.
-    private static let entriesPerPage: UInt64 = 16
+    private static let entriesPerPage: UInt64 = 64
 
     private var indexes = RequestIndexes()
     /// All but the newest. Each in the order of the log, and none empty.
@@ -91,11 +91,11 @@ struct RequestWindow: Sendable {
 
     private mutating func forget(inPage number: UInt64, through last: LogIndex, _ leaving: inout [LogIndex]) {
         guard let page = page(number) else { return }
-        for place in page.indices where page[place].index > forgottenThrough && page[place].index <= last {
+        for place in page.indices where page[place].index > forgottenThrough {
+            guard page[place].index <= last else { return }
             indexes.remove(page[place].requestID)
             leaving.append(page[place].index)
         }
-        guard let end = page.last?.index, end <= last else { return }
         if number == newest.number { newest.page = [] } else { pages[number] = nil }
     }
 }

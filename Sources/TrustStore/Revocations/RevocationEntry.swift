@@ -1,3 +1,4 @@
+import JOSE
 import Notation
 import Raft
 
@@ -10,9 +11,24 @@ struct RevocationEntry {
     /// Nil in a proposal.
     let stampedAtMilliseconds: Int64?
 
+    private static var start: StaticString { #"{"v":1,"kind":"revoke_token""# }
+
+    /// The command for a proposal that decodes; nil for one of another kind.
+    static func stamped(_ proposal: [UInt8], atMilliseconds stamp: Int64) -> [UInt8]? {
+        var text = PlainRecordText()
+        guard text.skip(start, proposal.span) else { return nil }
+        var command: [UInt8] = []
+        command.reserveCapacity(proposal.count + Command.encodedBytesMax - Proposal.encodedBytesMax)
+        command += proposal[..<text.position]
+        command += #","stamped_at_milliseconds":"#.utf8
+        JSON.integer(stamp).encode(into: &command)
+        command += proposal[text.position...]
+        return command
+    }
+
     init?(_ bytes: Span<UInt8>) {
         var text = PlainRecordText()
-        guard text.skip(#"{"v":1,"kind":"revoke_token""#, bytes) else { return nil }
+        guard text.skip(Self.start, bytes) else { return nil }
         if text.skip(#","stamped_at_milliseconds":"#, bytes) {
             guard let stamp = text.number(bytes), stamp <= StateLimits.timeMillisecondsMax else { return nil }
             stampedAtMilliseconds = stamp
