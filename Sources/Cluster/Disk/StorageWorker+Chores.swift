@@ -14,8 +14,10 @@ extension StorageWorker {
         self.changes.append(contentsOf: changes)
         changesThrough = point
         if self.changes.count >= Self.stateChangesMax, !retryTimer.isScheduled { return beginSavingAtOnce() }
+        if self.changes.count >= Self.stateChangesMax / 2, !retryTimer.isScheduled { return queue([.saveState]) }
         guard !stateTimer.isScheduled else { return }
-        stateTimer.schedule(after: Self.stateDelay) { [unowned self] in queue([.saveState]) }
+        let delay = lastSavedCount >= Self.busyChangesMin ? Self.busyStateDelay : Self.stateDelay
+        stateTimer.schedule(after: delay) { [unowned self] in queue([.saveState]) }
     }
 
     /// Waits until it is the turn of that, so that no more piles up for a file that is slower than the log.
@@ -39,6 +41,7 @@ extension StorageWorker {
         // Whoever checks the files of a member that was killed expects the log to have all that the state has.
         guard writeBacklog(), let through = changesThrough.take() else { return }
         let saved = exchange(&changes, with: PackedChanges())
+        lastSavedCount = saved.count
         // The log cannot be cut before this is stored.
         beginWithReserve { [stateStore] () throws(StorageError) in
             try stateStore.apply(packed: saved, through: through)

@@ -50,7 +50,11 @@ final class StorageWorker {
     /// Between two looks whether there is space for the reserve, when nothing else waits for it.
     static let reserveDelay: Duration = .seconds(30)
     static let stateDelay: Duration = .milliseconds(100)
-    static let stateChangesMax = 4_096
+    /// After a write of `busyChangesMin` rows or more. Each also writes the log's backlog, and the newest bundles again.
+    static let busyStateDelay: Duration = .milliseconds(500)
+    static let busyChangesMin = 256
+    /// Half as many are written as soon as the file is free.
+    static let stateChangesMax = 8_192
     static let housekeepingDelay: Duration = .milliseconds(50)
 
     private let loop: EventLoop
@@ -70,6 +74,7 @@ final class StorageWorker {
     private var isDrainScheduled = false
     private var rhythm = BatchRhythm()
     var changes = PackedChanges()
+    var lastSavedCount = 0
     var changesThrough: AppliedPoint?
     /// What the state's file holds, known also while that is lent.
     var storedThrough: LogIndex
