@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Glibc
 
 /// OpenSSL's random generator, seeded by the kernel.
 package enum SecureRandom {
@@ -7,6 +8,13 @@ package enum SecureRandom {
             unsafe fill(UnsafeMutableRawBufferPointer(buffer))
             initialized = count
         }
+    }
+
+    /// By one call of the kernel, which answers sooner than OpenSSL has made its generator ready.
+    package static func twoWords() -> (UInt64, UInt64) {
+        var words: (UInt64, UInt64) = (0, 0)
+        let result = unsafe withUnsafeMutableBytes(of: &words) { unsafe getentropy($0.baseAddress, $0.count) }
+        return result == 0 ? words : (.random(in: 0 ... .max), .random(in: 0 ... .max))
     }
 
     /// Traps when the generator fails: there is no safe way to go on without randomness, and OpenSSL fails

@@ -7,8 +7,8 @@ import TrustStore
 
 @Suite("A thin batch of a stream waits for more", .timeLimit(.minutes(5)))
 struct BatchFillingTests {
-    @Test("for a third of the callers, so that a few wait for nobody", arguments: [(1, 0), (5, 1), (32, 10)])
-    func third(callers: Int, wanted: Int) {
+    @Test("for two fifths of the callers, so that a few wait for nobody", arguments: [(1, 0), (4, 1), (32, 12)])
+    func share(callers: Int, wanted: Int) {
         var filling = BatchFilling()
         for count in [callers, 1] { filling.note(underWay: count) }
         #expect(filling.countWanted == wanted)
@@ -19,7 +19,7 @@ struct BatchFillingTests {
         var filling = BatchFilling()
         filling.note(underWay: 300)
         for _ in 0..<2 * BatchFilling.periodBatches {
-            #expect(filling.countWanted == 100)
+            #expect(filling.countWanted == 120)
             #expect([filling.beginWaiting(), filling.beginWaiting()] == [true, false])
             filling.batchLeft()
         }

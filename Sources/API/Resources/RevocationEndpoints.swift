@@ -273,15 +273,16 @@ extension Exchange {
     private static let removedSecondsMin = ClusterSettings.maxStalenessRange.upperBound / 1_000 + 60
 
     /// Nobody else can still be accepting it: there is no other member, nor was there one a moment ago.
-    private func isAlone(_ state: TrustState) -> Bool {
+    private func isAlone(_ view: MemberView) -> Bool {
+        guard view.tokens.state.members.count <= 1 else { return false }
         let limit = member.time.roughSeconds - Self.removedSecondsMin
-        return state.members.count <= 1 && state.removedMembers.values.allSatisfy { $0.removedAt < limit }
+        return view.tokens.state.removedMembers.values.allSatisfy { $0.removedAt < limit }
     }
 
     fileprivate func answer(_ committed: Committed, waitsEverywhere: Bool) async throws(Problem) -> JSON {
         var answer: JSONObject = [
             "id": .string(committed.result.id), "index": .integer(Int64(clamping: committed.index.rawValue)),
-            "effective_everywhere": .bool(waitsEverywhere || isAlone(member.view.tokens.state)),
+            "effective_everywhere": .bool(waitsEverywhere || isAlone(member.view)),
         ]
         guard waitsEverywhere else { return .object(answer) }
         do throws(ProposeError) {

@@ -53,7 +53,10 @@ package final class Member: Sendable {
     package var view: MemberView { node.box.view }
 
     /// A joiner serves before it has read the log as far as its own join. Until then its state is empty, or of former times.
-    package func isBeforeItsJoin(_ view: MemberView) -> Bool { !view.tokens.state.hasOrHad(member: node.identity.id) }
+    package func isBeforeItsJoin(_ view: MemberView) -> Bool {
+        // By the one table first: to hand over the state counts a reference for each of its tables.
+        !view.tokens.state.members.keys.contains(node.identity.id) && node.isBeforeItsJoin(view.state)
+    }
 
     /// The cluster's; this machine's own clock is one of those that correct it.
     package var time: ClusterTime { node.time }

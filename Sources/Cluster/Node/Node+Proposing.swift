@@ -48,12 +48,18 @@ extension Node {
     /// Nil for a proposal that has to go through the log.
     private func answerAtOnce(to proposal: TrustStore.Proposal) -> PendingProposal.Answer? {
         do throws(ProposeError) { try checkRunning() } catch { return .failure(error) }
-        if let outcome = state.answer(to: proposal.requestID, kind: proposal.kind) { return Self.answer(outcome) }
+        if let outcome = Self.outcome(of: proposal, in: &state) { return Self.answer(outcome) }
         if let underWay = pending[proposal.requestID], underWay.kind != proposal.kind {
             let message = "this request id is in use for \(underWay.kind.name); use a new one"
             return .failure(.refused(CommandRefusal(.requestReused, message)))
         }
         return storage.trouble.map { .failure(.storageUnavailable($0)) }
+    }
+
+    /// - Parameter state: only read; passed any other way, it is copied.
+    @inline(never)
+    private static func outcome(of proposal: TrustStore.Proposal, in state: inout TrustState) -> CommandOutcome? {
+        state.answer(to: proposal.requestID, kind: proposal.kind)
     }
 
     func checkRunning() throws(ProposeError) {
@@ -82,7 +88,7 @@ extension Node {
     /// Offers again what a new leader has not been offered, or what an old offer seems to have lost.
     func offerPending(now: MonotonicInstant) {
         guard !pending.isEmpty, let leadership else { return }
-        for proposal in Array(pending.values) where proposal.shouldOffer(to: leadership, now: now) {
+        for proposal in pending.values.filter({ $0.shouldOffer(to: leadership, now: now) }) {
             offer(proposal.id, now: now)
         }
     }
@@ -116,8 +122,7 @@ extension Node {
         guard core.role == .leader else { return reject(proposal.requestID, origin, .notLeader) }
         // Offered again by a member that waits for a slow disk, or is behind. It is answered by the entry that there is: a second
         // one each second would add to what the disk is slow with.
-        guard !offers.underWay.contains(proposal.requestID), state.answer(to: proposal.requestID, kind: proposal.kind) == nil
-        else { return }
+        guard !offers.underWay.contains(proposal.requestID), Self.outcome(of: proposal, in: &state) == nil else { return }
         // A member that is ahead may believe in a level that this leader has not applied yet, or never will.
         guard proposal.change.isKnown(at: state.featureLevel) else {
             return reject(proposal.requestID, origin, .notUnderstood)
@@ -128,7 +133,7 @@ extension Node {
         }
         if let new = proposal.change(SetTime.self) { stamps.proposed(new, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
-        let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
+        let offer = offers.add(command.encode(proposedAs: encoded), requestID: proposal.requestID, origin: origin)
         if isWriteUnderWay {
             if offer.isFirst { gatheringTimer?.schedule(after: Self.gatheringMax, proposingBatch) }
         } else if offer.isFirst || gatheringTimer?.isScheduled == true, !holdThinBatch() {
@@ -148,7 +153,7 @@ extension Node {
 
     /// What comes while the leader's disk is at work waits for it, as it would there, and leaves as one batch: syncs, messages
     /// and views cost the same for one change as for many. No longer than this, since the others can commit without that disk.
-    private static let gatheringMax: Duration = .milliseconds(10)
+    private static let gatheringMax: Duration = .milliseconds(20)
 
     /// In a stream the disks of the majority count too.
     var isWriteUnderWay: Bool {
@@ -171,7 +176,7 @@ extension Node {
         gatheringTimer?.cancel()
         let batch = offers.takeBatch()
         guard run == .running, !batch.isEmpty else { return nil }
-        pacing.proposedBatch(at: .now())
+        pacing.proposedBatch(of: batch.count, at: .now())
         return .proposeBatch(batch)
     }
 

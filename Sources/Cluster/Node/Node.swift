@@ -357,7 +357,7 @@ actor Node {
     }
 
     private func expireWaiters(now: MonotonicInstant) {
-        for proposal in Array(pending.values) where proposal.deadline <= now {
+        for proposal in pending.values.filter({ $0.deadline <= now }) {
             pending[proposal.id] = nil
             let error: ProposeError = timekeeper.clock.isKnown ? .noLeader : .clockUnsure
             proposal.answer(.failure(proposal.ending(error, storageTrouble: storage.trouble)))

@@ -9,7 +9,7 @@ import Raft
 struct Pacing {
     /// Nothing is held for longer.
     static let gatheringTime: Duration = .milliseconds(25)
-    /// A stream is so many batches in a row, each less than `gatheringTime` after the one before.
+    /// A stream is so many batches in a row, each soon after the one before (`BatchRhythm`).
     static let streamBatchesMin = 8
     /// So long after a member has passed on a change or a read, somebody there may be waiting.
     static let attentionTime: Duration = .milliseconds(50)
@@ -39,7 +39,7 @@ struct Pacing {
 
     // MARK: - What the leader notices
 
-    mutating func proposedBatch(at now: MonotonicInstant) { rhythm.noteBatch(at: now) }
+    mutating func proposedBatch(of count: Int = 1, at now: MonotonicInstant) { rhythm.noteBatch(of: count, at: now) }
 
     mutating func asked(by member: MemberID, at now: MonotonicInstant) { askedAt[member] = now }
 
