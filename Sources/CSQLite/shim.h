@@ -9,4 +9,8 @@ static inline sqlite3_destructor_type credence_sqlite_transient(void) { return S
 
 static inline int credence_sqlite_keep_no_statistics(void) { return sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); }
 
+static inline int credence_sqlite_close_without_checkpoint(sqlite3 *db) {
+    return sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, (int *)0);
+}
+
 #endif

@@ -40,7 +40,7 @@ extension MemberStores {
             return nil
         } catch {
             switch error {
-            case .diskFull, .ioError, .archiveDamaged: return error
+            case .diskFull, .diskFullAtSync, .ioError, .archiveDamaged: return error
             default: throw error
             }
         }

@@ -8,6 +8,9 @@ package enum StorageError: Error, Equatable, Sendable {
     case isLink(file: String)
     /// No space left. Nothing was written; the same call succeeds once there is space again.
     case diskFull(file: String)
+    /// The file system took a write and found no space for it at the sync, as btrfs, NFS and thin volumes may. As final as
+    /// `ioError`, but nothing is wrong with the disk.
+    case diskFullAtSync(file: String)
     /// The device or file system failed. Final for this process: after a failed fsync the kernel may
     /// call pages clean that never reached the disk, so a later success would prove nothing (docs/consensus.md §10).
     case ioError(file: String, what: String)
@@ -28,14 +31,21 @@ package enum StorageError: Error, Equatable, Sendable {
         switch self {
         case .diskFull, .inUse: true
         case .missing, .alreadyExists, .isLink, .ioError, .corrupt, .archiveDamaged, .wrongCluster, .wrongMember, .unsupportedVersion,
-            .outOfOrder, .closed: false
+            .outOfOrder, .closed, .diskFullAtSync: false
+        }
+    }
+
+    package var lacksSpace: Bool {
+        switch self {
+        case .diskFull, .diskFullAtSync: true
+        default: false
         }
     }
 
     /// Whether the store must be opened anew before it may be written to again.
     var isFinal: Bool {
         switch self {
-        case .ioError, .corrupt, .archiveDamaged, .outOfOrder, .closed: true
+        case .ioError, .corrupt, .archiveDamaged, .outOfOrder, .closed, .diskFullAtSync: true
         case .missing, .alreadyExists, .isLink, .diskFull, .inUse, .wrongCluster, .wrongMember, .unsupportedVersion: false
         }
     }
@@ -52,6 +62,8 @@ extension StorageError: CustomStringConvertible {
             "\(file) is a symbolic link, and a member must not remove files where it leads; remove the link, and mount another disk there if need be"
         case .diskFull(let file):
             "no space left for \(file); free some, the member goes on by itself"
+        case .diskFullAtSync(let file):
+            "no space left for what was already written to \(file); free some, then restart the member"
         case .ioError(let file, let what):
             "\(file) cannot be read or written (\(what)); check the disk, then restart the member"
         case .corrupt(let file, let index, let what):

@@ -251,6 +251,18 @@ struct LogFaultTests {
         try reopened.close()
     }
 
+    @Test("no inode for the WAL is a full disk, not a broken one", .enabled(if: SmallDisk.isPossible))
+    func noInode() throws {
+        let disk = try #require(SmallDisk(bytes: 4 << 20))
+        let path = disk.path + "/log.db"
+        try LogStore.create(path: path, identity: Samples.identity).close()
+        disk.fill("filler", 0)
+        disk.useUpInodes()
+        #expect(throws: StorageError.diskFull(file: path)) { try LogStore.open(path: path, identity: Samples.identity) }
+        disk.remove("filler")
+        try LogStore.open(path: path, identity: Samples.identity).close()
+    }
+
     @Test("after a failed fsync nothing is acknowledged any more, though the disk works again")
     func latch() throws {
         let store = try LogStore.create(path: path, identity: Samples.identity)
@@ -268,6 +280,18 @@ struct LogFaultTests {
         // Only a new process would look at the disk afresh; what was acknowledged is there.
         try? store.close()
         #expect(try open().all().prefix(3) == Samples.entries(1...3)[...])
+    }
+
+    @Test("the hole that a failed fsync leaves in the WAL is not copied over what was acknowledged")
+    func holeInTheWAL() throws {
+        let store = try LogStore.create(path: path, identity: Samples.identity)
+        try store.perform([append(Samples.entries(1...3))])
+        let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: path + "-wal"))
+        #expect(throws: StorageError.self) { try store.perform([append(Samples.entries(4...4))]) }
+        fault.heal()
+        scratch.write("log.db-wal", scratch.read("log.db-wal") + [UInt8](repeating: 0, count: 1 << 16))
+        try store.close()
+        #expect(try open().all() == Samples.entries(1...3))
     }
 
     @Test("no space for the ack mark is tried again, and nothing is in the log twice")

@@ -28,6 +28,11 @@ final class SmallDisk {
         close(descriptor)
     }
 
+    func useUpInodes() {
+        precondition(unsafe mount("tmpfs", path, "tmpfs", UInt(MS_REMOUNT), "nr_inodes=16") == 0)
+        for number in 0..<16 { unsafe mkdir("\(path)/\(number)", 0o700) }
+    }
+
     func remove(_ name: String) {
         precondition(unsafe unlink("\(path)/\(name)") == 0)
     }

@@ -44,6 +44,19 @@ struct SnapshotFilesTests {
         #expect(descriptor.configuration == AppliedPoint.at(7, term: 2).configuration)
     }
 
+    @Test("what arrived before a sync that failed is not kept")
+    func failedSync() throws {
+        _ = try state(at: 7, in: scratch)
+        let small = try files(in: scratch).make(), target = try files(in: other)
+        let large = SnapshotDescriptor(id: small.id, configuration: small.configuration, byteCount: 1 << 30)
+        _ = try target.stage(large)
+        try #require(unsafe symlink(DescriptorFault.failingSync, other.file("snapshots/incoming.part")) == 0)
+        #expect(try target.write(SnapshotChunk(id: large.id, offset: 0, bytes: [1])) == 1)
+        let rest = SnapshotChunk(id: large.id, offset: 1, bytes: [UInt8](repeating: 1, count: 16 << 20))
+        #expect(throws: StorageError.self) { try target.write(rest) }
+        #expect(other.names(in: "snapshots").isEmpty)
+    }
+
     /// One of each that a member makes, and one beside them that it does not.
     private static let own = [
         "incoming.part", "incoming.id", "incoming.id.new", "draft.db", "draft.db-journal", "backup-0123456789abcdef.db", "7-2-0123456789abcdef.db",

@@ -230,7 +230,7 @@ struct MemberStart {
             found = try await storage.open(snapshotDirectory: directory.snapshotPath, clusterID: identity.clusterID) {
                 () throws(StorageError) in
                 let reserve = DiskReserve(path: reservePath, bytesMax: reserveBytesMax)
-                let (stores, state) = try Self.spending(reserve) { () throws(StorageError) in
+                let (stores, state) = try reserve.spend(while: \StorageError.lacksSpace) { () throws(StorageError) in
                     try MemberStores.open(
                         logPath: logPath, statePath: statePath, archivePath: archivePath,
                         identity: StoreIdentity(clusterID: identity.clusterID, memberID: identity.id), isSpaceShort: isSpaceShort)
@@ -280,30 +280,12 @@ struct MemberStart {
         if let reason = file.fenceReason { throw .fenced(path: directory.path, reason: reason) }
         file.grow()
         do throws(FileError) {
-            try Self.write(file, reserve)
+            try reserve.spend(while: \FileError.isDiskFull, on: file.write)
             file.wrote(file)
         } catch {
             throw .dataDirectoryUnusable(path: file.path, reason: "\(error)")
         }
         return file
-    }
-
-    private static func spending<Value>(
-        _ reserve: DiskReserve, _ work: () throws(StorageError) -> Value
-    ) throws(StorageError) -> Value {
-        while true {
-            do throws(StorageError) { return try work() } catch {
-                guard case .diskFull = error, reserve.release() else { throw error }
-            }
-        }
-    }
-
-    private static func write(_ file: LineageFile, _ reserve: DiskReserve) throws(FileError) {
-        while true {
-            do throws(FileError) { return try file.write() } catch {
-                guard case .diskFull = error, reserve.release() else { throw error }
-            }
-        }
     }
 
     private func newKeystoreLock() throws(StartError) -> KeystoreLock {

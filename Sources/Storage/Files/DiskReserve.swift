@@ -9,6 +9,8 @@ package final class DiskReserve {
     /// Of the file system; a small one must not be filled by its own reserve.
     static let share: UInt64 = 16
     static let pieces: UInt64 = 4
+    /// When nothing is left to give. btrfs may fail a write although the space for it has just been freed.
+    static let furtherTriesMax = 3
 
     package let path: String
     private let bytesMax: UInt64
@@ -49,6 +51,20 @@ package final class DiskReserve {
         var hasGiven = false
         while let space = try? FileSystemSpace(of: path), space.available < pieceBytes(in: space), release() { hasGiven = true }
         return hasGiven
+    }
+
+    /// Gives pieces away until `open` finds space. It opens its files anew each time, as a restart would, so a sync that
+    /// found none may be tried again too.
+    package func spend<Value, Failure: Error>(
+        while lacksSpace: (Failure) -> Bool, on open: () throws(Failure) -> Value
+    ) throws(Failure) -> Value {
+        var triesLeft = Self.furtherTriesMax
+        while true {
+            do throws(Failure) { return try open() } catch {
+                guard lacksSpace(error), triesLeft > 0 else { throw error }
+                if !release() { triesLeft -= 1 }
+            }
+        }
     }
 
     /// There is not even as much space as the reserve lacks: what is left is for what must be written.

@@ -78,7 +78,7 @@ final class SQLiteFile {
             try db.execute("PRAGMA busy_timeout = 0")
             database = db
         } catch {
-            throw .from(error, file: path)
+            throw explained(error)
         }
     }
 
@@ -179,21 +179,23 @@ final class SQLiteFile {
         guard let database else { throw .closed(file: path) }
         do {
             return try work(database)
-        } catch let error as SQLiteError where error.code == Self.writeFailed && isSpaceUsedUp {
-            throw .diskFull(file: path)
         } catch {
-            let ours = StorageError.from(error, file: path)
+            let ours = explained(error)
             if ours.isFinal { fail(with: ours) }
             throw ours
         }
     }
 
-    /// SQLITE_IOERR_WRITE, a macro that Swift does not import.
-    private static let writeFailed = SQLITE_IOERR | 3 << 8
+    private func explained(_ error: any Error) -> StorageError {
+        let code = (error as? SQLiteError)?.code
+        let mayLackSpace = code == SQLiteError.writeFailed || code == SQLITE_CANTOPEN
+        return mayLackSpace && isSpaceUsedUp ? .diskFull(file: path) : .from(error, file: path)
+    }
+
     private static let probeBytes: UInt64 = 1 << 20
 
-    /// SQLite takes only ENOSPC for a full disk, and keeps no other number of the kernel's. So what it says of a write for which no
-    /// quota was left is found out by asking for space. Such a write has left nothing, as on any full disk.
+    /// SQLite takes only a write's ENOSPC for a full disk. That no quota was left for a write, or no inode for the WAL, is found
+    /// out by asking for space. Either has left nothing, as on any full disk.
     private var isSpaceUsedUp: Bool {
         let probe = path + ".probe"
         defer { try? PrivateFile.discard(probe) }

@@ -1,9 +1,17 @@
 import CSQLite
+import Glibc
 
 /// SQLite's extended result code and its message, which never holds a value that was bound.
 struct SQLiteError: Error {
     let code: CInt
     let message: String
+    /// The kernel's reason was a full disk or a used-up quota.
+    var lacksSpace: Bool = false
+
+    // Macros that Swift does not import.
+    static let writeFailed: CInt = SQLITE_IOERR | 3 << 8
+    static let syncFailed: CInt = SQLITE_IOERR | 4 << 8
+    static let truncateFailed: CInt = SQLITE_IOERR | 6 << 8
 }
 
 /// Owns one connection to an SQLite file, and the statements that were compiled for it. One thread at a time uses it.
@@ -98,12 +106,33 @@ struct SQLiteError: Error {
 
     /// What a commit does with `synchronous=FULL`. Only in WAL mode, and once the file has been read.
     func syncWriteAheadLog() throws {
-        var file: UnsafeMutablePointer<sqlite3_file>?
-        try check(unsafe sqlite3_file_control(handle, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file))
+        let file = unsafe file(SQLITE_FCNTL_JOURNAL_POINTER)
         let code = unsafe file?.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? SQLITE_IOERR
-        guard code == SQLITE_OK else {
-            throw SQLiteError(code: code, message: unsafe String(cString: sqlite3_errstr(code)))
+        guard code == SQLITE_OK else { throw failure(code, unsafe String(cString: sqlite3_errstr(code))) }
+    }
+
+    private func file(_ which: CInt) -> UnsafeMutablePointer<sqlite3_file>? {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        unsafe sqlite3_file_control(handle, "main", which, &file)
+        return unsafe file
+    }
+
+    private func failure(_ code: CInt, _ message: String) -> SQLiteError {
+        guard code == SQLiteError.syncFailed || code == SQLiteError.truncateFailed else {
+            return SQLiteError(code: code, message: message)
         }
+        // The WAL may have lost pages, which a checkpoint would copy unseen. The next opening looks at their checksums.
+        if code == SQLiteError.syncFailed { _ = unsafe credence_sqlite_close_without_checkpoint(handle) }
+        let reasons = [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER].map(lastErrno).filter { $0 != 0 }
+        let lacksSpace = !reasons.isEmpty && reasons.allSatisfy { $0 == ENOSPC || $0 == EDQUOT }
+        return SQLiteError(code: code, message: message, lacksSpace: lacksSpace)
+    }
+
+    private func lastErrno(of which: CInt) -> CInt {
+        var number: CInt = 0
+        let file = unsafe file(which)
+        _ = unsafe file?.pointee.pMethods?.pointee.xFileControl?(file, SQLITE_FCNTL_LAST_ERRNO, &number)
+        return number
     }
 
     /// Some errors end the transaction, a full disk among them. Whoever went on then would write outside of it.
@@ -126,6 +155,6 @@ struct SQLiteError: Error {
 
     func check(_ code: CInt) throws {
         guard code != SQLITE_OK else { return }
-        throw SQLiteError(code: code, message: unsafe String(cString: sqlite3_errmsg(handle)))
+        throw failure(code, unsafe String(cString: sqlite3_errmsg(handle)))
     }
 }

@@ -118,16 +118,22 @@ package final class SnapshotFiles {
     package func write(_ chunk: SnapshotChunk) throws(StorageError) -> UInt64 {
         guard let incoming, incoming.id == chunk.id, chunk.offset == incomingBytes,
             UInt64(chunk.bytes.count) <= incoming.byteCount - incomingBytes else { return incomingBytes }
-        try onDisk(partPath) {
-            try PrivateFile.append(chunk.bytes, to: partPath, at: chunk.offset)
-            unsyncedBytes += UInt64(chunk.bytes.count)
-            if unsyncedBytes >= Self.syncBytes {
-                try PrivateFile.synchronize(partPath)
-                unsyncedBytes = 0
-            }
-        }
+        try onDisk(partPath) { try PrivateFile.append(chunk.bytes, to: partPath, at: chunk.offset) }
+        unsyncedBytes += UInt64(chunk.bytes.count)
+        if unsyncedBytes >= Self.syncBytes { try syncIncoming() }
         incomingBytes += UInt64(chunk.bytes.count)
         return incomingBytes
+    }
+
+    /// After a failure it is fetched anew: it may read whole from the kernel's memory, and pass the next sync, without being on the disk.
+    private func syncIncoming() throws(StorageError) {
+        unsyncedBytes = 0
+        do throws(StorageError) {
+            try onDisk(partPath) { try PrivateFile.synchronize(partPath) }
+        } catch {
+            try discard()
+            throw error
+        }
     }
 
     /// Everything about the file that arrived: its length and hash, whose it is, its pages and rows, and that it
@@ -152,7 +158,7 @@ package final class SnapshotFiles {
             guard point.position == descriptor.position, point.configuration == descriptor.configuration else {
                 throw StorageError.corrupt(file: path, index: nil, what: "it stands elsewhere than its sender said")
             }
-            try onDisk(path) { try PrivateFile.synchronize(path) }
+            try syncIncoming()
             return VerifiedSnapshot(descriptor: descriptor, point: point, state: state)
         } catch {
             switch error {

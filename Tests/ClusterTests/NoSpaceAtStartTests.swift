@@ -1,0 +1,55 @@
+import JOSE
+import Testing
+
+extension ClusterTests {
+    /// A real btrfs does this too seldom for a test, so strace makes the system calls fail.
+    @Suite(
+        "A start that learns of a full disk elsewhere than from a write",
+        .enabled("no strace, or it may not trace: see cluster/test") {
+            (try? await Command.run("strace", ["-D", "-o", "/dev/null", "true"]))?.exitCode == 0
+        })
+    struct NoSpaceAtStartTests {
+        @Test(
+            "it tries again, with a reserve and without, and has lost nothing",
+            arguments: [
+                ("fdatasync:error=ENOSPC:when=1..4", 1), ("fdatasync:error=EDQUOT:when=1..3", 0),
+                ("ftruncate:error=ENOSPC:when=1", 0),
+            ])
+        func triesAgain(fault: String, reserve: Int) async throws {
+            let arguments = ["--disk-reserve", "\(reserve)"]
+            try await withCluster(["m1"], arguments: arguments) { cluster in
+                let member = await cluster[0]
+                let victim = try await member.mint("victim", by: cluster.adminToken)
+                let index = try #require(try await member.revoke(victim, by: cluster.adminToken))
+                try await restart(cluster, failing: fault, arguments: arguments)
+                try await cluster.awaitReady(member)
+                #expect(Files.text(member.log).contains("(INJECTED)"))
+                #expect(try await member.verdict(on: victim, from: index)["reason"] == "token_revoked")
+            }
+        }
+
+        @Test(
+            "it gives up in the end, and tells a full disk from a broken one",
+            arguments: [("ENOSPC", "free some, then restart"), ("EIO", "check the disk, then restart")])
+        func givesUp(error: String, advice: String) async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                try await restart(cluster, failing: "fdatasync:error=\(error)")
+                await #expect(throws: TestFailure.self) { try await cluster.awaitReady(member) }
+                #expect(Files.text(member.log).contains(advice), "\(Files.tail(member.log))")
+                try await cluster.start(member)
+            }
+        }
+
+        /// - Parameter fault: of the log's WAL, as strace's `inject` takes it.
+        private func restart(_ cluster: TestCluster, failing fault: String, arguments: [String] = []) async throws {
+            let member = await cluster[0]
+            try await cluster.kill(member)
+            let tracing = [
+                "--daemonize", "--follow-forks", "--quiet=all", "--trace-path=\(cluster.directory)/m1/log.db-wal",
+                "--trace=fdatasync,ftruncate", "--inject=\(fault)", Binary.path,
+            ]
+            try await cluster.launch(member, arguments: arguments, binary: "strace", leadingArguments: tracing)
+        }
+    }
+}
