@@ -9,6 +9,7 @@ final class Fleet {
     private(set) var names: [String] = []
     private var processes: [Int: Process] = [:]
     private(set) var mounts: [String] = []
+    private var onBtrfs: [Int] = []
     /// Whether each member's wall clock can be moved while it runs.
     var movesClocks = false
     /// Of members whose log nobody reads.
@@ -43,7 +44,7 @@ final class Fleet {
         let slot = names.count
         names.append("m\(slot + 1)")
         if hasSmallDisk {
-            _ = try SmallDisk.mount(at: data(slot), SmallDisk.allCases[slot % SmallDisk.allCases.count])
+            if try SmallDisk.mount(at: data(slot), SmallDisk.allCases[slot % SmallDisk.allCases.count]) == .btrfs { onBtrfs.append(slot) }
             mounts.append(data(slot))
         }
         guard slot > 0 else {
@@ -139,9 +140,27 @@ final class Fleet {
     func noteUnexpectedExit(of slot: Int) {
         guard let process = processes[slot], !process.isRunning else { return }
         let how = process.terminationReason == .uncaughtSignal ? "signal" : "status"
-        let lastLine = (try? String(contentsOfFile: log(slot), encoding: .utf8))?.split(separator: "\n").last ?? ""
-        unexpectedExits.append("\(names[slot]) ended by itself, \(how) \(process.terminationStatus): \(lastLine); see \(log(slot))")
+        let account = "\(names[slot]) ended by itself, \(how) \(process.terminationStatus): \(lastLine(slot)); see \(log(slot))"
+        if hasEndedForLostWrite(slot) { Report.say("as it must after a failed fsync, \(account)") } else { unexpectedExits.append(account) }
         processes[slot] = nil
+    }
+
+    private func lastLine(_ slot: Int) -> Substring {
+        (try? String(contentsOfFile: log(slot), encoding: .utf8))?.split(separator: "\n").last ?? ""
+    }
+
+    /// A full btrfs now and then drops a write that it had taken, and says so at the fsync. Only a restart is safe then.
+    private func hasEndedForLostWrite(_ slot: Int) -> Bool {
+        guard onBtrfs.contains(slot), let process = processes[slot], !process.isRunning else { return false }
+        return process.terminationStatus == 1 && lastLine(slot).hasPrefix("Error: no space left for what was already written")
+    }
+
+    /// As systemd would.
+    private func restartAfterLostWrites() throws {
+        for slot in onBtrfs where hasEndedForLostWrite(slot) {
+            noteUnexpectedExit(of: slot)
+            try start(slot)
+        }
     }
 
     /// All at the same moment, so that the last ones do not go on without the first.
@@ -178,7 +197,8 @@ final class Fleet {
         let deadline = Clock.now() + UInt64(seconds * 1e9)
         while Clock.now() < deadline {
             if isReady(slot) { return }
-            guard isRunning(slot) else { throw ChaosError(description: "\(names[slot]) ended; see \(log(slot))") }
+            try restartAfterLostWrites()
+            guard isRunning(slot) || hasEndedForLostWrite(slot) else { throw ChaosError(description: "\(names[slot]) ended; see \(log(slot))") }
             Clock.pause(seconds: 0.02)
         }
         throw ChaosError(description: "\(names[slot]) is not ready after \(seconds) s; see \(log(slot))")
@@ -190,6 +210,7 @@ final class Fleet {
         try awaitReady(slot)
         let deadline = Clock.now() + 120_000_000_000
         while Clock.now() < deadline {
+            try restartAfterLostWrites()
             let asked = Clock.now()
             let answer = client(slot).call("POST", "/1.0/tokens/verify", ["token": "none"], seconds: 1)?.metadata
             if let age = answer?["age_ms"]?.integerValue, asked > moment + UInt64(clamping: age + 1) * 1_000_000 { return }
