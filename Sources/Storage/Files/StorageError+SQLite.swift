@@ -7,7 +7,9 @@ extension StorageError {
     static func from(_ error: any Error, file: String) -> StorageError {
         if let ours = error as? StorageError { return ours }
         guard let sqlite = error as? SQLiteError else { return .ioError(file: file, what: "\(type(of: error))") }
-        if sqlite.lacksSpace { return sqlite.code == SQLiteError.syncFailed ? .diskFullAtSync(file: file) : .diskFull(file: file) }
+        if sqlite.lacksSpace {
+            return sqlite.code == SQLiteError.syncFailed ? .diskFullAtSync(file: file) : .diskFull(file: file)
+        }
         let what = "SQLite \(sqlite.code): \(sqlite.message)"
         // The lowest byte is the primary code.
         switch sqlite.code & 0xFF {
