@@ -9,6 +9,7 @@ extension RaftCore {
 
     /// Appends to the log. A configuration is in force from here on (docs/consensus.md §7).
     mutating func append(_ entry: Entry) {
+        if isLeader, lastIndex == commitIndex { reign.progressAt = clock.now }
         log.append(entry)
         staged.entries.append(entry)
         guard entry.kind == .configuration else { return }

@@ -2,7 +2,6 @@
 extension RaftCore {
     mutating func propose(_ proposals: [Proposal]) {
         let before = lastIndex
-        if before == commitIndex { reign.progressAt = clock.now }
         for proposal in proposals {
             if let rejection = rejection(of: proposal) {
                 output.proposals.append(ProposalResult(id: proposal.id, outcome: .rejected(rejection)))

@@ -64,6 +64,29 @@ import Testing
         }
     }
 
+    @Test("a majority is called unable to write by how long an entry has waited, not by the quiet before it", arguments: [false, true])
+    func quietIsNoStall(changesVoters: Bool) throws {
+        var core = try leader { _ in }
+        func answerOnlyHeartbeats() {
+            for _ in 0...2 * RaftSettings().electionTicks {
+                for message in core.step(.tick).messages {
+                    guard case .heartbeat(let heartbeat) = message.body else { continue }
+                    _ = core.step(.received(reply(message, .heartbeatReply(round: heartbeat.round))))
+                }
+            }
+        }
+        func propose(_ input: RaftInput) -> ProposalResult.Outcome? {
+            let output = core.step(input)
+            for operation in output.storage { _ = core.step(.persisted(upTo: operation.id)) }
+            return outcome(output)
+        }
+        answerOnlyHeartbeats()
+        _ = propose(changesVoters ? .proposeConfiguration(id: 1, Configuration(voters: [Self.a, Self.b])) : .propose(id: 1, payload: [0]))
+        #expect(propose(.propose(id: 2, payload: [0])) == .accepted(LogPosition(term: Term(2), index: LogIndex(4))))
+        answerOnlyHeartbeats()
+        #expect(propose(.propose(id: 3, payload: [0])) == .rejected(.majorityCannotWrite))
+    }
+
     @Test("uncommitted bytes are bounded; a single large entry always fits")
     func uncommittedBytes() throws {
         var core = try leader { $0.maxUncommittedBytes = 10 }
