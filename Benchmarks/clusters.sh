@@ -159,14 +159,14 @@ row_changes() {
 
 # Hundredths of a core that each uses, leader first, and its memory in MiB.
 idle_costs() { # count
-    local number leader before=() pid
+    local number leader members=() shares
     leader="$(cluster_status '.members[] | select(.leader) | .name')"
-    for number in $(seq "$1"); do before[number]="$(cpu_microseconds "${pids[m$number]}")"; done
-    sleep "$idle_seconds"
+    for number in $(seq "$1"); do members+=("${pids[m$number]}"); done
+    python3 Benchmarks/processor_shares.py "$idle_seconds" "${members[@]}" >"$work/shares"
+    mapfile -t -O 1 shares <"$work/shares"
     for number in $(seq "$1"); do
-        pid="${pids[m$number]}"
         printf '%s %s %s\n' "$([ "m$number" = "$leader" ] && echo leader || echo other)" \
-            "$(divide $(($(cpu_microseconds "$pid") - before[number])) $((idle_seconds * 10000)) 3)" "$(divide "$(resident_kibibytes "$pid")" 1024 0)"
+            "${shares[number]}" "$(divide "$(resident_kibibytes "${pids[m$number]}")" 1024 0)"
     done
 }
 
