@@ -52,7 +52,8 @@ struct StateStoreTests {
 
     @Test("empty rows do not pile up before they are refused")
     func emptyRows() {
-        let loading = StateLoading(file: path), nothing: [UInt8] = []
+        var loading = StateLoading(file: path)
+        let nothing: [UInt8] = []
         loading.begin(.revokedTokens)
         #expect(throws: StorageError.self) {
             for _ in 0..<2 * StateLoading.batchRows { try loading.add(key: nothing.span, value: nothing.span, checksum: nothing.span) }
@@ -62,7 +63,7 @@ struct StateStoreTests {
     /// Rows of half a batch each, which the thread takes long to read: meanwhile the caller checks the next ones.
     @Test("a row that does not fit its checksum is an error, whichever thread looks at it", arguments: 0..<7)
     func damagedInBatch(damaged: Int) throws {
-        let loading = StateLoading(file: path)
+        var loading = StateLoading(file: path)
         let meta = try #require(Self.history[0].changes.first { $0.collection == .meta })
         let key = Array(meta.key.utf8), value = try #require(meta.value) + Array(repeating: UInt8(ascii: " "), count: StateLoading.batchBytes / 2)
         var checksums = RowChecksum(table: meta.collection.rawValue)

@@ -91,6 +91,27 @@ struct RevocationRowTests {
         #expect(quickly([]) == nil)
     }
 
+    @Test("a later row of a list is read as JSON reads it, whichever byte is changed, added or left out")
+    func laterRow() {
+        let model = RevocationRecord(
+            tokenID: "AAAAAAAAAAAAAAAAAAAAAA", reason: "leak", expiresAt: 20, createdAt: 10, createdBy: "a", index: LogIndex(7), ordinal: 1)
+        var later = model
+        (later.tokenID, later.ordinal) = ("BBBBBBBBBBBBBBBBBBBBBA", 23)
+        func loaded(_ bytes: [UInt8]) -> RevocationRecord? {
+            var loader = RevocationTableLoader()
+            _ = loader.insert(key: model.tokenID.utf8.span, value: row(model).span)
+            return loader.insert(key: later.tokenID.utf8.span, value: bytes.span) ? loader.finish()[later.tokenID] : nil
+        }
+        let sound = row(later)
+        #expect(loaded(sound) == later)
+        for place in 0...sound.count {
+            for (added, dropped) in [("", 1), ("0", 0), ("5", 1), ("\"", 1), ("}", 0)] {
+                let changed = Array(sound[..<place]) + Array(added.utf8) + sound.dropFirst(place + dropped)
+                if let record = loaded(changed) { #expect(record == slowly(changed), "\(String(decoding: changed, as: UTF8.self))") }
+            }
+        }
+    }
+
     @Test("of two rows of one id the last counts, whichever of them is kept whole", arguments: [["a", "é"], ["é", "a"], ["a", "b"]])
     func lastRow(reasons: [String]) {
         var loader = RevocationTableLoader()

@@ -15,7 +15,7 @@ struct MemberStart {
     let logger: Logger
     static let appliedPerTurn = 512
     /// Of entries that were applied before the start. A member that lacks older ones gets them from the disk.
-    static let recalledBytesMax = 4 << 20
+    static let recalledBytesMax = 1 << 20
     private var adminToken: String?
     private var isFounder = false
     private var isJoiner = false

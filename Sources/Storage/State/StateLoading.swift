@@ -4,7 +4,7 @@ import TrustStore
 /// Makes a state of stored rows. One batch is read into it on a second thread while the caller fetches the next. The caller
 /// checks his rows for as long as he would have to wait, and the thread checks the rest; the bytes that are read are those that
 /// were checked. A state of less than one batch needs no thread.
-final class StateLoading {
+struct StateLoading: ~Copyable {
     static let batchBytes = 1 << 20
     /// Rows may be empty.
     static let batchRows = 16_384
@@ -64,6 +64,8 @@ final class StateLoading {
     /// Belongs to the thread while there is one.
     private final class Reader {
         var loader = TrustStateLoader()
+        /// Empty until `finish`.
+        var state = TrustState()
         /// The first.
         var failure: StorageError?
         /// Changes places with the one that is being filled, since new memory costs more than the copying.
@@ -77,6 +79,15 @@ final class StateLoading {
             batch.collections = []
             batch.firstUnchecked = 0
         }
+
+        /// With the last batch.
+        func finish(file: String) {
+            read(file: file)
+            guard failure == nil else { return }
+            do { state = try exchange(&loader, with: TrustStateLoader()).finish() } catch {
+                failure = StorageError(error, in: file)
+            }
+        }
     }
 
     private let file: String
@@ -89,23 +100,23 @@ final class StateLoading {
     deinit { thread?.join() }
 
     /// Whose rows come next.
-    func begin(_ collection: StateCollection) { batch.collections.append((collection, batch.rows.count)) }
+    mutating func begin(_ collection: StateCollection) { batch.collections.append((collection, batch.rows.count)) }
 
     /// - Throws: what was wrong with an earlier row.
-    func add(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws(StorageError) {
+    mutating func add(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws(StorageError) {
         let row = (batch.bytes.append(key), batch.bytes.append(value), batch.bytes.append(checksum))
         batch.rows.append(row)
         try handOverIfFull()
     }
 
     /// The same for a row of a bundle that fits its checksum.
-    func add(checkedKey key: Span<UInt8>, value: Span<UInt8>) throws(StorageError) {
+    mutating func add(checkedKey key: Span<UInt8>, value: Span<UInt8>) throws(StorageError) {
         let (key, value) = (batch.bytes.append(key), batch.bytes.append(value))
         batch.rows.append((key, value, nil))
         try handOverIfFull()
     }
 
-    private func handOverIfFull() throws(StorageError) {
+    private mutating func handOverIfFull() throws(StorageError) {
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         if let thread { batch.check { thread.isAtWork } }
         try awaitReader()
@@ -114,16 +125,18 @@ final class StateLoading {
         thread = SideThread { [reader, file] in reader.read(file: file) }
     }
 
-    func finish() throws(StorageError) -> TrustState {
+    mutating func finish() throws(StorageError) -> TrustState {
         try awaitReader()
         swap(&batch, &reader.batch)
-        reader.read(file: file)
-        try awaitReader()
-        // Rows wait in the memory of the threads that read them, and the state is made in that of this one.
-        defer { if thread != nil { returnFreeMemory() } }
-        do { return try exchange(&reader.loader, with: TrustStateLoader()).finish() } catch {
-            throw StorageError(error, in: file)
+        if thread == nil {
+            reader.finish(file: file)
+        } else {
+            // A new thread takes over the memory of those that read the rows, and so makes the state where these have waited.
+            SideThread { [reader, file] in reader.finish(file: file) }.join()
+            returnFreeMemory()
         }
+        try awaitReader()
+        return exchange(&reader.state, with: TrustState())
     }
 
     private func awaitReader() throws(StorageError) {

@@ -89,7 +89,7 @@ package final class StateStore {
 
     static func load(_ db: Database, file path: String) throws -> TrustState {
         try checkLevel(db, file: path)
-        let loader = StateLoading(file: path)
+        var loader = StateLoading(file: path)
         for collection in StateCollection.allCases {
             loader.begin(collection)
             try StateSchema.uncheckedRows(db, of: collection, file: path) { try loader.add(key: $0, value: $1, checksum: $2) }

@@ -15,10 +15,15 @@ struct PlainRecordText {
     /// Moves behind `literal` if it stands here.
     @inline(__always)
     mutating func skip(_ literal: StaticString, _ bytes: Span<UInt8>) -> Bool {
-        let count = literal.utf8CodeUnitCount
+        let expected = unsafe UnsafeBufferPointer(start: literal.utf8Start, count: literal.utf8CodeUnitCount)
+        return unsafe skip(expected.span, bytes)
+    }
+
+    @inline(__always)
+    mutating func skip(_ expected: Span<UInt8>, _ bytes: Span<UInt8>) -> Bool {
+        let count = expected.count
         guard position + count <= bytes.count else { return false }
-        let expected = unsafe UnsafeBufferPointer(start: literal.utf8Start, count: count)
-        guard unsafe bytes.extracting(position..<position + count).hasSameBytes(as: expected.span) else { return false }
+        guard bytes.extracting(position..<position + count).hasSameBytes(as: expected) else { return false }
         position += count
         return true
     }
@@ -67,6 +72,7 @@ extension Span<UInt8> {
             difference |= word(at: at) ^ other.word(at: at)
             at += 8
         }
+        if count >= 8 { return difference == 0 && word(at: count - 8) == other.word(at: count - 8) }
         for place in at..<count { difference |= UInt64(self[place] ^ other[place]) }
         return difference == 0
     }

@@ -6,7 +6,7 @@ struct CompactRevocation: Sendable {
     private let createdLow, expiresLow: UInt32
     let cause: UInt32
     private let createdHigh, expiresHigh: UInt8
-    let ordinal: UInt16
+    var ordinal: UInt16
 
     /// Seconds fit into 40 bits; the highest value of the upper eight means that there is no end.
     private static let timeMax: Int64 = 1 << 39

@@ -27,7 +27,17 @@ struct CompactRevocations: Sendable, Sequence {
         for hash in hashes { lengths[place(hash)] += 1 }
         var filled = [[Element]](repeating: [], count: listsCount)
         for place in filled.indices { filled[place].reserveCapacity(lengths[place]) }
-        for (element, hash) in zip(elements, hashes) where Self.put(element, into: &filled[place(hash)]) { count += 1 }
+        // Spares nearly all of them the search for their id.
+        var seen = RevocationFilter(twice: elements.count)
+        for (element, hash) in zip(elements, hashes) {
+            if seen.mayContain(hash) {
+                _ = Self.put(element, into: &filled[place(hash)])
+            } else {
+                seen.insert(hash)
+                filled[place(hash)].append(element)
+            }
+        }
+        count = filled.reduce(0) { $0 + $1.count }
         for (place, list) in filled.enumerated() where !list.isEmpty { lists[place] = list }
     }
 

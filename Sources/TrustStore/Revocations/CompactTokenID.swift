@@ -12,7 +12,7 @@ struct CompactTokenID: Hashable, Sendable {
         let values = Self.digitValues.span
         /// All values in one: at least 64 as soon as one was no digit.
         var seen: UInt8 = 0
-        func bits(_ range: Range<Int>) -> UInt64 {
+        @inline(__always) func bits(_ range: Range<Int>) -> UInt64 {
             var bits: UInt64 = 0
             for place in range {
                 let value = values[Int(digits[place])]

@@ -11,6 +11,8 @@ struct RevocationRow {
     let expiresAt: Int64?
     let createdAt, index: Int64
     let ordinal: UInt16
+    /// All between id and ordinal: the same in the rows of a list that was revoked at once.
+    let shared: Range<Int>
 
     init?(_ row: Span<UInt8>) {
         var text = PlainRecordText()
@@ -35,12 +37,26 @@ struct RevocationRow {
         self.createdAt = createdAt
         self.createdBy = createdBy
         self.index = index
+        shared = tokenID.upperBound..<text.position
+        guard let ordinal = Self.ordinal(endingAfter: &text, row) else { return nil }
+        self.ordinal = ordinal
+    }
+
+    /// Nil unless the row is of that id and has the `shared` bytes of another.
+    ///
+    /// - Parameter tokenID: base64url.
+    static func ordinal(of row: Span<UInt8>, tokenID: Span<UInt8>, shared: Span<UInt8>) -> UInt16? {
+        var text = PlainRecordText()
+        guard text.skip(#"{"token_id":""#, row), text.skip(tokenID, row), text.skip(shared, row) else { return nil }
+        return ordinal(endingAfter: &text, row)
+    }
+
+    private static func ordinal(endingAfter text: inout PlainRecordText, _ row: Span<UInt8>) -> UInt16? {
+        var ordinal: UInt16 = 0
         if text.skip(#","ordinal":"#, row) {
-            guard let number = text.number(row), let ordinal = UInt16(exactly: number), ordinal > 0 else { return nil }
-            self.ordinal = ordinal
-        } else {
-            ordinal = 0
+            guard let number = text.number(row).flatMap(UInt16.init(exactly:)), number > 0 else { return nil }
+            ordinal = number
         }
-        guard text.skip("}", row), text.position == row.count else { return nil }
+        return text.skip("}", row) && text.position == row.count ? ordinal : nil
     }
 }

@@ -6,8 +6,13 @@ struct RevocationTableLoader {
 
     private var table = RevocationTable()
     private var waiting = [[[CompactRevocations.Element]]](repeating: [], count: RevocationTable.partsCount)
+    /// Each part's block that is not full yet.
+    private var newest = [[CompactRevocations.Element]](repeating: [], count: RevocationTable.partsCount)
     /// Most rows have the cause of the row before.
     private var cause: (reason: [UInt8]?, createdBy: [UInt8], number: UInt32)?
+    /// The second row of the last list, and its `RevocationRow.shared`.
+    private var model: CompactRevocation?
+    private var modelBytes: [UInt8] = []
 
     mutating func insert(_ record: RevocationRecord) {
         guard let id = CompactTokenID(record.tokenID), let entry = table.compact(record) else { return table.insert(record) }
@@ -17,11 +22,18 @@ struct RevocationTableLoader {
     /// Takes a row of the usual form, exactly as `RevocationRecord` writes it. False, and nothing has happened, for any other: that
     /// is for `JSON` to read, and to refuse.
     mutating func insert(key: Span<UInt8>, value: Span<UInt8>) -> Bool {
-        guard let row = RevocationRow(value), value.extracting(row.tokenID).hasSameBytes(as: key), let id = CompactTokenID(key),
+        guard let id = CompactTokenID(key) else { return false }
+        if var entry = model, let ordinal = RevocationRow.ordinal(of: value, tokenID: key, shared: modelBytes.span) {
+            entry.ordinal = ordinal
+            keep(entry, for: id)
+            return true
+        }
+        guard let row = RevocationRow(value), value.extracting(row.tokenID).hasSameBytes(as: key),
             CompactRevocation.areKept(createdAt: row.createdAt, expiresAt: row.expiresAt), let cause = number(row, value)
         else { return false }
         let entry = CompactRevocation(
             createdAt: row.createdAt, expiresAt: row.expiresAt, cause: cause, index: UInt64(row.index), ordinal: row.ordinal)
+        if row.ordinal == 1 { (model, modelBytes) = (entry, value.extracting(row.shared).copied) }
         keep(entry, for: id)
         return true
     }
@@ -29,10 +41,11 @@ struct RevocationTableLoader {
     mutating func finish() -> RevocationTable {
         // The same memory for each part: new memory costs more than the copying.
         var elements: [CompactRevocations.Element] = []
-        for place in waiting.indices where !waiting[place].isEmpty {
+        for place in waiting.indices {
             elements.removeAll(keepingCapacity: true)
             for block in exchange(&waiting[place], with: []) { elements += block }
-            table.fill(place, with: elements)
+            elements += exchange(&newest[place], with: [])
+            if !elements.isEmpty { table.fill(place, with: elements) }
         }
         return table
     }
@@ -41,11 +54,11 @@ struct RevocationTableLoader {
         // The last row of an id counts.
         if !table.isEmpty { table.remove(id.text) }
         let place = RevocationTable.place(RevocationKey.hash(id))
-        if waiting[place].last?.count ?? Self.blockLength == Self.blockLength { waiting[place].append([]) }
-        let last = waiting[place].count - 1
+        newest[place].append((id, entry))
+        guard newest[place].count == Self.blockLength else { return }
+        waiting[place].append(exchange(&newest[place], with: []))
         // The first grows as arrays do: most states have few.
-        if last > 0 { waiting[place][last].reserveCapacity(Self.blockLength) }
-        waiting[place][last].append((id, entry))
+        newest[place].reserveCapacity(Self.blockLength)
     }
 
     private mutating func number(_ row: RevocationRow, _ value: Span<UInt8>) -> UInt32? {
