@@ -2,14 +2,20 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Loops that are woken once for all that another gives them", .timeLimit(.minutes(1)))
+@Suite("Loops that are woken once for all that another gives them", .timeLimit(.minutes(5)))
 struct HeldWakeUpTests {
     /// The second has no timer and no socket: only a wake-up makes it work.
-    private func withLoops(_ body: (_ giver: EventLoop, _ taker: EventLoop) async -> Void) async throws {
+    ///
+    /// `body` has a thread of its own. On the shared ones each of its rounds would wait behind all tests that compute.
+    private func withLoops(
+        _ body: @escaping @Sendable (_ giver: EventLoop, _ taker: EventLoop) async -> Void
+    ) async throws {
         let (giver, taker) = (try EventLoop(name: "giver"), try EventLoop(name: "taker"))
-        await body(giver, taker)
-        giver.shutdown()
-        taker.shutdown()
+        let waiter = try EventLoop(name: "waiter")
+        await withTaskGroup { group in
+            group.addTask(executorPreference: waiter) { await body(giver, taker) }
+        }
+        for loop in [giver, taker, waiter] { loop.shutdown() }
     }
 
     @Test("all is done in its order without anything else happening", arguments: [true, false])
