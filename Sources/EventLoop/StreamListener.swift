@@ -6,7 +6,7 @@ package struct ListenOptions: Sendable {
     /// Connections the kernel completes before we accept them.
     package var backlog: Int32 = 1024
     /// Lets several listeners of this user share a TCP port; the kernel spreads connections over
-    /// them. A forgotten older process would share it too, silently: hold a ``ProcessLock``.
+    /// them. Another process would share it too, silently: the first begins without (``StreamListener/admitSharers()``).
     package var sharesPort = false
     /// Permissions of a Unix socket's file.
     package var unixMode: UInt32 = 0o600
@@ -107,6 +107,13 @@ package final class StreamListener: LoopHandle {
         onAcceptFailure?(.from(status: status, operation: "accept connections", target: localAddress.description))
     }
 
+    /// Lets listeners with `sharesPort` join one that has taken its port without. Whoever begins without is still refused.
+    package func admitSharers() {
+        loop.preconditionOnLoop()
+        // Those who try to join learn of a failure.
+        if !isClosing { _ = socket.set(SOL_SOCKET, SO_REUSEPORT, 1) }
+    }
+
     /// Stops accepting; a Unix socket's file goes with it. Accepted streams live on.
     package func close() {
         guard !isClosing else { return }
@@ -152,13 +159,16 @@ private struct Socket {
         return unsafe address.withSockaddr { unsafe Glibc.bind(descriptor, $0, $1) } == 0
     }
 
-    private func set(_ level: Int32, _ option: Int32, _ value: Int32) -> Bool {
+    func set(_ level: Int32, _ option: Int32, _ value: Int32) -> Bool {
         var value = value
         return unsafe setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size)) == 0
     }
 
     func close() {
         file?.remove()
-        if descriptor >= 0 { _ = Glibc.close(descriptor) }
+        guard descriptor >= 0 else { return }
+        // A child between fork and exec holds a copy, which would go on listening.
+        _ = shutdown(descriptor, Int32(SHUT_RDWR))
+        _ = Glibc.close(descriptor)
     }
 }

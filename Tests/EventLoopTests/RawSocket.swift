@@ -20,6 +20,7 @@ final class RawSocket: Sendable {
     }
 
     deinit {
+        _ = shutdown(descriptor, Int32(SHUT_RDWR))
         _ = close(descriptor)
     }
 

@@ -1,0 +1,26 @@
+import Glibc
+import Testing
+
+@testable import EventLoop
+
+@Suite("A listener of which a child has a copy, between fork and exec", .timeLimit(.minutes(5)))
+struct InheritedListenerTests {
+    @Test("listens no more when it is closed")
+    func closed() async throws {
+        try await onLoop { loop in
+            let listener = try StreamListener.listen(on: .loopback(port: 0), loop: loop) { $0.close() }
+            let own = try #require((0..<65_536).first { Self.listens($0, at: listener.localAddress) })
+            let copy = fcntl(own, F_DUPFD_CLOEXEC, 0)
+            defer { _ = close(copy) }
+            #expect(Self.listens(copy, at: listener.localAddress))
+            listener.close()
+            #expect(!Self.listens(copy, at: listener.localAddress))
+        }
+    }
+
+    private static func listens(_ descriptor: Int32, at address: SocketAddress) -> Bool {
+        var (accepts, size) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
+        let status = unsafe getsockopt(descriptor, SOL_SOCKET, SO_ACCEPTCONN, &accepts, &size)
+        return status == 0 && accepts == 1 && SocketAddress.ofSelf(descriptor) == address
+    }
+}
