@@ -40,9 +40,18 @@ package final class HTTPServer: Sendable {
     private func listenOnAll(
         at address: SocketAddress, _ listener: (SocketAddress) -> HTTPListener
     ) async throws(EventLoopError) -> SocketAddress {
-        if parts.count == 1 { return try await listen(listener(address), on: parts[0], sharesPort: false) }
-        let claimed = try await parts[0].attempt { part throws(EventLoopError) in try part.claim(address) }
-        for part in parts { _ = try await listen(listener(claimed), on: part, sharesPort: true) }
+        // The first takes the port for itself and never lets go. Listeners that share one would not notice another process
+        // that shares it too, and would lose connections to it in silence.
+        let claimed = try await listen(listener(address), on: parts[0], sharesPort: false)
+        if parts.count > 1 { await parts[0].run { $0.admitSharers(at: claimed) } }
+        for part in parts.dropFirst() {
+            do {
+                _ = try await listen(listener(claimed), on: part, sharesPort: true)
+            } catch {
+                // The port is ours. Where a kernel lets no loop join it afterwards, the first serves it alone.
+                guard case .addressInUse = error else { throw error }
+            }
+        }
         return claimed
     }
 

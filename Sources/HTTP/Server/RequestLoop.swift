@@ -45,7 +45,7 @@ final class RequestLoop {
 
     // MARK: Listening
 
-    /// - Parameter sharesPort: for a server with listeners on several loops.
+    /// - Parameter sharesPort: to join the listener of another loop.
     func listen(_ listener: HTTPListener, sharesPort: Bool) throws(EventLoopError) -> SocketAddress {
         switch listener {
         case .tls(let address, let context):
@@ -94,12 +94,9 @@ final class RequestLoop {
 
     private static let stretchesOfConnections = 64
 
-    /// Fails if anybody has the port. Listeners that share one would not notice another process that shares it too, and
-    /// would lose connections to it in silence.
-    func claim(_ address: SocketAddress) throws(EventLoopError) -> SocketAddress {
-        let probe = try StreamListener.listen(on: address, loop: loop) { $0.close() }
-        defer { probe.close() }
-        return probe.localAddress
+    /// Lets the server's other loops listen where this one does.
+    func admitSharers(at address: SocketAddress) {
+        for listener in listeners where listener.localAddress == address { listener.admitSharers() }
     }
 
     private func beginHandshake(_ stream: ByteStream) {
