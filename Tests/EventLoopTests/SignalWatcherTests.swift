@@ -28,7 +28,8 @@ struct SignalWatcherTests {
             pair.server.close()
             #expect(await closed.next() == nil)
             let peer = pair.client, reset = peer.closeReason()
-            peer.write([1])
+            // More than the kernel takes: a child of another test holds the closed end open between fork and exec.
+            _ = peer.writeUntilQueued()
             guard case .connectionReset? = await reset.next() else {
                 Issue.record("the write must fail")
                 return
