@@ -677,6 +677,13 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: wait
+          in: query
+          description: "everywhere: as in the body, whatever that says."
+          schema:
+            type: string
       requestBody:
         content:
           "application/json":

@@ -22,6 +22,9 @@ struct QueryParameters: Sendable {
     /// Whether it stands there, also without a value.
     func isGiven(_ name: String) -> Bool { !(items?.values(name) ?? []).isEmpty }
 
+    /// Whether it stands there with this value, whatever others it has.
+    func isGiven(_ name: String, as value: String) -> Bool { items?.values(name).contains(value) ?? false }
+
     /// For a route where an unknown or empty parameter would leave out a check.
     ///
     /// - Parameter mayBeEmpty: one that says something also without a value.

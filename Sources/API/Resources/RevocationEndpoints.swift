@@ -54,6 +54,7 @@ enum RevocationEndpoints {
 
     private static let creation = EndpointDocument(
         summary: "Revoke one of token, token_id, subject, key_id, certificate, or all tokens up to a time; answers when a majority of the voters has it on disk",
+        query: [EndpointDocument.Parameter(name: "wait", summary: "everywhere: as in the body, whatever that says.")],
         body: [
             .optional("token", .string, "The token itself; its signature must be good."),
             .optional("token_id", .string, "The token's id, which for a token of the cluster is its jti."),
@@ -137,7 +138,7 @@ struct RevocationRequest: Sendable {
 
     let subject: Subject
     let reason: String?
-    let waitsEverywhere: Bool
+    var waitsEverywhere: Bool
     /// When what is revoked by id is over anyway: the revocation is forgotten then, and stays for good where nobody says it.
     var expiresAt: Int64?
 
@@ -242,6 +243,8 @@ extension Exchange {
             throw .field("expires_at", "is \(RFC3339.text(end)), which has passed, so nothing was revoked; give the time when the tokens end, or leave it out")
         }
         if revocation.expiresAt != nil, !state.correctsTokenEnds { revocation.expiresAt = nil }
+        // Other values are no error here: 0.1.0 ignored them, and a refusal would leave the token good.
+        if query.isGiven("wait", as: "everywhere") { revocation.waitsEverywhere = true }
         return revocation
     }
 
