@@ -29,6 +29,7 @@ extension RaftCore {
         disk.truncated(from: index)
         staged.truncateFrom = index
         neededThrough = min(neededThrough, index.previous)
+        committedOnceWritten = min(committedOnceWritten, index.previous)
         output.events.append(.truncated(from: index))
         if configurations.truncate(from: index) {
             output.events.append(.configurationChanged(configurations.current))
@@ -61,6 +62,7 @@ extension RaftCore {
         precondition(operation < disk.nextOperation, "the shell reported an operation that was never issued")
         output.messages += disk.complete(upTo: operation)
         finishInstall()
+        commitWritten()
         recoverIfComplete()
         countOwnVote()
         advanceCommit()

@@ -23,7 +23,7 @@ extension RaftCore {
         let committed = min(request.commit, request.through)
         // Until the leader has committed in its own term it can confirm no read, and what is before its first entry comes first.
         need(through: log.term(at: max(request.commit, log.base.index)) ?? term < term ? request.through : committed)
-        commit(through: isDiskFull ? min(committed, disk.durable) : committed)
+        if isDiskFull { commit(onceWritten: committed) } else { commit(through: committed) }
         acknowledge(through: request.through, to: member)
     }
 

@@ -25,6 +25,18 @@ extension RaftCore {
         staged.needed = index
     }
 
+    /// What is not written may still be let go of, and so is not called committed yet.
+    mutating func commit(onceWritten index: LogIndex) {
+        committedOnceWritten = max(committedOnceWritten, index)
+        commitWritten()
+    }
+
+    /// Without being told again: a learner that has acknowledged everything hears nothing for seconds.
+    mutating func commitWritten() {
+        guard role == .follower, incoming?.holdsLog != true else { return }
+        commit(through: min(committedOnceWritten, disk.durable))
+    }
+
     /// A leader on a full disk keeps its office, because those of the others may be full too. Once a voter has written what it
     /// could not, that one can go on with the changes.
     mutating func handOverToWriter() {

@@ -17,6 +17,8 @@ package struct RaftCore: Sendable {
     package internal(set) var isDiskFull = false
     /// What was last said to be needed of what waits for space.
     var neededThrough = LogIndex.zero
+    /// Entries through here are the leader's and committed, as was told while the disk was full.
+    var committedOnceWritten = LogIndex.zero
     var staged = StagedChange()
 
     /// applied ≤ delivered ≤ min(commit, durable) ≤ last (docs/simulation.md, W8).
