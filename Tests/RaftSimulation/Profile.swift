@@ -100,6 +100,8 @@ struct Profile {
         settings.learnerHeartbeatTicks = settings.heartbeatTicks * learnerDraw.int(in: 1...40)
         settings.maxLearnerInflight = learnerDraw.int(in: 1...3)
         if learners > 0, learnerDraw.chance(500) { settings.maxPeersAnsweredAtOnce = 0 }
+        // Never, in half of the worlds: what waits for that heartbeat is seconds late in a real cluster, and here stays undone.
+        if learnerDraw.chance(500) { settings.learnerHeartbeatTicks = 1_000_000 }
         settings.maxBatchEntries = draw.chance(500) ? 1 : draw.int(in: 2...64)
         settings.maxInflight = draw.chance(300) ? 1 : draw.int(in: 2...16)
         settings.windowEntries = draw.chance(400) ? draw.int(in: 1...8) : 1024
