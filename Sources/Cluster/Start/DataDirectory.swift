@@ -18,6 +18,10 @@ final class DataDirectory: Sendable {
     var archivePath: String { path + "/audit.db" }
     var reservePath: String { path + "/reserve" }
     var snapshotPath: String { path + "/snapshots" }
+    private var socketPath: String { path + "/credence.sock" }
+
+    /// How many files a start must make: those that a stop removes and a kill leaves, and one to replace `lineage.json` by.
+    var newFilesOfStart: Int { [logPath + "-wal", statePath + "-wal", socketPath].count { !PrivateFile.exists($0) } + 1 }
 
     /// One that is there already, for commands that must not make one.
     convenience init(existing path: String) throws(StartError) {
@@ -97,7 +101,7 @@ final class DataDirectory: Sendable {
     func removeMember() throws(StartError) {
         try remove([keystorePath, keyFilePath])
         try removeTemporaries()
-        try remove(databaseFiles + DiskReserve.files(reservePath) + [lineagePath, path + "/credence.sock"])
+        try remove(databaseFiles + DiskReserve.files(reservePath) + [lineagePath, socketPath])
         do throws(StorageError) {
             try SnapshotFiles.removeAll(directory: snapshotPath)
         } catch {

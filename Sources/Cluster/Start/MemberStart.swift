@@ -198,7 +198,7 @@ struct MemberStart {
         _ identity: MemberIdentity, peers: [MemberFile.Peer], onHalt: @escaping @Sendable (String) -> Void
     ) async throws(StartError) -> (node: Node, storage: StorageThread) {
         let reserve = DiskReserve(path: directory.reservePath, bytesMax: options.reserveBytesMax)
-        _ = reserve.releaseIfShort()
+        _ = reserve.releaseIfShort(newFiles: directory.newFilesOfStart)
         let lineage = try nextLineage(reserve)
         let isReserveReleased = reserve.isReleased
         if isReserveReleased { logger.error("no space left; starting with what was kept for that", metadata: ["path": "\(directory.path)"]) }

@@ -20,6 +20,8 @@ package struct FileSystemSpace: Sendable {
     package let total: UInt64
     /// For this process, which may have less than root.
     package let available: UInt64
+    /// How many files can still be made; `.max` where only space limits that, as on btrfs.
+    package let availableInodes: UInt64
 
     package init(of path: String) throws(FileError) {
         var information = statvfs()
@@ -27,6 +29,7 @@ package struct FileSystemSpace: Sendable {
         try FileError.check("look at", folder, unsafe statvfs(folder, &information))
         total = UInt64(information.f_blocks) * UInt64(information.f_frsize)
         available = UInt64(information.f_bavail) * UInt64(information.f_frsize)
+        availableInodes = information.f_files == 0 ? .max : UInt64(information.f_favail)
     }
 }
 

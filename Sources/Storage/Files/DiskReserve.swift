@@ -47,9 +47,13 @@ package final class DiskReserve {
     }
 
     /// Before the first write of a process: a full disk must not keep a member from starting.
-    package func releaseIfShort() -> Bool {
+    ///
+    /// - Parameter newFiles: how many the start will make. Each piece gives an inode too.
+    package func releaseIfShort(newFiles: Int = 0) -> Bool {
         var hasGiven = false
-        while let space = try? FileSystemSpace(of: path), space.available < pieceBytes(in: space), release() { hasGiven = true }
+        while let space = try? FileSystemSpace(of: path), space.available < pieceBytes(in: space) || space.availableInodes < newFiles, release() {
+            hasGiven = true
+        }
         return hasGiven
     }
 
@@ -70,7 +74,8 @@ package final class DiskReserve {
     /// There is not even as much space as the reserve lacks: what is left is for what must be written.
     package var isShort: Bool {
         guard bytesMax > 0, let space = try? FileSystemSpace(of: path) else { return false }
-        return space.available < UInt64(missing(in: space).count) * pieceBytes(in: space)
+        let missing = missing(in: space)
+        return space.available < UInt64(missing.count) * pieceBytes(in: space) || !hasInodes(for: missing, in: space)
     }
 
     /// More than half of the reserve is left, held or given away: enough to spend some on what a member needs to stay current.
@@ -94,6 +99,7 @@ package final class DiskReserve {
         let missing = missing(in: space), piece = pieceBytes(in: space)
         let freed = missing.reduce(0) { $0 + ((try? FileFacts(of: $1).byteCount) ?? 0) }
         guard missing.isEmpty || space.available + freed >= UInt64(missing.count) * piece + (isReleased ? size(in: space) : 0) else { return false }
+        guard hasInodes(for: missing, in: space) else { return false }
         for file in missing {
             // One of another size, from a kill or an earlier setting.
             try? PrivateFile.discard(file)
@@ -105,6 +111,11 @@ package final class DiskReserve {
         isReleased = false
         heldBytes = piece * Self.pieces
         return true
+    }
+
+    /// Besides those of a start, which comes to the reserve before it has made its socket.
+    private func hasInodes(for missing: [String], in space: FileSystemSpace) -> Bool {
+        missing.isEmpty || space.availableInodes >= UInt64(missing.count) + Self.pieces
     }
 
     private func missing(in space: FileSystemSpace) -> [String] {

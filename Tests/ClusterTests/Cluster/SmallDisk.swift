@@ -59,6 +59,13 @@ struct SmallDisk: Sendable {
         _ = try await Command.run("sh", ["-c", filling, path])
     }
 
+    /// With empty files, so that space is left. Only ext4 has few enough.
+    func useUpInodes() async throws {
+        let filling = #"n=0; while true >"$0/filler.$n"; do n=$((n + 1)); done; stat --file-system --printf %d "$0""#
+        let left = try await Command.run("sh", ["-c", filling, path])
+        guard left.output == "0" else { throw TestFailure("inodes are left: \(left.transcript)") }
+    }
+
     func makeRoom() async throws {
         _ = try await Command.run("sh", ["-c", "rm \"$0\"/filler.*", path])
     }
