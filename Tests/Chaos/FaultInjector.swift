@@ -114,14 +114,14 @@ struct FaultInjector {
         let chosen = Array(all.shuffled(using: &random).prefix(size)), length = random.between(1, 8), kills = random.below(4)
         let touched = kills < 2 ? [] : size > 1 ? all : chosen
         try during(.disk, "full disk of \(names(chosen))\(touched.isEmpty ? "" : ", killed meanwhile")", touched) {
-            for slot in chosen { try Shell.run("dd if=/dev/urandom of=\(fleet.data(slot))/filler bs=64k", checked: false) }
+            try SmallDisk.fill(chosen.map(fleet.data))
             Clock.pause(seconds: length)
             if !touched.isEmpty {
                 for slot in chosen { fleet.end(slot, by: SIGKILL) }
                 for slot in chosen { try fleet.start(slot) }
                 Clock.pause(seconds: length)
             }
-            for slot in chosen { try FileManager.default.removeItem(atPath: "\(fleet.data(slot))/filler") }
+            try SmallDisk.makeRoom(chosen.map(fleet.data))
             // A disk that failed for good wants a restart; a full one does not.
             Clock.pause(seconds: 2)
             for slot in chosen {

@@ -23,4 +23,25 @@ enum SmallDisk: String, CaseIterable {
         try Shell.run("mount -t tmpfs -o size=\(mebibytes)m tmpfs \(path)")
         return .tmpfs
     }
+
+    /// Free bytes after each pass over all disks.
+    private static let margins = [32 << 20, 1 << 20]
+
+    /// So that all run full at about the same time. Filled one by one, the first of twenty is full for a minute while
+    /// the others take changes, and rightly goes stale when half of its reserve is used.
+    static func fill(_ paths: [String]) throws {
+        for margin in margins {
+            for path in paths {
+                let facts = try FileManager.default.attributesOfFileSystem(forPath: path)
+                guard let free = facts[.systemFreeSize] as? NSNumber, free.intValue > margin else { continue }
+                try Shell.run("fallocate --length \(free.intValue - margin) \(path)/filler.\(margin)", checked: false)
+            }
+        }
+        for path in paths { try Shell.run("dd if=/dev/urandom of=\(path)/filler bs=64k", checked: false) }
+    }
+
+    static func makeRoom(_ paths: [String]) throws {
+        let names = ["filler"] + margins.map { "filler.\($0)" }
+        try Shell.run(["rm", "--force"] + paths.flatMap { path in names.map { "\(path)/\($0)" } })
+    }
 }
