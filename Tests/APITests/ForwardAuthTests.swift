@@ -131,7 +131,7 @@ struct ForwardAuthTests {
     func manyTokens() async throws {
         try await ServedMember.with { served async throws in
             var tokens: [(subject: String, token: String)] = []
-            for number in 0..<VouchedLines.countMax + 40 {
+            for number in 0..<8 {
                 tokens.append(("user-\(number)", try await served.mint("user-\(number)", ["read"])))
             }
             for (subject, token) in tokens + tokens.shuffled() {

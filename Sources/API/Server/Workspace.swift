@@ -6,7 +6,6 @@ final class Workspace {
     let signatures = SignatureCache()
     let statusLists = StatusListCache()
     let paths = PathCache()
-    var vouchedLines = VouchedLines()
     var strangersTold = StrangerLog()
     /// For those who ask about tokens, or try to join, without a credential.
     var strangers: RequestRateLimit

@@ -114,7 +114,7 @@ extension APIHandler {
         case .accepted(let accepted):
             vouched.addAlone(judgedAt - request.requestStart)
             var fields = commonFields(view, label: label, freshness)
-            workspace.vouchedLines.append(accepted, to: &fields)
+            ForwardAuth.appendFields(accepted, to: &fields)
             if let warning = StalenessWarning(freshness) { fields += warning.line }
             return OutgoingResponse(status: .ok, preencodedFields: fields)
         case .rejected(let reason, _):
