@@ -1,5 +1,10 @@
 /// What the OpenAPI file says about an endpoint beyond its path, method and access.
 struct EndpointDocument: Sendable {
+    /// The `operationId`, from which client generators derive method names. It is permanent once released.
+    var id: String = ""
+    var tag: OperationTag?
+    /// The JSON of a successful response: the envelope's `metadata` under `/1.0`, and the whole body elsewhere.
+    var result: Schema?
     var summary: String
     var query: [Parameter] = []
     /// The members of the JSON body; nil when the endpoint reads none.
@@ -27,6 +32,7 @@ struct EndpointDocument: Sendable {
 
     struct Parameter: Sendable {
         var name: String
+        var schema: Schema = .string
         var summary: String
     }
 
