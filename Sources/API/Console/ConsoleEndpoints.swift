@@ -7,7 +7,7 @@ enum ConsoleEndpoints {
     static let all: [Endpoint] = [
         .get("/ui", EndpointDocument(summary: "Redirect to the web console at /ui/", statuses: [308, 404])) {
             (exchange) throws(Problem) in
-            try exchange.requireConsole()
+            try ConsoleRequest(exchange: exchange).requireConsole()
             // Relative, since a proxy may have it under another path.
             return Answer(status: .permanentRedirect, body: .plain([], contentType: "")).with(.location, "ui/")
         },
@@ -30,7 +30,7 @@ enum ConsoleEndpoints {
     private static func answer(_ name: String, _ exchange: Exchange) throws(Problem) -> Answer {
         guard let file = ServedConsoleFile.named(name, in: exchange.settings.console) else { throw .notFound() }
         let type = mediaTypes[name.split(separator: ".").last.map(String.init) ?? ""] ?? "text/plain"
-        let compressed = exchange.takesGzip ? file.compressed : nil
+        let compressed = ConsoleRequest(exchange: exchange).takesGzip ? file.compressed : nil
         var answer = Answer(status: .ok, body: .plain(compressed ?? file.plain, contentType: "\(type); charset=utf-8"))
             .with(.vary, "Accept-Encoding")
         if compressed != nil { answer = answer.with(.contentEncoding, "gzip") }
@@ -57,22 +57,35 @@ extension Answer {
     }
 }
 
-extension Exchange {
+extension HTTPField.Name {
+    fileprivate static let crossOriginOpenerPolicy = Self("Cross-Origin-Opener-Policy")!
+    fileprivate static let referrerPolicy = Self("Referrer-Policy")!
+}
+
+/// Checks where a request to the console comes from and which encodings it accepts.
+struct ConsoleRequest {
+    let exchange: Exchange
+
+    func requireOwnPage() throws(Problem) {
+        try requireConsole()
+        guard exchange.request.head.values(of: .secFetchSite) == ["same-origin"] else {
+            throw Problem(
+                .forbidden,
+                "not authorized: only the web console at /ui/ may call this endpoint, and it requires a current browser"
+            )
+        }
+    }
+
     func requireConsole() throws(Problem) {
-        if case .off = settings.console { throw .notFound() }
+        if case .off = exchange.settings.console { throw .notFound() }
     }
 
     fileprivate var takesGzip: Bool {
-        let encodings = request.head.values(of: .acceptEncoding).joined(separator: ",").lowercased().split(
+        let encodings = exchange.request.head.values(of: .acceptEncoding).joined(separator: ",").lowercased().split(
             separator: ",")
         return encodings.contains { encoding in
             let parts = encoding.split(separator: ";").map(\.trimmingSpaces)
             return parts.first == "gzip" && !["q=0", "q=0.0", "q=0.00", "q=0.000"].contains(parts.last)
         }
     }
-}
-
-extension HTTPField.Name {
-    fileprivate static let crossOriginOpenerPolicy = Self("Cross-Origin-Opener-Policy")!
-    fileprivate static let referrerPolicy = Self("Referrer-Policy")!
 }

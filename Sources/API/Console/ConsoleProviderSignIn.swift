@@ -15,14 +15,14 @@ enum ConsoleProviderSignIn {
 
     static let all: [Endpoint] = [
         .post(beginning, beginningDocument, reading: Beginning.init) { (exchange, body) async throws(Problem) in
-            try exchange.requireOwnPage()
+            try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
-            return try await exchange.sendAway(body)
+            return try await ProviderSignInFlow(exchange: exchange).sendAway(body)
         },
         .post(answer, answerDocument, reading: Ending.init) { (exchange, body) async throws(Problem) in
-            try exchange.requireOwnPage()
+            try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
-            return try await exchange.takeBack(body.answer)
+            return try await ProviderSignInFlow(exchange: exchange).takeBack(body.answer)
         },
     ]
 
@@ -66,29 +66,33 @@ enum ConsoleProviderSignIn {
     }
 }
 
-extension Exchange {
-    fileprivate func sendAway(_ beginning: ConsoleProviderSignIn.Beginning) async throws(Problem) -> Answer {
+/// Performs the two steps of a console sign-in at an identity provider.
+private struct ProviderSignInFlow {
+    let exchange: Exchange
+
+    func sendAway(_ beginning: ConsoleProviderSignIn.Beginning) async throws(Problem) -> Answer {
         let grant = CodeGrant.begin(redirect: beginning.redirect)
-        let location = try await ProviderCalls(to: beginning.provider, for: self).location(for: grant)
+        let location = try await ProviderCalls(to: beginning.provider, for: exchange).location(for: grant)
         let cookie = ProviderCookie.away(provider: beginning.provider, grant: grant, page: beginning.page)
-        return keeping(
+        return ConsoleCookies(exchange: exchange).keeping(
             cookie, seconds: ProviderCookie.awaySecondsMax,
             in: Answer.json(["location": .string(location)]).with(.cacheControl, "no-store"))
     }
 
     /// Signs in by the provider's answer; without one by what it gave before.
-    fileprivate func takeBack(_ text: String?) async throws(Problem) -> Answer {
+    func takeBack(_ text: String?) async throws(Problem) -> Answer {
         let provider: String
         let tokens: ProviderTokens
         var page = ""
         var previous: ConsoleRenewal?
-        switch (providerCookie, text) {
+        switch (ConsoleCookies(exchange: exchange).providerCookie, text) {
         case (.away(let name, let grant, let wanted)?, let text?):
             guard let answer = try? QueryItems(form: Array(text.utf8)) else {
                 throw .badRequest("answer must be the query string of the provider's redirect")
             }
             (provider, page) = (name, wanted)
-            tokens = try await ProviderCalls(to: name, for: self).call { (client, document) async throws(SignInError) in
+            tokens = try await ProviderCalls(to: name, for: exchange).call {
+                (client, document) async throws(SignInError) in
                 let code = try grant.code(in: answer, from: client.provider)
                 let tokens = try await client.tokens(by: grant.form(code: code), at: document)
                 try grant.check(try tokens.requireIDToken(), from: client.provider)
@@ -96,7 +100,7 @@ extension Exchange {
             }
         case (.renewable(let renewal)?, nil):
             (provider, previous) = (renewal.provider, renewal)
-            tokens = try await ProviderCalls(to: provider, for: self).call {
+            tokens = try await ProviderCalls(to: provider, for: exchange).call {
                 (client, document) async throws(SignInError) in
                 let tokens = try await client.tokens(refreshing: renewal.refreshToken, at: document)
                 try IDToken.check(try tokens.requireIDToken(), from: client.provider)
@@ -108,40 +112,43 @@ extension Exchange {
         let (answer, session) = try await signedIn(
             by: tokens.idToken ?? "", continuing: previous?.history,
             ["renewable": .bool(refreshToken != nil), "page": .string(page)])
-        guard let refreshToken else { return forgettingProvider(in: answer) }
+        guard let refreshToken else { return ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) }
         let renewal = ConsoleRenewal(
             provider: provider, refreshToken: refreshToken, session: session, after: previous,
-            now: member.time.roughSeconds)
-        return keeping(.renewable(renewal), seconds: ConsoleSession.secondsMax, in: answer)
+            now: exchange.member.time.roughSeconds)
+        return ConsoleCookies(exchange: exchange).keeping(
+            .renewable(renewal), seconds: ConsoleSession.secondsMax, in: answer)
     }
 
     private func signedIn(by idToken: String, continuing history: SignInHistory?, _ more: JSONObject)
         async throws(Problem) -> (answer: Answer, session: VerifiedToken)
     {
-        var exchange = self
+        var later = exchange
         // Time has passed at the provider.
-        exchange.view = member.view
-        var expectation = Expectation(clientCertificateThumbprint: request.connection.clientCertificate?.fingerprint)
-        if let issuer = state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
+        later.view = exchange.member.view
+        var expectation = Expectation(
+            clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)
+        if let issuer = exchange.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
         func verdict() -> Verdict {
-            member.authenticate(
-                Array(idToken.utf8).span, in: exchange.view, expecting: expectation, cache: workspace.value.signatures,
+            exchange.member.authenticate(
+                Array(idToken.utf8).span, in: later.view, expecting: expectation,
+                cache: exchange.workspace.value.signatures,
                 asLastKnown: true)
         }
         if verdict().reason?.suggestsNewIssuerKey == true,
-            let issuer = TokenVerifier.issuerOfUnknownKey(Array(idToken.utf8).span, in: exchange.view.tokens)
+            let issuer = TokenVerifier.issuerOfUnknownKey(Array(idToken.utf8).span, in: later.view.tokens)
         {
-            try await refreshKeys(of: issuer)
-            exchange.view = member.view
+            try await IssuerKeyRefresh(exchange: exchange).refreshKeys(of: issuer)
+            later.view = exchange.member.view
         }
         let result = verdict()
-        if let rejection = SignInRejection(of: idToken, verdict: result, member: member, view: exchange.view) {
+        if let rejection = SignInRejection(of: idToken, verdict: result, member: exchange.member, view: later.view) {
             throw rejection.problem
         }
         switch result {
-        case .accepted(let token) where history?.isRevoked(renewedBy: token, in: exchange.view.tokens) == true:
+        case .accepted(let token) where history?.isRevoked(renewedBy: token, in: later.view.tokens) == true:
             throw .badRequest("the sign-in was revoked; sign in again")
-        case .accepted(let token): exchange.caller = .token(token)
+        case .accepted(let token): later.caller = .token(token)
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):
             var problem = Problem.badRequest(
@@ -149,6 +156,6 @@ extension Exchange {
             problem.detail = reason.rawValue
             throw problem
         }
-        return try await exchange.beginSession(more, continuing: history)
+        return try await ConsoleSessions(exchange: later).beginSession(more, continuing: history)
     }
 }

@@ -25,22 +25,23 @@ enum ConsoleSignIn {
                 statuses: [200, 403, 404, 429])
         ) {
             (exchange) async throws(Problem) in
-            try exchange.requireOwnPage()
+            try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
-            return try exchange.resumeSession()
+            return try ConsoleSessions(exchange: exchange).resumeSession()
         },
         .post(
             path, EndpointDocument(summary: "Sign in to the console with a token or a client certificate", body: []),
             reading: SignInRequest.init
         ) {
             (exchange, _) async throws(Problem) in
-            try exchange.requireOwnPage()
-            return exchange.forgettingProvider(in: try await exchange.beginSession().answer)
+            try ConsoleRequest(exchange: exchange).requireOwnPage()
+            return ConsoleCookies(exchange: exchange).forgettingProvider(
+                in: try await ConsoleSessions(exchange: exchange).beginSession().answer)
         },
         .delete(path, EndpointDocument(summary: "Sign out of the console and revoke the session's tokens")) {
             (exchange) async throws(Problem) in
-            try exchange.requireOwnPage()
-            return try await exchange.endSession()
+            try ConsoleRequest(exchange: exchange).requireOwnPage()
+            return try await ConsoleSessions(exchange: exchange).endSession()
         },
     ]
 }
@@ -76,16 +77,9 @@ enum ConsoleSession {
     fileprivate static func highestScope(of caller: Caller) -> String? { scopes.first(where: caller.holds)?.rawValue }
 }
 
-extension Exchange {
-    func requireOwnPage() throws(Problem) {
-        try requireConsole()
-        guard request.head.values(of: .secFetchSite) == ["same-origin"] else {
-            throw Problem(
-                .forbidden,
-                "not authorized: only the web console at /ui/ may call this endpoint, and it requires a current browser"
-            )
-        }
-    }
+/// Starts, resumes and ends the console session of one request.
+struct ConsoleSessions {
+    let exchange: Exchange
 
     // MARK: Beginning
 
@@ -97,10 +91,10 @@ extension Exchange {
         history?.backdate(&mint)
         mint.audiences = [ConsoleSession.audience]
         let text: String
-        if member.freshness(of: view).isFresh, member.time.seconds != nil {
+        if exchange.member.freshness(of: exchange.view).isFresh, exchange.member.time.seconds != nil {
             // In the list of tokens, where somebody who leaves is looked for.
             if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
-            do throws(MintFailure) { text = try await member.mint(mint, by: actor).token } catch {
+            do throws(MintFailure) { text = try await exchange.member.mint(mint, by: exchange.actor).token } catch {
                 throw Problem(error)
             }
         } else {
@@ -113,25 +107,27 @@ extension Exchange {
                 "the session for this credential is too large for a browser cookie; create a separate token for the console"
             )
         }
-        guard case .accepted(let session) = judge(session: text, in: member.view) else {
+        guard case .accepted(let session) = judge(session: text, in: exchange.member.view) else {
             throw .unavailable("the session became invalid as soon as it was created; sign in again")
         }
-        let answer = try page(of: session, in: member.view, more)
+        let answer = try page(of: session, in: exchange.member.view, more)
             .with(
-                .setCookie, Self.cookie(cookieName, text, seconds: (session.expiresAt ?? 0) - member.time.roughSeconds))
+                .setCookie,
+                ConsoleCookies.cookie(
+                    cookieName, text, seconds: (session.expiresAt ?? 0) - exchange.member.time.roughSeconds))
         return (answer, session)
     }
 
     /// Never more than the caller has, nor longer, and over when that is.
     private func sessionRequest() throws(Problem) -> MintRequest {
-        guard let scope = ConsoleSession.highestScope(of: caller) else { throw .notAuthorized(.missing) }
-        let now = member.time.roughSeconds
+        guard let scope = ConsoleSession.highestScope(of: exchange.caller) else { throw .notAuthorized(.missing) }
+        let now = exchange.member.time.roughSeconds
         var mint: MintRequest
-        switch caller {
+        switch exchange.caller {
         case .token(let token), .certificate(_, let token?):
             mint = MintRequest(subject: token.subject, scopes: [scope])
             guard let line = MintRequest.Client(id: ConsoleSession.client, narrowing: token, at: now),
-                line.parentClients.allSatisfy({ OAuthClientID.isValid($0) || state.certificates[$0] != nil })
+                line.parentClients.allSatisfy({ OAuthClientID.isValid($0) || exchange.state.certificates[$0] != nil })
             else {
                 throw .badRequest(
                     "this token was derived from other tokens and cannot start a console session; sign in with another token"
@@ -142,7 +138,8 @@ extension Exchange {
             mint.certificateFingerprint = token.boundThumbprint
             mint.expiresAtMax = token.expiresAt
         case .certificate(let record, nil):
-            guard state.certificates[record.fingerprint] != nil, let certificate = request.connection.clientCertificate
+            guard exchange.state.certificates[record.fingerprint] != nil,
+                let certificate = exchange.request.connection.clientCertificate
             else {
                 throw .badRequest(
                     "this certificate is trusted through a CA and has no trust store entry of its own; sign in with a token"
@@ -154,15 +151,17 @@ extension Exchange {
         case .operatingSystemUser, .client, .metrics, .untrusted:
             throw .badRequest("sign in with a token or a client certificate")
         }
-        mint.lifetimeSeconds = min(ConsoleSession.secondsMax, state.settings.tokenSecondsMax)
+        mint.lifetimeSeconds = min(ConsoleSession.secondsMax, exchange.state.settings.tokenSecondsMax)
         return mint
     }
 
     /// Of what is good only as long as the token that it comes from, which every member judges by what it knows.
     private func mintAsLastKnown(_ mint: MintRequest) throws(Problem) -> MintedToken {
         do throws(MintError) {
-            let token = try TokenMinter.mint(mint, in: member.view.tokens, now: member.time.roughSeconds)
-            member.issuanceLog.note(token, by: Actor(id: mint.subject, method: "console", address: actor.address))
+            let token = try TokenMinter.mint(
+                mint, in: exchange.member.view.tokens, now: exchange.member.time.roughSeconds)
+            exchange.member.issuanceLog.note(
+                token, by: Actor(id: mint.subject, method: "console", address: exchange.actor.address))
             return token
         } catch {
             throw Problem(error)
@@ -173,27 +172,30 @@ extension Exchange {
 
     fileprivate func resumeSession() throws(Problem) -> Answer {
         guard let text = sessionCookie else { return signedOut(refused: nil) }
-        switch judge(session: text, in: view) {
-        case .accepted(let session): return try page(of: session, in: view, ["renewable": .bool(isRenewable)])
+        switch judge(session: text, in: exchange.view) {
+        case .accepted(let session):
+            return try page(
+                of: session, in: exchange.view, ["renewable": .bool(ConsoleCookies(exchange: exchange).isRenewable)])
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):
-            return signedOut(refused: reason).with(.setCookie, Self.cookie(cookieName, "", seconds: 0))
+            return signedOut(refused: reason).with(.setCookie, ConsoleCookies.cookie(cookieName, "", seconds: 0))
         }
     }
 
     private func judge(session text: String, in view: MemberView) -> Verdict {
         let expectation = Expectation(
             audience: ConsoleSession.audience,
-            clientCertificateThumbprint: request.connection.clientCertificate?.fingerprint)
-        return member.authenticate(
-            Array(text.utf8).span, in: view, expecting: expectation, cache: workspace.value.signatures,
+            clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)
+        return exchange.member.authenticate(
+            Array(text.utf8).span, in: view, expecting: expectation, cache: exchange.workspace.value.signatures,
             asLastKnown: true)
     }
 
     /// What the page works with.
     private func page(of session: VerifiedToken, in view: MemberView, _ more: JSONObject) throws(Problem) -> Answer {
         var mint = MintRequest(subject: session.subject, scopes: session.scopes.names)
-        mint.client = MintRequest.Client(id: ConsoleSession.client, narrowing: session, at: member.time.roughSeconds)
+        mint.client = MintRequest.Client(
+            id: ConsoleSession.client, narrowing: session, at: exchange.member.time.roughSeconds)
         guard mint.client != nil else {
             throw .badRequest("this token has been exchanged too many times; sign in with another token")
         }
@@ -212,14 +214,14 @@ extension Exchange {
             "cluster": .string(view.state.cluster?.name ?? ""),
         ]
         for member in more.members { answer[member.name] = member.value }
-        return markingAge(Answer.json(.object(answer)).with(.cacheControl, "no-store"))
+        return exchange.markingAge(Answer.json(.object(answer)).with(.cacheControl, "no-store"))
     }
 
     /// That nobody is signed in is no error, which a browser would report.
     private func signedOut(refused reason: RejectionReason?) -> Answer {
         var certificate = JSON.null
-        if case .certificate(let record, nil) = caller, state.certificates[record.fingerprint] != nil,
-            let scope = ConsoleSession.highestScope(of: caller)
+        if case .certificate(let record, nil) = exchange.caller, exchange.state.certificates[record.fingerprint] != nil,
+            let scope = ConsoleSession.highestScope(of: exchange.caller)
         {
             certificate = ["name": .string(record.name), "scopes": [.string(scope)]]
         }
@@ -227,40 +229,35 @@ extension Exchange {
         let isOver = reason.map { $0 != .expired } ?? false
         let answer = Answer.json([
             "token": .null, "refused": reason.map { .string($0.disclosed) } ?? .null, "certificate": certificate,
-            "renewable": .bool(isRenewable && !isOver),
-            "providers": .strings(signInProviders.map(\.name)), "cluster": .string(state.cluster?.name ?? ""),
+            "renewable": .bool(ConsoleCookies(exchange: exchange).isRenewable && !isOver),
+            "providers": .strings(SignInProviderList(exchange: exchange).signInProviders.map(\.name)),
+            "cluster": .string(exchange.state.cluster?.name ?? ""),
         ]).with(.cacheControl, "no-store")
-        return markingAge(isOver ? forgettingProvider(in: answer) : answer)
+        return exchange.markingAge(isOver ? ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) : answer)
     }
 
     // MARK: Ending
 
     fileprivate func endSession() async throws(Problem) -> Answer {
         var session: VerifiedToken?
-        if let text = sessionCookie, case .accepted(let token) = judge(session: text, in: view) { session = token }
-        let isRevoked = try await ConsoleSignOut(exchange: self, session: session, renewal: providerCookie?.renewal)
-            .perform()
-        return forgettingProvider(
-            in: Answer.json(["revoked": .bool(isRevoked)]).with(.setCookie, Self.cookie(cookieName, "", seconds: 0))
-                .with(.cacheControl, "no-store"))
+        if let text = sessionCookie, case .accepted(let token) = judge(session: text, in: exchange.view) {
+            session = token
+        }
+        let isRevoked = try await ConsoleSignOut(
+            exchange: exchange, session: session, renewal: ConsoleCookies(exchange: exchange).providerCookie?.renewal
+        )
+        .perform()
+        return ConsoleCookies(exchange: exchange).forgettingProvider(
+            in: Answer.json(["revoked": .bool(isRevoked)]).with(
+                .setCookie, ConsoleCookies.cookie(cookieName, "", seconds: 0)
+            )
+            .with(.cacheControl, "no-store"))
     }
 
     // MARK: The cookie
 
     /// Several clusters may be on one host, and share its cookies.
-    private var cookieName: String { "__Secure-credence-\(state.cluster?.id ?? "")" }
+    private var cookieName: String { "__Secure-credence-\(exchange.state.cluster?.id ?? "")" }
 
-    /// Without a path it is for the folder of this route, also where a proxy has that elsewhere.
-    static func cookie(_ name: String, _ value: String, seconds: Int64) -> String {
-        "\(name)=\(value); Max-Age=\(max(0, seconds)); HttpOnly; Secure; SameSite=Strict"
-    }
-
-    private var sessionCookie: String? { cookie(named: cookieName) }
-
-    /// Nil where there are several: another host of the domain may have set one of them.
-    func cookie(named name: String) -> String? {
-        let pairs = request.head.values(of: .cookie).flatMap { $0.split(separator: ";") }.map(\.trimmingSpaces)
-        let values = pairs.filter { $0.hasPrefix("\(name)=") }.map { $0.dropFirst(name.count + 1) }
-        return values.count == 1 && !values[0].isEmpty ? String(values[0]) : nil
-    }
+    private var sessionCookie: String? { ConsoleCookies(exchange: exchange).cookie(named: cookieName) }
 }

@@ -48,25 +48,3 @@ enum ProviderCookie {
 
     var renewal: ConsoleRenewal? { if case .renewable(let renewal) = self { renewal } else { nil } }
 }
-
-extension Exchange {
-    private var providerCookieName: String { "__Secure-credence-provider-\(state.cluster?.id ?? "")" }
-
-    var providerCookie: ProviderCookie? {
-        cookie(named: providerCookieName).flatMap { ProviderCookie($0, member: member) }
-    }
-
-    /// For the console to ask for more time.
-    var isRenewable: Bool { if case .renewable? = providerCookie { true } else { false } }
-
-    func keeping(_ cookie: ProviderCookie, seconds: Int64, in answer: Answer) -> Answer {
-        guard let text = cookie.text(member: member) else { return forgettingProvider(in: answer) }
-        return answer.with(.setCookie, Self.cookie(providerCookieName, text, seconds: seconds))
-    }
-
-    /// For an answer that changes who is signed in.
-    func forgettingProvider(in answer: Answer) -> Answer {
-        cookie(named: providerCookieName) == nil
-            ? answer : answer.with(.setCookie, Self.cookie(providerCookieName, "", seconds: 0))
-    }
-}

@@ -30,7 +30,7 @@ enum EventEndpoint {
             if let problem = refusal(scope) { throw problem }
         }
         let hub = exchange.settings.events
-        let place = try exchange.listeningPlace()
+        let place = try StreamAdmission(exchange: exchange).listeningPlace()
         let loop = exchange.workspace.loop
         let stream = EventStream(
             types, after: query.after, in: place, settings: hub.settings, member: exchange.member, loop: loop,
@@ -69,22 +69,6 @@ enum EventEndpoint {
             return try WebSocketHandshake.accept(head)
         } catch {
             throw Problem(error)
-        }
-    }
-}
-
-extension Exchange {
-    /// Among those who stay connected.
-    func listeningPlace() throws(Problem) -> EventHub.Place {
-        do throws(EventHub.NoPlace) {
-            return try settings.events.place(for: caller)
-        } catch {
-            switch error {
-            case .left: throw .unavailable("busy: this member has reached its limit of open streams; try another member", retryAfterSeconds: 5)
-            case .leftForCaller:
-                throw .unavailable(
-                    "busy: this caller already has \(EventHub.streamsOfCallerMax) streams open on this member; close one, or try another member", retryAfterSeconds: 5)
-            }
         }
     }
 }
@@ -199,5 +183,24 @@ private enum EventNotice {
 
     static func end(_ end: EventStreamEnd, _ location: String) -> [UInt8] {
         Event.encoded(Self.end, time: WallClock.nowMilliseconds(), location: location, metadata: ["reason": .string(end.reason)])
+    }
+}
+
+/// Reserves one of the limited places for open event streams.
+struct StreamAdmission {
+    let exchange: Exchange
+
+    /// Among those who stay connected.
+    func listeningPlace() throws(Problem) -> EventHub.Place {
+        do throws(EventHub.NoPlace) {
+            return try exchange.settings.events.place(for: exchange.caller)
+        } catch {
+            switch error {
+            case .left: throw .unavailable("busy: this member has reached its limit of open streams; try another member", retryAfterSeconds: 5)
+            case .leftForCaller:
+                throw .unavailable(
+                    "busy: this caller already has \(EventHub.streamsOfCallerMax) streams open on this member; close one, or try another member", retryAfterSeconds: 5)
+            }
+        }
     }
 }

@@ -86,6 +86,23 @@ struct Exchange: Sendable {
         try caller.require(scope)
     }
 
+    /// A caller who proved who he is, or sits on this machine, is not limited.
+    func limitStrangers() throws(Problem) {
+        guard !caller.isTrusted, !request.connection.isUnix else { return }
+        try workspace.value.limit(request)
+    }
+
+    /// The version that `If-Match` demands, which the entry of the log compares again; nil without one.
+    func expectedVersion(of version: LogIndex) throws(Problem) -> LogIndex? {
+        guard let text = request.head.value(of: .ifMatch) else { return nil }
+        let tags = text.split(separator: ",").map { $0.trimmingSpaces.filter { $0 != "\"" } }
+        if tags.contains("*") { return nil }
+        if tags.contains(String(version.rawValue)) { return version }
+        // This view may be older than the tag; what the log says decides.
+        if tags.count == 1, let demanded = UInt64(tags[0]), demanded <= LogIndex.max.rawValue { return LogIndex(demanded) }
+        throw Problem(.preconditionFailed, "ETag doesn't match: \(version.rawValue) vs \(HeaderText.escaped(tags.first ?? ""))")
+    }
+
     // MARK: Changing the cluster
 
     /// Who asks, as the log records it.

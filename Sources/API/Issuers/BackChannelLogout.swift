@@ -16,7 +16,7 @@ enum BackChannelLogout {
                 return OAuthError(.invalidRequest, "logout_token is required").answer
             }
             let token: LogoutToken
-            do throws(Problem) { token = try await exchange.logoutToken(text) } catch {
+            do throws(Problem) { token = try await LogoutTokenReader(exchange: exchange).logoutToken(text) } catch {
                 return OAuthError(error).answer
             }
             do throws(ProposeError) {
@@ -60,18 +60,21 @@ enum BackChannelLogout {
         statuses: [200, 400, 429, 503])
 }
 
-extension Exchange {
+/// Verifies the token of a back-channel logout request.
+private struct LogoutTokenReader {
+    let exchange: Exchange
+
     /// A provider whose key is new is asked for it.
-    fileprivate func logoutToken(_ text: String) async throws(Problem) -> LogoutToken {
+    func logoutToken(_ text: String) async throws(Problem) -> LogoutToken {
         do throws(LogoutToken.Flaw) {
-            return try LogoutToken(text, in: state, at: member.time.roughSeconds)
+            return try LogoutToken(text, in: exchange.state, at: exchange.member.time.roughSeconds)
         } catch .unknownKey(let issuer), .badSignature(let issuer) {
-            try await refreshKeys(of: issuer.name)
+            try await IssuerKeyRefresh(exchange: exchange).refreshKeys(of: issuer.name)
         } catch {
             throw .badRequest("\(error)")
         }
         do throws(LogoutToken.Flaw) {
-            return try LogoutToken(text, in: member.view.state, at: member.time.roughSeconds)
+            return try LogoutToken(text, in: exchange.member.view.state, at: exchange.member.time.roughSeconds)
         } catch {
             throw .badRequest("\(error)")
         }

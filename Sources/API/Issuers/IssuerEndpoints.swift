@@ -28,7 +28,8 @@ enum IssuerEndpoints {
             let discoveryURL = settings.discoveryURL.flatMap { $0.isEmpty ? nil : $0 }
             let fetch = IssuerKeysFetch(
                 issuer: body.issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL)
-            let published = if let keys = settings.keys { keys } else { try await exchange.keys(by: fetch) }
+            let published =
+                if let keys = settings.keys { keys } else { try await IssuerUpdate(exchange: exchange).keys(by: fetch) }
             let list = published.storable(atFeatureLevel: exchange.state.featureLevel)
             var new = NewIssuer(
                 name: body.name, issuer: body.issuer, audiences: settings.allAudiences() ?? [],
@@ -45,7 +46,7 @@ enum IssuerEndpoints {
         },
         .patch(path + "/{name}", change, reading: IssuerSettingsBody.init) { (exchange, body) async throws(Problem) in
             let issuer = try named(exchange)
-            _ = try await exchange.propose(try await exchange.change(of: issuer, to: body))
+            _ = try await exchange.propose(try await IssuerUpdate(exchange: exchange).change(of: issuer, to: body))
             return .sync(now(exchange, issuer.name))
         },
         .delete(
@@ -80,7 +81,7 @@ enum IssuerEndpoints {
             "/1.0/providers",
             EndpointDocument(summary: "List identity providers for sign-in (issuers that have a client ID)")
         ) { (exchange) throws(Problem) in
-            .sync(.array(exchange.signInProviders.map(\.json)))
+            .sync(.array(SignInProviderList(exchange: exchange).signInProviders.map(\.json)))
         },
     ]
 
@@ -179,10 +180,18 @@ enum IssuerEndpoints {
     }
 }
 
-extension Exchange {
+extension IssuerRecord {
+    /// In PEM.
+    var authoritiesText: String? { authorities.map { $0.map { PEM.encode(label: "CERTIFICATE", $0) }.joined() } }
+}
+
+/// Prepares the changes to an external issuer, including the fetch of its keys.
+private struct IssuerUpdate {
+    let exchange: Exchange
+
     /// From here, for whoever waits for the answer: a mistake in the address shows at once.
-    fileprivate func keys(by fetch: IssuerKeysFetch) async throws(Problem) -> IssuerKeyList {
-        let time = member.time
+    func keys(by fetch: IssuerKeysFetch) async throws(Problem) -> IssuerKeyList {
+        let time = exchange.member.time
         do throws(IssuerFetchError) {
             return try await fetch.run(at: { time.roughSeconds })
         } catch {
@@ -190,8 +199,7 @@ extension Exchange {
         }
     }
 
-    fileprivate func change(of issuer: IssuerRecord, to body: IssuerSettingsBody) async throws(Problem) -> ChangeIssuer
-    {
+    func change(of issuer: IssuerRecord, to body: IssuerSettingsBody) async throws(Problem) -> ChangeIssuer {
         var change = ChangeIssuer(
             name: issuer.name, audiences: body.allAudiences(beside: issuer), clientID: body.clientID,
             authorities: body.authorities, refreshSeconds: body.refreshSeconds)
@@ -216,14 +224,9 @@ extension Exchange {
                 by: IssuerKeysFetch(
                     issuer: issuer.issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL))
         }
-        let list = published?.storable(atFeatureLevel: state.featureLevel)
+        let list = published?.storable(atFeatureLevel: exchange.state.featureLevel)
         change.keys = list?.keys
         change.skippedKeys = list?.skipped ?? []
         return change
     }
-}
-
-extension IssuerRecord {
-    /// In PEM.
-    var authoritiesText: String? { authorities.map { $0.map { PEM.encode(label: "CERTIFICATE", $0) }.joined() } }
 }

@@ -11,7 +11,8 @@ struct ProviderCalls {
     private let provider: SignInProvider
 
     init(to name: String, for exchange: Exchange) throws(Problem) {
-        guard let provider = exchange.signInProviders.first(where: { $0.name == name }) else {
+        guard let provider = SignInProviderList(exchange: exchange).signInProviders.first(where: { $0.name == name })
+        else {
             throw .badRequest("no identity provider with this name is configured for sign-in")
         }
         self.exchange = exchange

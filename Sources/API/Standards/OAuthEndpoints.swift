@@ -82,7 +82,7 @@ enum OAuthEndpoints {
         try exchange.limitStrangers()
         let bytes = Array(token.utf8)
         // One that is no good for want of its key would be good as soon as that is fetched.
-        let exchange = try await exchange.knowingKey(of: bytes)
+        let exchange = try await IssuerKeyRefresh(exchange: exchange).knowingKey(of: bytes)
         let verdict = exchange.member.authenticate(
             bytes.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
         let known: VerifiedToken?
@@ -93,7 +93,7 @@ enum OAuthEndpoints {
         }
         // Of tokens that their holder signs for himself he could make, and revoke, as many as fill the table for good.
         let isOwnMaking = known.map { $0.method != .cluster } ?? false
-        let isOwn = exchange.brought(bytes) || (known.map(exchange.got) ?? false)
+        let isOwn = TokenOwnership(exchange: exchange).brought(bytes) || (known.map(TokenOwnership(exchange: exchange).got) ?? false)
         if !isOwn || isOwnMaking { try exchange.requireScope() }
         if case .rejected(let reason, nil) = verdict, reason.isOfMember { throw Problem(ofMember: reason) }
         if let known {
@@ -137,10 +137,13 @@ enum OAuthEndpoints {
     }
 }
 
-extension Exchange {
+/// Decides whether a token belongs to the caller of the revocation endpoint.
+private struct TokenOwnership {
+    let exchange: Exchange
+
     /// Whether it is the caller who got a token at the token endpoint (RFC 7009 §2.1).
-    fileprivate func got(_ token: VerifiedToken) -> Bool {
-        switch caller {
+    func got(_ token: VerifiedToken) -> Bool {
+        switch exchange.caller {
         case .client(let record): token.client == record.id
         case .certificate(let record, nil): token.client == record.fingerprint
         default: false
@@ -148,8 +151,8 @@ extension Exchange {
     }
 
     /// Whether the request carries this very token as its own credential: whoever holds a token may end it.
-    fileprivate func brought(_ token: [UInt8]) -> Bool {
-        guard let own = try? BearerToken.bytes(request.head, query, .headerOnly) else { return false }
+    func brought(_ token: [UInt8]) -> Bool {
+        guard let own = try? BearerToken.bytes(exchange.request.head, exchange.query, .headerOnly) else { return false }
         return own == token
     }
 }

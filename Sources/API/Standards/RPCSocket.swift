@@ -28,7 +28,7 @@ enum RPCSocket {
             problem.fields = [.upgrade: "websocket"]
             throw problem
         }
-        let place = try exchange.listeningPlace()
+        let place = try StreamAdmission(exchange: exchange).listeningPlace()
         let inbox = RPCInbox()
         let talk = LoopBound(
             confined: RPCTalk(inbox, place, exchange.settings.events.settings, version, later),

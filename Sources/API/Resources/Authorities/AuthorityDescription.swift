@@ -51,22 +51,25 @@ extension RevocationListRecord {
     }
 }
 
-extension Exchange {
+/// Finds the trusted CAs that a request lists or names.
+struct AuthorityLookup {
+    let exchange: Exchange
+
     var authorities: [AuthorityDescription] {
-        state.authorities.values.sorted { $0.fingerprint < $1.fingerprint }.map(describe)
+        exchange.state.authorities.values.sorted { $0.fingerprint < $1.fingerprint }.map(describe)
     }
 
     func describe(_ record: AuthorityRecord) -> AuthorityDescription {
         AuthorityDescription(
-            record: record, list: state.revocationList(ofAuthority: record.fingerprint), member: member.name,
-            attempt: record.listURL == nil ? nil : member.revocationListAttempt(of: record.fingerprint))
+            record: record, list: exchange.state.revocationList(ofAuthority: record.fingerprint), member: exchange.member.name,
+            attempt: record.listURL == nil ? nil : exchange.member.revocationListAttempt(of: record.fingerprint))
     }
 
     /// The one authority whose fingerprint begins with what the path names.
     func authorityOfPath() throws(Problem) -> AuthorityRecord {
-        let text = parameter("fingerprint")
+        let text = exchange.parameter("fingerprint")
         guard let prefix = FingerprintText.digits(text) else { throw .notFound("Authority", FingerprintText.hint(for: text)) }
-        let found = state.authorities.values.filter { $0.fingerprint.hasPrefix(prefix) }
+        let found = exchange.state.authorities.values.filter { $0.fingerprint.hasPrefix(prefix) }
         guard let first = found.first else { throw .notFound("Authority", FingerprintText.hint(for: text)) }
         guard found.count == 1 else { throw .badRequest("More than one authority matches") }
         return first

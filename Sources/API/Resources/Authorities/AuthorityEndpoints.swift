@@ -14,11 +14,11 @@ enum AuthorityEndpoints {
         .get("/1.0/authorities", EndpointDocument(summary: "List trusted client CAs", query: [.recursion])) {
             (exchange) throws(Problem) in
             let isRecursive = try exchange.isRecursive
-            return .sync(.array(exchange.authorities.map { isRecursive ? $0.json : .string($0.url) }))
+            return .sync(.array(AuthorityLookup(exchange: exchange).authorities.map { isRecursive ? $0.json : .string($0.url) }))
         },
         .get("/1.0/authorities/{fingerprint}", EndpointDocument(summary: "Get a trusted CA by fingerprint or fingerprint prefix")) {
             (exchange) throws(Problem) in
-            .sync(exchange.describe(try exchange.authorityOfPath()).json)
+            .sync(AuthorityLookup(exchange: exchange).describe(try AuthorityLookup(exchange: exchange).authorityOfPath()).json)
         },
         .post("/1.0/authorities", creation, reading: AuthorityBody.init) { (exchange, body) async throws(Problem) in
             let certificate = try body.parsed(at: exchange.member.time.roughSeconds)
@@ -31,19 +31,19 @@ enum AuthorityEndpoints {
         },
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeBody.init) {
             (exchange, body) async throws(Problem) in
-            let authority = try exchange.authorityOfPath()
+            let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
             _ = try await exchange.propose(body.change(of: authority))
-            return .sync(exchange.member.view.state.authorities[authority.fingerprint].map { exchange.describe($0).json } ?? .object([:]))
+            return .sync(exchange.member.view.state.authorities[authority.fingerprint].map { AuthorityLookup(exchange: exchange).describe($0).json } ?? .object([:]))
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws(Problem) in
-            try await exchange.removeAuthority(isForced: try exchange.query.value("force") == "true")
+            try await AuthorityRemover(exchange: exchange).removeAuthority(isForced: try exchange.query.value("force") == "true")
         },
         Endpoint(
             method: .put, path: PathPattern("/1.0/authorities/{fingerprint}/crl"), document: listImport,
-            work: .waiting { (exchange) async throws(Problem) in try await exchange.importRevocationList() }),
+            work: .waiting { (exchange) async throws(Problem) in try await RevocationListUpload(exchange: exchange).importRevocationList() }),
         .post("/1.0/authorities/{fingerprint}/crl/fetch", listFetch, reading: { _ in () }) {
             (exchange, _) async throws(Problem) in
-            let authority = try exchange.authorityOfPath()
+            let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
             do throws(RevocationListFetchError) {
                 let fetched = try await exchange.member.fetchRevocationList(of: authority.fingerprint, by: exchange.actor)
                 guard case .object(var object)? = fetched.list?.json else { return .sync(.null) }
@@ -60,7 +60,7 @@ enum AuthorityEndpoints {
 
     static func lists(_ exchange: Exchange) -> JSON {
         let own = exchange.state.clusterList.map { [$0.json] } ?? []
-        return .array(own + exchange.authorities.compactMap { authority in
+        return .array(own + AuthorityLookup(exchange: exchange).authorities.compactMap { authority in
             guard case .object(var object)? = authority.list?.json else { return nil }
             object["authority"] = .string(authority.record.fingerprint)
             object["issuer"] = .string(authority.record.name)
@@ -117,21 +117,24 @@ enum AuthorityEndpoints {
         summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness", body: [], bodyType: .crl)
 }
 
-extension Exchange {
-    fileprivate func importRevocationList() async throws(Problem) -> Answer {
-        let authority = try authorityOfPath()
+/// Imports the CRL in the body of a request.
+private struct RevocationListUpload {
+    let exchange: Exchange
+
+    func importRevocationList() async throws(Problem) -> Answer {
+        let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
         let list = try await parsedList(of: authority)
         do throws(ProposeError) {
-            _ = try await member.importRevocationList(list, of: authority.fingerprint, by: actor)
+            _ = try await exchange.member.importRevocationList(list, of: authority.fingerprint, by: exchange.actor)
         } catch {
             throw Problem(error)
         }
-        return .sync(member.view.state.revocationList(ofAuthority: authority.fingerprint)?.json ?? .null)
+        return .sync(exchange.member.view.state.revocationList(ofAuthority: authority.fingerprint)?.json ?? .null)
     }
 
     private func requireListContentType() throws(Problem) {
-        guard let type = request.head.value(of: .contentType) else { return }
+        guard let type = exchange.request.head.value(of: .contentType) else { return }
         let essence = type.prefix { $0 != ";" }.trimmingSpaces.lowercased()
         let known = ["application/pkix-crl", "application/x-pem-file", "application/octet-stream"]
         guard known.contains(essence) else {
@@ -141,9 +144,9 @@ extension Exchange {
 
     /// Off the loop: a long list takes a while to read.
     private func parsedList(of authority: AuthorityRecord) async throws(Problem) -> RevocationList {
-        let (bytes, now) = (request.body, member.time.roughSeconds)
+        let (bytes, now) = (exchange.request.body, exchange.member.time.roughSeconds)
         do {
-            return try await workspace.loop.runLong { try RevocationList.checked(bytes, of: authority, at: now) }
+            return try await exchange.workspace.loop.runLong { try RevocationList.checked(bytes, of: authority, at: now) }
         } catch let refusal as RevocationListRefusal {
             throw .badRequest("the CRL was rejected: \(refusal)")
         } catch {

@@ -77,21 +77,24 @@ struct CertificateDescription: Sendable {
     }
 }
 
-extension Exchange {
+/// Finds the certificates that a request lists or names.
+struct CertificateLookup {
+    let exchange: Exchange
+
     /// Everything shown as a certificate, by fingerprint.
     var certificates: [CertificateDescription] {
-        (state.certificates.values.map { CertificateDescription($0, in: view.tokens) } + state.members.values.map(CertificateDescription.init))
+        (exchange.state.certificates.values.map { CertificateDescription($0, in: exchange.view.tokens) } + exchange.state.members.values.map(CertificateDescription.init))
             .sorted { $0.fingerprint < $1.fingerprint }
     }
 
     /// The one certificate whose fingerprint begins with what the path names. Nothing in it is a wildcard.
     func certificateOfPath() async throws(Problem) -> CertificateDescription {
-        let text = parameter("fingerprint")
+        let text = exchange.parameter("fingerprint")
         guard let prefix = FingerprintText.digits(text) else { throw .notFound("Certificate", FingerprintText.hint(for: text)) }
-        if let record = state.certificates[prefix] { return CertificateDescription(record, in: view.tokens) }
+        if let record = exchange.state.certificates[prefix] { return CertificateDescription(record, in: exchange.view.tokens) }
         // A hundred thousand entries are looked through for the beginning of a fingerprint.
-        let view = view.tokens
-        return try await offLoop { try Self.certificate(beginningWith: prefix, in: view) }
+        let view = exchange.view.tokens
+        return try await exchange.offLoop { try Self.certificate(beginningWith: prefix, in: view) }
     }
 
     private static func certificate(beginningWith prefix: String, in view: TokenView) throws(Problem) -> CertificateDescription {

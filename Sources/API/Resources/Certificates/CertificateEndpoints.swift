@@ -11,31 +11,31 @@ enum CertificateEndpoints {
             let filter = try CertificateFilter(try exchange.query.value("filter"))
             let isRecursive = try exchange.isRecursive
             return try await exchange.list {
-                .array(exchange.certificates.filter(filter.admits).map { isRecursive ? $0.json : .string($0.url) })
+                .array(CertificateLookup(exchange: exchange).certificates.filter(filter.admits).map { isRecursive ? $0.json : .string($0.url) })
             }
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(summary: "Get a trusted certificate by fingerprint or fingerprint prefix")) {
             (exchange) async throws(Problem) in
-            let certificate = try await exchange.certificateOfPath()
+            let certificate = try await CertificateLookup(exchange: exchange).certificateOfPath()
             return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
         },
         .post("/1.0/certificates", creation, reading: CertificateBody.init) { (exchange, body) async throws(Problem) in
-            if let token = body.trustToken { return try await exchange.redeemAddToken(token, body) }
+            if let token = body.trustToken { return try await CertificateAddition(exchange: exchange).redeemAddToken(token, body) }
             try exchange.requireScope()
-            return body.wantsToken ? try await exchange.createAddToken(body) : try await exchange.addCertificate(body)
+            return body.wantsToken ? try await CertificateAddition(exchange: exchange).createAddToken(body) : try await CertificateAddition(exchange: exchange).addCertificate(body)
         },
         .put("/1.0/certificates/{fingerprint}", replacement, reading: CertificateBody.init) {
             (exchange, body) async throws(Problem) in
-            try await exchange.changeCertificate(body, isWhole: true)
+            try await CertificateUpdate(exchange: exchange).changeCertificate(body, isWhole: true)
         },
         .patch("/1.0/certificates/{fingerprint}", change, reading: CertificateBody.init) {
             (exchange, body) async throws(Problem) in
-            try await exchange.changeCertificate(body, isWhole: false)
+            try await CertificateUpdate(exchange: exchange).changeCertificate(body, isWhole: false)
         },
         .delete("/1.0/certificates/{fingerprint}", EndpointDocument(summary: "Remove a certificate from the trust store on every member", statuses: [200, 412])) {
             (exchange) async throws(Problem) in
-            let record = try await exchange.entryOfPath()
-            let version = try exchange.expectedVersion(of: record)
+            let record = try await CertificateUpdate(exchange: exchange).entryOfPath()
+            let version = try exchange.expectedVersion(of: record.version)
             try await exchange.propose(inOrder: exchange.view.tokens.removal(of: record, expecting: version))
             return .sync(.object([:]))
         },

@@ -21,17 +21,17 @@ enum IssuingEndpoints {
             } catch {
                 throw Problem(error)
             }
-            return .created(exchange.describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
+            return .created(IssuingResponses(exchange: exchange).describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
         },
         .get("/crl/cluster.crl", EndpointDocument(summary: "Get the CRL of the cluster CA in DER format. It is identical on every member", statuses: [200, 304, 404])) {
             (exchange) throws(Problem) in
             guard let list = exchange.state.clusterList else { throw .notFound("the cluster CA has not issued any client certificates yet, so it has no CRL") }
-            return exchange.answer(list: list.der)
+            return IssuingResponses(exchange: exchange).answer(list: list.der)
         },
         .get("/crl/cluster-former.crl", EndpointDocument(summary: "Get the same CRL signed by the previous cluster CA, during a CA rotation", statuses: [200, 304, 404])) {
             (exchange) throws(Problem) in
             guard exchange.state.cluster?.formerAuthority != nil, let list = exchange.state.clusterList?.formerDER else { throw .notFound("no CA rotation is in progress, so there is no previous CA") }
-            return exchange.answer(list: list)
+            return IssuingResponses(exchange: exchange).answer(list: list)
         },
     ]
 
@@ -78,29 +78,32 @@ private struct IssueRequest {
     }
 }
 
-extension Exchange {
-    fileprivate func answer(list der: [UInt8]) -> Answer {
-        Answer(status: .ok, body: .plain(der, contentType: "application/pkix-crl")).tagged()
-    }
-
-    fileprivate func describe(issued record: TrustedCertificateRecord) -> JSON {
-        // Of the newest view: this exchange's is older than the entry.
-        let issued = member.view.state.issuedCertificates[record.fingerprint]
-        return .object([
-            "fingerprint": .string(record.fingerprint), "certificate": .string(PEM.encode(label: "CERTIFICATE", record.certificate)),
-            "name": .string(record.name), "serial": issued.map { .string(Hex.encode($0.serial)) } ?? .null,
-            "expires_at": issued.map { .string(RFC3339.text($0.expiresAt)) } ?? .null,
-            "authority": .string(self.state.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) } ?? ""),
-        ])
-    }
-}
-
 extension ClusterListRecord {
     var json: JSON {
         .object([
             "number": .string(String(number, radix: 16)), "this_update": .string(RFC3339.text(thisUpdateAt)),
             "next_update": .string(RFC3339.text(nextUpdateAt)), "entries": .integer(count), "sha256": .string(Hex.encode(SHA256.hash(der))),
             "authority": .null, "issuer": "cluster",
+        ])
+    }
+}
+
+/// Builds the responses for issued certificates and CRLs.
+private struct IssuingResponses {
+    let exchange: Exchange
+
+    func answer(list der: [UInt8]) -> Answer {
+        Answer(status: .ok, body: .plain(der, contentType: "application/pkix-crl")).tagged()
+    }
+
+    func describe(issued record: TrustedCertificateRecord) -> JSON {
+        // Of the newest view: this exchange's is older than the entry.
+        let issued = exchange.member.view.state.issuedCertificates[record.fingerprint]
+        return .object([
+            "fingerprint": .string(record.fingerprint), "certificate": .string(PEM.encode(label: "CERTIFICATE", record.certificate)),
+            "name": .string(record.name), "serial": issued.map { .string(Hex.encode($0.serial)) } ?? .null,
+            "expires_at": issued.map { .string(RFC3339.text($0.expiresAt)) } ?? .null,
+            "authority": .string(exchange.state.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) } ?? ""),
         ])
     }
 }

@@ -18,7 +18,7 @@ enum ClusterEndpoints {
         },
         .post("/1.0/cluster/members", joinTokenDocument, reading: JoinTokenRequest.init) {
             (exchange, request) async throws(Problem) in
-            let grant = try await exchange.createJoinToken(for: request.serverName, request.admission)
+            let grant = try await MemberAdmission(exchange: exchange).createJoinToken(for: request.serverName, request.admission)
             let operation = TokenOperation(grant, location: exchange.member.name)
             return .operation(operation.json, at: operation.url)
         },
@@ -46,7 +46,7 @@ enum ClusterEndpoints {
         .postJSON("/1.0/cluster/join", joinDocument, parsing: JoinRequest.init(json:)) {
             (exchange, request) async throws(Problem) in
             try exchange.limitStrangers()
-            return .sync(try await exchange.redeem(request))
+            return .sync(try await MemberAdmission(exchange: exchange).redeem(request))
         },
     ]
 
@@ -101,29 +101,32 @@ struct JoinTokenRequest {
     }
 }
 
-extension Exchange {
-    fileprivate func createJoinToken(for name: String, _ admission: Admission) async throws(Problem) -> JoinTokenGrant {
+/// Creates and redeems join tokens.
+private struct MemberAdmission {
+    let exchange: Exchange
+
+    func createJoinToken(for name: String, _ admission: Admission) async throws(Problem) -> JoinTokenGrant {
         // Apply checks these again; here they answer at once, and on a member without a leader too.
         guard MemberName.isValid(name) else {
             throw .badRequest(
                 "Invalid cluster member name: it must be 1 to \(MemberName.lengthMax) visible ASCII characters, start "
                     + "and end with a letter or digit, and contain none of $ ? & + \" ' ` * /")
         }
-        if state.member(named: name) != nil {
+        if exchange.state.member(named: name) != nil {
             throw .conflict("The cluster already has a member with name: \(name)")
         }
-        let requestID = try requestID
+        let requestID = try exchange.requestID
         do throws(ProposeError) {
-            return try await member.createJoinToken(for: name, admitting: admission, by: actor, requestID: requestID)
+            return try await exchange.member.createJoinToken(for: name, admitting: admission, by: exchange.actor, requestID: requestID)
         } catch {
             throw Problem(error)
         }
     }
 
-    fileprivate func redeem(_ request: JoinRequest) async throws(Problem) -> JSON {
+    func redeem(_ request: JoinRequest) async throws(Problem) -> JSON {
         do throws(ProposeError) {
-            let address = self.request.connection.peerText
-            return try await member.redeemJoinToken(request, from: address).json
+            let address = exchange.request.connection.peerText
+            return try await exchange.member.redeemJoinToken(request, from: address).json
         } catch {
             throw Problem(error)
         }

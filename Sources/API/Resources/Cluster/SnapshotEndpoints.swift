@@ -14,13 +14,13 @@ enum SnapshotEndpoints {
         .getWaiting("/1.0/snapshot", download) { (exchange) async throws(Problem) in
             try exchange.query.requireOnly(["data_key", "consistency"])
             switch try exchange.query.value("data_key") {
-            case nil: return try await exchange.backup(sealing: .keystore)
-            case "clear"?: return try await exchange.backup(sealing: .inClear)
+            case nil: return try await BackupDownload(exchange: exchange).backup(sealing: .keystore)
+            case "clear"?: return try await BackupDownload(exchange: exchange).backup(sealing: .inClear)
             default: throw .badRequest("data_key must be clear, or be omitted")
             }
         },
         .post("/1.0/snapshot", sealed, reading: BackupRequest.init) { (exchange, request) async throws(Problem) in
-            try await exchange.backup(sealing: .passphrase(request.passphrase))
+            try await BackupDownload(exchange: exchange).backup(sealing: .passphrase(request.passphrase))
         },
     ]
 
@@ -43,11 +43,14 @@ private struct BackupRequest {
     }
 }
 
-extension Exchange {
-    fileprivate func backup(sealing: BackupSealing) async throws(Problem) -> Answer {
+/// Streams a backup to the caller.
+private struct BackupDownload {
+    let exchange: Exchange
+
+    func backup(sealing: BackupSealing) async throws(Problem) -> Answer {
         let backup: BackupStream
-        do throws(BackupFailure) { backup = try await member.backup(sealing: sealing, by: caller.id) } catch { throw Problem(error) }
-        await BackupAudit.record(backup, sealing: sealing, on: member, by: actor)
+        do throws(BackupFailure) { backup = try await exchange.member.backup(sealing: sealing, by: exchange.caller.id) } catch { throw Problem(error) }
+        await BackupAudit.record(backup, sealing: sealing, on: exchange.member, by: exchange.actor)
         let content = ContentStream(byteCount: backup.byteCount) { await backup.next() }
         return Answer(status: .ok, body: .stream(content, contentType: SnapshotEndpoints.contentType))
             .with(.contentDisposition, "attachment; filename=\"credence-\(backup.index).snapshot\"")

@@ -25,7 +25,7 @@ enum KeyEndpoints {
         },
         .post("/1.0/keys", creation, reading: KeyRequest.init) {
             (exchange, request) async throws(Problem) in
-            let key = try await exchange.createSigningKey(request)
+            let key = try await SigningKeyCreation(exchange: exchange).createSigningKey(request)
             return .created(json(key), location: "/1.0/keys/\(key.kid)")
         },
         .post("/1.0/keys/{id}/retire", retirement, reading: RetireRequest.init) {
@@ -134,26 +134,6 @@ enum KeyEndpoints {
     }
 }
 
-extension Exchange {
-    /// A key that replaces another is published for a while before it signs. The first of its algorithm signs at once:
-    /// nobody can have a copy of the set that misses it and did without.
-    func announcement(of algorithm: SigningKeyAlgorithm) -> Int64? {
-        let isReplacement = state.signingKeys.values.contains { $0.algorithm == algorithm && $0.state == .active && algorithm.hasPublicKey }
-        return isReplacement ? Member.keyAnnouncementSeconds : nil
-    }
-
-    fileprivate func createSigningKey(_ request: KeyRequest) async throws(Problem) -> SigningKeyRecord {
-        let requestID = try requestID
-        do throws(ProposeError) {
-            return try await member.createSigningKey(
-                request.algorithm.jws, activateIn: request.activateIn ?? announcement(of: request.algorithm), by: actor,
-                requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
-    }
-}
-
 struct KeyRequest {
     let algorithm: SigningKeyAlgorithm
     let activateIn: Int64?
@@ -172,5 +152,28 @@ struct RetireRequest {
 
     init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
         retireIn = try reader.optionalInteger("retire_in", in: 0...StateLimits.secondsMax)
+    }
+}
+
+/// Creates a signing key and decides when it starts signing.
+struct SigningKeyCreation {
+    let exchange: Exchange
+
+    /// A key that replaces another is published for a while before it signs. The first of its algorithm signs at once:
+    /// nobody can have a copy of the set that misses it and did without.
+    func announcement(of algorithm: SigningKeyAlgorithm) -> Int64? {
+        let isReplacement = exchange.state.signingKeys.values.contains { $0.algorithm == algorithm && $0.state == .active && algorithm.hasPublicKey }
+        return isReplacement ? Member.keyAnnouncementSeconds : nil
+    }
+
+    fileprivate func createSigningKey(_ request: KeyRequest) async throws(Problem) -> SigningKeyRecord {
+        let requestID = try exchange.requestID
+        do throws(ProposeError) {
+            return try await exchange.member.createSigningKey(
+                request.algorithm.jws, activateIn: request.activateIn ?? announcement(of: request.algorithm), by: exchange.actor,
+                requestID: requestID)
+        } catch {
+            throw Problem(error)
+        }
     }
 }

@@ -14,8 +14,8 @@ enum KeyImportEndpoints {
             // The numbers of an RSA key are checked for longer than a request loop may stand still.
             let key = try await exchange.offLoop { try request.key() }
             switch key {
-            case .secret(let secret, let origin): return try await exchange.importSecret(secret, from: origin, name: request.name)
-            case .signing(let key): return try await exchange.importSigningKey(key, activateIn: request.activateIn)
+            case .secret(let secret, let origin): return try await KeyImporter(exchange: exchange).importSecret(secret, from: origin, name: request.name)
+            case .signing(let key): return try await KeyImporter(exchange: exchange).importSigningKey(key, activateIn: request.activateIn)
             }
         }
     ]
@@ -39,14 +39,17 @@ enum KeyImportEndpoints {
         statuses: [200, 201])
 }
 
-extension Exchange {
-    fileprivate func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?) async throws(Problem) -> Answer {
-        let requestID = try requestID
-        let known = Set(state.importedKeys.keys)
+/// Imports secrets and signing keys.
+private struct KeyImporter {
+    let exchange: Exchange
+
+    func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?) async throws(Problem) -> Answer {
+        let requestID = try exchange.requestID
+        let known = Set(exchange.state.importedKeys.keys)
         let record: ImportedKeyRecord
         do throws(ProposeError) {
-            record = try await member.importKey(
-                secret, from: origin, name: name, by: actor, requestID: requestID, timeout: conditions.timeout)
+            record = try await exchange.member.importKey(
+                secret, from: origin, name: name, by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
         } catch {
             throw Problem(error)
         }
@@ -54,12 +57,12 @@ extension Exchange {
         return known.contains(record.id) ? .sync(answer) : .created(answer, location: "/1.0/keys/\(record.id)")
     }
 
-    fileprivate func importSigningKey(_ key: JWSSigningKey, activateIn: Int64?) async throws(Problem) -> Answer {
+    func importSigningKey(_ key: JWSSigningKey, activateIn: Int64?) async throws(Problem) -> Answer {
         guard let algorithm = key.algorithm.signingKeyAlgorithm else { throw .field("algorithm", "is not a supported signing algorithm") }
-        let requestID = try requestID
+        let requestID = try exchange.requestID
         do throws(ProposeError) {
-            let record = try await member.importSigningKey(
-                key, activateIn: activateIn ?? announcement(of: algorithm), by: actor, requestID: requestID, timeout: conditions.timeout)
+            let record = try await exchange.member.importSigningKey(
+                key, activateIn: activateIn ?? SigningKeyCreation(exchange: exchange).announcement(of: algorithm), by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
             return .created(KeyEndpoints.json(record), location: "/1.0/keys/\(record.kid)")
         } catch {
             throw Problem(error)

@@ -12,7 +12,7 @@ enum MemberEndpoints {
 
     static let all: [Endpoint] = [
         .getWaiting(path, listing) { (exchange) async throws(Problem) in
-            let members = exchange.membersByName
+            let members = MemberResource(exchange: exchange).membersByName
             guard try exchange.isRecursive else {
                 return .sync(.strings(members.map { "\(path)/\($0.name)" }))
             }
@@ -21,29 +21,29 @@ enum MemberEndpoints {
         },
         .getWaiting("\(path)/{name}", EndpointDocument(summary: "Get a member")) {
             (exchange) async throws(Problem) in
-            let record = try exchange.memberOfPath()
+            let record = try MemberResource(exchange: exchange).memberOfPath()
             let description = MemberDescription(
                 record: record, status: await exchange.member.status(), stalenessMax: exchange.state.settings.maxStalenessMilliseconds)
-            return Answer.sync(description.json).with(.eTag, exchange.entityTag(of: record, isVoter: description.isVoter))
+            return Answer.sync(description.json).with(.eTag, MemberResource(exchange: exchange).entityTag(of: record, isVoter: description.isVoter))
         },
         .put("\(path)/{name}", replacement, reading: MemberBody.init) { (exchange, body) async throws(Problem) in
             guard body.roles != nil || body.role != nil, body.groups != nil else {
                 throw .badRequest("PUT replaces the whole member and requires roles and groups; use PATCH to change individual fields")
             }
-            return try await exchange.changeMember(body, isWhole: true)
+            return try await MemberResource(exchange: exchange).changeMember(body, isWhole: true)
         },
         .patch("\(path)/{name}", change, reading: MemberBody.init) { (exchange, body) async throws(Problem) in
-            try await exchange.changeMember(body, isWhole: false)
+            try await MemberResource(exchange: exchange).changeMember(body, isWhole: false)
         },
         .post("\(path)/{name}", renaming, reading: MemberRename.init) { (exchange, body) async throws(Problem) in
-            let record = try exchange.memberOfPath()
+            let record = try MemberResource(exchange: exchange).memberOfPath()
             _ = try await exchange.propose(
-                ChangeMember(record.id, expectedVersion: try await exchange.expectedVersion(of: record), name: body.name))
+                ChangeMember(record.id, expectedVersion: try await MemberResource(exchange: exchange).expectedVersion(of: record), name: body.name))
             return .created(.null, location: "\(path)/\(body.name)")
         },
         .delete("\(path)/{name}", removal) { (exchange) async throws(Problem) in
-            let record = try exchange.memberOfPath()
-            let version = try await exchange.expectedVersion(of: record)
+            let record = try MemberResource(exchange: exchange).memberOfPath()
+            let version = try await MemberResource(exchange: exchange).expectedVersion(of: record)
             let requestID = try exchange.requestID
             do throws(RemovalError) {
                 try await exchange.member.removeMember(record.id, expectedVersion: version, by: exchange.actor, requestID: requestID)
@@ -83,13 +83,16 @@ enum MemberEndpoints {
         statuses: [200, 404, 409, 503])
 }
 
-extension Exchange {
+/// Finds and changes the members that a request lists or names.
+struct MemberResource {
+    let exchange: Exchange
+
     var membersByName: [MemberRecord] {
-        state.members.values.sorted { $0.name < $1.name }
+        exchange.state.members.values.sorted { $0.name < $1.name }
     }
 
     fileprivate func memberOfPath() throws(Problem) -> MemberRecord {
-        guard let record = state.member(named: parameter("name")) else { throw .notFound("Cluster member not found") }
+        guard let record = exchange.state.member(named: exchange.parameter("name")) else { throw .notFound("Cluster member not found") }
         return record
     }
 
@@ -99,7 +102,7 @@ extension Exchange {
     }
 
     fileprivate func expectedVersion(of record: MemberRecord) async throws(Problem) -> LogIndex? {
-        guard let given = request.head.value(of: .ifMatch), given != "*" else { return nil }
+        guard let given = exchange.request.head.value(of: .ifMatch), given != "*" else { return nil }
         let now = entityTag(of: record, isVoter: await isVoter(record))
         func bare(_ tag: String) -> String { tag.filter { $0 != "\"" } }
         guard bare(given) == bare(now) else {
@@ -109,7 +112,7 @@ extension Exchange {
     }
 
     private func isVoter(_ record: MemberRecord) async -> Bool {
-        await member.status().members.first { $0.id == record.id }?.role == .voter
+        await exchange.member.status().members.first { $0.id == record.id }?.role == .voter
     }
 
     /// - Parameter isWhole: PUT, where what is absent becomes empty.
@@ -118,13 +121,13 @@ extension Exchange {
         let record = try memberOfPath()
         let version = try await expectedVersion(of: record)
         let role = try body.wish(isVoter: await isVoter(record))
-        if role == .replica, let obstacle = await member.obstacle(toDemoting: record.id) { throw .conflict(obstacle) }
+        if role == .replica, let obstacle = await exchange.member.obstacle(toDemoting: record.id) { throw .conflict(obstacle) }
         let change = ChangeMember(
             record.id, expectedVersion: version, addresses: body.addresses, role: role,
             // Who says in so many words what a member is to be wants it to stay.
             isLeaving: body.role != nil && record.isLeaving ? false : nil, summary: body.summary ?? (isWhole ? "" : nil),
             failureDomain: body.failureDomain ?? (isWhole ? MemberRecord.failureDomainDefault : nil))
-        _ = try await propose(change)
+        _ = try await exchange.propose(change)
         return .sync(.object([:]))
     }
 }

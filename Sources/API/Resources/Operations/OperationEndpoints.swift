@@ -12,7 +12,7 @@ enum OperationEndpoints {
             "/1.0/operations",
             EndpointDocument(summary: "List join tokens and enrollment tokens, grouped by status", query: [.recursion])
         ) { (exchange) throws(Problem) in
-            let operations = exchange.tokenOperations
+            let operations = OperationLookup(exchange: exchange).tokenOperations
             // An object even when empty: the client of LXD takes an array for an error.
             if operations.isEmpty { return .sync(.object([:])) }
             let isRecursive = try exchange.isRecursive
@@ -34,21 +34,24 @@ enum OperationEndpoints {
     ]
 
     private static func operation(_ exchange: Exchange) throws(Problem) -> TokenOperation {
-        guard let found = exchange.tokenOperations.first(where: { $0.id == exchange.parameter("id") }) else {
+        guard let found = OperationLookup(exchange: exchange).tokenOperations.first(where: { $0.id == exchange.parameter("id") }) else {
             throw .notFound("Operation not found")
         }
         return found
     }
 }
 
-extension Exchange {
-    fileprivate var tokenOperations: [TokenOperation] {
-        let now = member.time.roughSeconds
-        let addresses = JoinToken.fitting(state.joinAddresses)
-        let joins = state.joinTokens.values.filter { $0.expiresAt > now }
-            .map { TokenOperation($0, secret: member.secret(of: $0), addresses: addresses, in: state, location: member.name) }
-        let adds = state.addTokens.values.filter { !$0.isExpired(at: now) }
-            .map { TokenOperation($0, secret: member.secret(of: $0), addresses: addresses, in: state, location: member.name) }
+/// Lists the join and enrollment tokens as Incus operations.
+private struct OperationLookup {
+    let exchange: Exchange
+
+    var tokenOperations: [TokenOperation] {
+        let now = exchange.member.time.roughSeconds
+        let addresses = JoinToken.fitting(exchange.state.joinAddresses)
+        let joins = exchange.state.joinTokens.values.filter { $0.expiresAt > now }
+            .map { TokenOperation($0, secret: exchange.member.secret(of: $0), addresses: addresses, in: exchange.state, location: exchange.member.name) }
+        let adds = exchange.state.addTokens.values.filter { !$0.isExpired(at: now) }
+            .map { TokenOperation($0, secret: exchange.member.secret(of: $0), addresses: addresses, in: exchange.state, location: exchange.member.name) }
         return (joins + adds).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
     }
 }

@@ -27,11 +27,11 @@ enum RevocationEndpoints {
         },
         Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting {
             (exchange) async throws(Problem) in
-            let request = try await exchange.revocationRequest()
-            if case .many(let ids) = request.subject { return try await exchange.revoke(ids, request) }
+            let request = try await Revoker(exchange: exchange).revocationRequest()
+            if case .many(let ids) = request.subject { return try await Revoker(exchange: exchange).revoke(ids, request) }
             let committed = try await exchange.propose(try request.command(exchange))
             return .created(
-                await RevocationConfirmation.adding(to: try await exchange.answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange),
+                await RevocationConfirmation.adding(to: try await Revoker(exchange: exchange).answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange),
                 location: "/1.0/revocations/\(committed.result.id)")
         }).acceptingLongBodies(RevocationRequest.bodyBytesMax),
         .getWaiting("/1.0/revocations/{id}", EndpointDocument(summary: "Get a revocation, and whether each member enforces it yet")) {
@@ -249,29 +249,42 @@ struct RevocationRequest: Sendable {
     }
 }
 
-extension Exchange {
+extension Problem {
+    /// Of a list that was to be revoked: how far it came.
+    func afterPart(_ count: Int, of all: Int) -> Problem {
+        guard count > 0 else { return self }
+        var problem = self
+        problem.message += "; of the \(all) token_ids, the first \(count) were revoked and stay revoked; send the whole list again to continue"
+        return problem
+    }
+}
+
+/// Reads a revocation request and commits it.
+private struct Revoker {
+    let exchange: Exchange
+
     /// Shorter bodies are read sooner than a thread takes them over.
     private static let inlineBytesMax = 64 << 10
 
-    fileprivate func revocationRequest() async throws(Problem) -> RevocationRequest {
+    func revocationRequest() async throws(Problem) -> RevocationRequest {
         var revocation =
-            if request.body.count > Self.inlineBytesMax {
-                try await offLoop { try decodeBody(.refused, RevocationRequest.init) }
+            if exchange.request.body.count > Self.inlineBytesMax {
+                try await exchange.offLoop { try exchange.decodeBody(.refused, RevocationRequest.init) }
             } else {
-                try decodeBody(.refused, RevocationRequest.init)
+                try exchange.decodeBody(.refused, RevocationRequest.init)
             }
-        if let end = revocation.expiresAt, end <= member.time.roughSeconds {
+        if let end = revocation.expiresAt, end <= exchange.member.time.roughSeconds {
             throw .field("expires_at", "is in the past (\(RFC3339.text(end))), so nothing was revoked; give the tokens' expiry time, or omit the field")
         }
-        if revocation.expiresAt != nil, !state.correctsTokenEnds { revocation.expiresAt = nil }
+        if revocation.expiresAt != nil, !exchange.state.correctsTokenEnds { revocation.expiresAt = nil }
         // Other values are no error here: 0.1.0 ignored them, and a refusal would leave the token good.
-        if query.isGiven("wait", as: "everywhere") { revocation.waitsEverywhere = true }
+        if exchange.query.isGiven("wait", as: "everywhere") { revocation.waitsEverywhere = true }
         return revocation
     }
 
     /// A bounded stream of entries, one after the other: heartbeats and the changes of others go between them. What was
     /// committed before a failure stays so, and is told; asking again is harmless.
-    fileprivate func revoke(_ ids: [String], _ request: RevocationRequest) async throws(Problem) -> Answer {
+    func revoke(_ ids: [String], _ request: RevocationRequest) async throws(Problem) -> Answer {
         var last: Committed?
         var revokedCount: Int64 = 0
         for start in stride(from: 0, to: ids.count, by: RevokeTokens.countMax) {
@@ -279,7 +292,7 @@ extension Exchange {
             let committed: Committed
             do throws(Problem) {
                 let change = RevokeTokens(part, reason: request.reason)
-                committed = try await part.count == ids.count ? proposeNext(change) : propose(part: change)
+                committed = try await part.count == ids.count ? exchange.proposeNext(change) : exchange.propose(part: change)
             } catch {
                 throw error.afterPart(start, of: ids.count)
             }
@@ -290,20 +303,10 @@ extension Exchange {
         guard case .object(var answer) = try await answer(last, waitsEverywhere: request.waitsEverywhere) else { return .sync(.null) }
         answer["id"] = .string(String(last.index.rawValue))
         answer["count"] = .integer(revokedCount)
-        return .created(await RevocationConfirmation.adding(to: .object(answer), of: request, self), location: "/1.0/revocations")
+        return .created(await RevocationConfirmation.adding(to: .object(answer), of: request, exchange), location: "/1.0/revocations")
     }
 
-    fileprivate func answer(_ committed: Committed, waitsEverywhere: Bool) async throws(Problem) -> JSON {
-        .object(await RevocationEffect.json(id: committed.result.id, index: committed.index, waitsEverywhere: waitsEverywhere, at: member))
-    }
-}
-
-extension Problem {
-    /// Of a list that was to be revoked: how far it came.
-    func afterPart(_ count: Int, of all: Int) -> Problem {
-        guard count > 0 else { return self }
-        var problem = self
-        problem.message += "; of the \(all) token_ids, the first \(count) were revoked and stay revoked; send the whole list again to continue"
-        return problem
+    func answer(_ committed: Committed, waitsEverywhere: Bool) async throws(Problem) -> JSON {
+        .object(await RevocationEffect.json(id: committed.result.id, index: committed.index, waitsEverywhere: waitsEverywhere, at: exchange.member))
     }
 }

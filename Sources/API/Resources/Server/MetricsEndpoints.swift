@@ -64,7 +64,7 @@ enum MetricsEndpoints {
     }
 
     private static func addLists(to text: inout PrometheusText, _ exchange: Exchange) {
-        let authorities = exchange.authorities
+        let authorities = AuthorityLookup(exchange: exchange).authorities
         func each(_ value: (AuthorityDescription) -> Double?) -> [(labels: [(String, String)], value: Double?)] {
             authorities.map { ([("authority", String($0.record.fingerprint.prefix(12))), ("name", $0.record.name)], value($0)) }
         }

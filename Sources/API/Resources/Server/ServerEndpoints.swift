@@ -27,10 +27,10 @@ enum ServerEndpoints {
                 .with(.eTag, EntityTag.of(config))
         },
         .put("/1.0", configuration, reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
-            try await exchange.changeServerConfig(body.config, isWhole: true)
+            try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: true)
         },
         .patch("/1.0", configuration, reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
-            try await exchange.changeServerConfig(body.config, isWhole: false)
+            try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: false)
         },
     ]
 
@@ -115,31 +115,6 @@ enum ServerEndpoints {
     }
 }
 
-extension Exchange {
-    /// Compared with what this member knows after it has asked the leader. The log looks once more.
-    fileprivate func changeServerConfig(_ config: JSONObject, isWhole: Bool) async throws(Problem) -> Answer {
-        let change: SettingsChange
-        do throws(JSONFieldError) {
-            change = try ServerConfig.change(config, isWhole: isWhole)
-        } catch {
-            throw Problem(error)
-        }
-        var expected: ExpectedSettings?
-        if let given = request.head.value(of: .ifMatch) {
-            do throws(ProposeError) { _ = try await member.readBarrier(timeout: conditions.timeout) } catch { throw Problem(error) }
-            let state = member.view.state
-            let now = EntityTag.of(ServerConfig.json(state.settings))
-            func bare(_ tag: String) -> String { tag.filter { $0 != "\"" } }
-            guard given == "*" || bare(given) == bare(now) else {
-                throw Problem(.preconditionFailed, "ETag doesn't match: \(bare(now)) vs \(HeaderText.escaped(bare(given)))")
-            }
-            if given != "*" { expected = state.expectedSettings }
-        }
-        if !change.isEmpty { _ = try await propose(ChangeSettings(change, expecting: expected)) }
-        return .sync(.object([:]))
-    }
-}
-
 extension Caller {
     /// As Incus names it in `auth_user_method`.
     var authenticationMethod: String {
@@ -150,5 +125,33 @@ extension Caller {
         case .client: "client"
         case .certificate, .metrics: "tls"
         }
+    }
+}
+
+/// Changes the cluster settings through the server configuration of the Incus API.
+private struct ServerConfigUpdate {
+    let exchange: Exchange
+
+    /// Compared with what this member knows after it has asked the leader. The log looks once more.
+    func changeServerConfig(_ config: JSONObject, isWhole: Bool) async throws(Problem) -> Answer {
+        let change: SettingsChange
+        do throws(JSONFieldError) {
+            change = try ServerConfig.change(config, isWhole: isWhole)
+        } catch {
+            throw Problem(error)
+        }
+        var expected: ExpectedSettings?
+        if let given = exchange.request.head.value(of: .ifMatch) {
+            do throws(ProposeError) { _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout) } catch { throw Problem(error) }
+            let state = exchange.member.view.state
+            let now = EntityTag.of(ServerConfig.json(state.settings))
+            func bare(_ tag: String) -> String { tag.filter { $0 != "\"" } }
+            guard given == "*" || bare(given) == bare(now) else {
+                throw Problem(.preconditionFailed, "ETag doesn't match: \(bare(now)) vs \(HeaderText.escaped(bare(given)))")
+            }
+            if given != "*" { expected = state.expectedSettings }
+        }
+        if !change.isEmpty { _ = try await exchange.propose(ChangeSettings(change, expecting: expected)) }
+        return .sync(.object([:]))
     }
 }

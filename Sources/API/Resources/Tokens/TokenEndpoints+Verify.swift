@@ -57,14 +57,6 @@ extension TokenEndpoints {
     }
 }
 
-extension Exchange {
-    /// A caller who proved who he is, or sits on this machine, is not limited.
-    func limitStrangers() throws(Problem) {
-        guard !caller.isTrusted, !request.connection.isUnix else { return }
-        try workspace.value.limit(request)
-    }
-}
-
 extension APIHandler {
     /// For the route that learns who calls only from the token it is asked about.
     func limitStrangers(_ request: IncomingRequest) throws(Problem) {
@@ -73,7 +65,7 @@ extension APIHandler {
 }
 
 extension Workspace {
-    fileprivate func limit(_ request: IncomingRequest) throws(Problem) {
+    func limit(_ request: IncomingRequest) throws(Problem) {
         switch strangers.take(from: request.connection.rateLimitSource, at: request.requestStart) {
         case .allowed: return
         case .refused(let seconds): throw .tooManyRequests(retryAfterSeconds: seconds)

@@ -10,7 +10,7 @@ enum TokenEndpoints {
         .postJSON("/1.0/tokens", creation, parsing: MintRequest.init) {
             (exchange, request) async throws(Problem) in
             if exchange.caller.isConsole, request.name == nil { throw .field("name", "is required for tokens created in the console, so that they appear in the token list") }
-            let token = try await exchange.mint(request)
+            let token = try await TokenIssuance(exchange: exchange).mint(request)
             return .created(minted(token), location: "/1.0/tokens/\(token.id)")
         },
         .getWaiting("/1.0/tokens", listing) { (exchange) async throws(Problem) in
@@ -105,26 +105,6 @@ enum TokenEndpoints {
         ])
 }
 
-extension Exchange {
-    fileprivate func mint(_ request: MintRequest) async throws(Problem) -> MintedToken {
-        let requestID = try requestID
-        let token: MintedToken
-        do throws(MintFailure) {
-            token = try await member.mint(request, by: actor, requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
-        // The log remembers that this key was used, and not the token's text. Another token must not
-        // leave here: it would be in nobody's list.
-        if request.name != nil, member.view.tokens.state.namedTokens[token.id] == nil {
-            throw .conflict(
-                "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
-                    + "/1.0/tokens, delete it, and retry with a new Idempotency-Key")
-        }
-        return token
-    }
-}
-
 struct ExplainRequest {
     let token: [UInt8]
     let expectation: Expectation
@@ -133,5 +113,28 @@ struct ExplainRequest {
         // Longer than any valid token on purpose: explaining what is wrong is what this is for.
         token = Array(try reader.string("token", max: 64 * 1024).utf8)
         expectation = Expectation(scope: try reader.optionalString("scope", min: 1), audience: try reader.optionalString("audience", min: 1))
+    }
+}
+
+/// Issues a token for a caller of the tokens API.
+private struct TokenIssuance {
+    let exchange: Exchange
+
+    func mint(_ request: MintRequest) async throws(Problem) -> MintedToken {
+        let requestID = try exchange.requestID
+        let token: MintedToken
+        do throws(MintFailure) {
+            token = try await exchange.member.mint(request, by: exchange.actor, requestID: requestID)
+        } catch {
+            throw Problem(error)
+        }
+        // The log remembers that this key was used, and not the token's text. Another token must not
+        // leave here: it would be in nobody's list.
+        if request.name != nil, exchange.member.view.tokens.state.namedTokens[token.id] == nil {
+            throw .conflict(
+                "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
+                    + "/1.0/tokens, delete it, and retry with a new Idempotency-Key")
+        }
+        return token
     }
 }

@@ -4,8 +4,10 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// An authority may be there to hold somebody back: its removal must not hand him more by the way.
-extension Exchange {
+/// Removes a trusted CA. A CA can restrict clients, so its removal must not give any client more access.
+struct AuthorityRemover {
+    let exchange: Exchange
+
     /// Entries that a CRL names are revoked by name before the CRL goes.
     static let carriedRevocationsMax = 10_000
 
@@ -13,19 +15,21 @@ extension Exchange {
     ///
     /// - Parameter isForced: takes the authority away whoever gains, but for those who are revoked.
     func removeAuthority(isForced: Bool) async throws(Problem) -> Answer {
-        do throws(ProposeError) { _ = try await member.readBarrier(timeout: conditions.timeout) } catch {
+        do throws(ProposeError) {
+            _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
+        } catch {
             throw Problem(error)
         }
-        let authority = try authorityOfPath()
-        let (newest, now) = (member.view, member.time.roughSeconds)
-        let removal = try await offLoop { newest.tokens.removal(ofAuthority: authority.fingerprint, at: now) }
+        let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
+        let (newest, now) = (exchange.member.view, exchange.member.time.roughSeconds)
+        let removal = try await exchange.offLoop { newest.tokens.removal(ofAuthority: authority.fingerprint, at: now) }
         if !isForced { try requireNobodyGains(by: removal, of: authority, in: newest.state) }
         guard removal.revokedEntries.count <= Self.carriedRevocationsMax else {
             throw .conflict(
                 "cannot remove this CA: its CRL lists \(removal.revokedEntries.count) certificates that have their own trust store entries, and one removal can revoke at most "
                     + "\(Self.carriedRevocationsMax); remove those entries first (credence trust remove)")
         }
-        try await propose(inOrder: removal.commands(removing: authority))
+        try await exchange.propose(inOrder: removal.commands(removing: authority))
         return .sync(.object([:]))
     }
 

@@ -4,14 +4,16 @@ import HTTPTypes
 import Tokens
 import TrustStore
 
-/// How a holder who is no administrator puts a new certificate in place of his own. He gets nothing by it that he did not have:
-/// no more rights, no other person's certificate, and no more time.
-extension Exchange {
+/// Checks that a caller who is not an administrator may replace their own certificate.
+/// A renewal must not give the caller more rights, the certificate of another user, or more time.
+struct CertificateRenewal {
+    let exchange: Exchange
+
     /// The old certificate is on this connection; a token signed with its key, which may have been made long ago, is not enough.
     func checkSelfRenewal(_ change: ChangeCertificate, of record: TrustedCertificateRecord, proof: String?)
         throws(Problem)
     {
-        guard case .certificate(let own, let token) = caller, own.fingerprint == record.fingerprint else {
+        guard case .certificate(let own, let token) = exchange.caller, own.fingerprint == record.fingerprint else {
             throw Problem(.forbidden, "Certificate is restricted")
         }
         let isOtherwiseSame =
@@ -26,7 +28,7 @@ extension Exchange {
             throw .badRequest("Invalid certificate material: \(error)")
         }
         try checkPossession(ofKeyIn: certificate, renewing: record.fingerprint, proof: proof)
-        guard TokenView.mayRenew(record, by: certificate, at: member.time.roughSeconds)
+        guard TokenView.mayRenew(record, by: certificate, at: exchange.member.time.roughSeconds)
         else {
             throw Problem(
                 .forbidden,

@@ -1,0 +1,43 @@
+import Cluster
+import HTTP
+import HTTPTypes
+import JOSE
+import Notation
+import TrustStore
+
+/// Reads the console's cookies from a request and sets them in a response.
+struct ConsoleCookies {
+    let exchange: Exchange
+
+    /// Without a path it is for the folder of this route, also where a proxy has that elsewhere.
+    static func cookie(_ name: String, _ value: String, seconds: Int64) -> String {
+        "\(name)=\(value); Max-Age=\(max(0, seconds)); HttpOnly; Secure; SameSite=Strict"
+    }
+
+    /// Nil where there are several: another host of the domain may have set one of them.
+    func cookie(named name: String) -> String? {
+        let pairs = exchange.request.head.values(of: .cookie).flatMap { $0.split(separator: ";") }.map(\.trimmingSpaces)
+        let values = pairs.filter { $0.hasPrefix("\(name)=") }.map { $0.dropFirst(name.count + 1) }
+        return values.count == 1 && !values[0].isEmpty ? String(values[0]) : nil
+    }
+
+    private var providerCookieName: String { "__Secure-credence-provider-\(exchange.state.cluster?.id ?? "")" }
+
+    var providerCookie: ProviderCookie? {
+        cookie(named: providerCookieName).flatMap { ProviderCookie($0, member: exchange.member) }
+    }
+
+    /// For the console to ask for more time.
+    var isRenewable: Bool { if case .renewable? = providerCookie { true } else { false } }
+
+    func keeping(_ cookie: ProviderCookie, seconds: Int64, in answer: Answer) -> Answer {
+        guard let text = cookie.text(member: exchange.member) else { return forgettingProvider(in: answer) }
+        return answer.with(.setCookie, Self.cookie(providerCookieName, text, seconds: seconds))
+    }
+
+    /// For an answer that changes who is signed in.
+    func forgettingProvider(in answer: Answer) -> Answer {
+        cookie(named: providerCookieName) == nil
+            ? answer : answer.with(.setCookie, Self.cookie(providerCookieName, "", seconds: 0))
+    }
+}

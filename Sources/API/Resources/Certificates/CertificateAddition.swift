@@ -1,0 +1,98 @@
+import Cluster
+import Crypto
+import EventLoop
+import HTTP
+import HTTPTypes
+import HashTreeCollections
+import JOSE
+import Raft
+import Tokens
+import TrustStore
+
+/// Adds a certificate to the trust store, directly or through an enrollment token.
+struct CertificateAddition {
+    let exchange: Exchange
+
+    /// By an administrator.
+    func addCertificate(_ body: CertificateBody) async throws(Problem) -> Answer {
+        let now = exchange.member.time.roughSeconds
+        guard let type = body.type.flatMap(TrustedCertificateType.init) else {
+            throw .badRequest("Invalid certificate type")
+        }
+        let certificate: Certificate
+        if let given = try body.parsedCertificate(at: now) {
+            certificate = given
+        } else {
+            guard let presented = exchange.request.connection.clientCertificate else {
+                throw .badRequest("No client certificate provided")
+            }
+            guard exchange.state.certificates[presented.fingerprint] == nil else {
+                throw .badRequest("Client is already trusted")
+            }
+            certificate = try CertificateFitness.checked(presented, at: now)
+        }
+        let new = NewCertificate(
+            fingerprint: certificate.fingerprint, certificate: certificate.der, type: type,
+            name: body.name ?? defaultName(of: certificate), summary: body.summary ?? "",
+            isRestricted: body.isRestricted ?? false, projects: body.projects ?? [])
+        let committed = try await exchange.propose(new)
+        return .created(.null, location: "/1.0/certificates/\(committed.result.id)")
+    }
+
+    /// As in Incus: the common name, else where the caller is.
+    private func defaultName(of certificate: Certificate) -> String {
+        if let name = certificate.subjectCommonName, !name.isEmpty, name.utf8.count <= StateLimits.textBytesMax,
+            name.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })
+        {
+            return name
+        }
+        return exchange.request.connection.peerAddress?.hostText ?? String(certificate.fingerprint.prefix(12))
+    }
+
+    func createAddToken(_ body: CertificateBody) async throws(Problem) -> Answer {
+        guard body.certificate == nil else { throw .badRequest("Can't use certificate if token is requested") }
+        guard body.type == TrustedCertificateType.client.rawValue else {
+            throw .badRequest("Tokens can only be issued for client certificates")
+        }
+        guard let name = body.name else {
+            throw .field("name", "is required: the certificate that redeems the token is stored under this name")
+        }
+        let requestID = try exchange.requestID
+        let grant: AddTokenGrant
+        do throws(ProposeError) {
+            grant = try await exchange.member.createAddToken(
+                name: name, isRestricted: body.isRestricted ?? false, projects: body.projects ?? [], by: exchange.actor,
+                requestID: requestID)
+        } catch {
+            throw Problem(error)
+        }
+        let operation = TokenOperation(
+            grant, addresses: JoinToken.fitting(exchange.state.joinAddresses), in: exchange.state,
+            location: exchange.member.name)
+        return .operation(operation.json, at: operation.url)
+    }
+
+    /// By anybody who holds a token and the certificate of this connection. What the body says besides is not looked at: the
+    /// conditions are those the token was made with.
+    func redeemAddToken(_ text: String, _ body: CertificateBody) async throws(Problem) -> Answer {
+        try exchange.limitStrangers()
+        guard body.type != "server" else {
+            throw Problem(
+                .forbidden, "No matching cluster join operation found; members join with `credence serve --join`")
+        }
+        guard let token = AddTokenText(sent: text) else { throw .notAuthorized(.missing) }
+        guard let certificate = exchange.request.connection.clientCertificate else {
+            throw .badRequest("No client certificate provided")
+        }
+        _ = try CertificateFitness.checked(certificate, at: exchange.member.time.roughSeconds)
+        do throws(ProposeError) {
+            try await exchange.member.redeemAddToken(
+                secret: token.secret, certificate: certificate, from: exchange.request.connection.peerText)
+        } catch .refused(let refusal) where refusal.code == .certificateExists {
+            throw .badRequest("Client is already trusted")
+        } catch {
+            throw Problem(error)
+        }
+        return .created(.null, location: "/1.0/certificates/\(certificate.fingerprint)")
+    }
+}
