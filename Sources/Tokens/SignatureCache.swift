@@ -34,12 +34,17 @@ package final class SignatureCache {
     package private(set) var tokenBytes = 0
     /// Of the last token whose signature was good.
     var lastHeader: KnownHeader?
+    /// Consulted for tokens that are not here.
+    let shared: SharedSignatureCache?
+    let lookups: SignatureLookups = SignatureLookups()
 
-    package init(entriesMax: Int = entriesMaxDefault, tokenBytesMax: Int = tokenBytesMaxDefault) {
+    package init(entriesMax: Int = entriesMaxDefault, tokenBytesMax: Int = tokenBytesMaxDefault, shared: SharedSignatureCache? = nil) {
         precondition(entriesMax > 0 && tokenBytesMax > 0, "a cache of nothing")
         self.entriesMax = entriesMax
         self.tokenBytesMax = tokenBytesMax
         slots = Array(repeating: nil, count: entriesMax)
+        self.shared = shared
+        shared?.register(lookups)
     }
 
     /// What was verified for exactly these bytes. The caller must still compare the key's version.

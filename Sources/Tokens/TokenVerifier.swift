@@ -25,6 +25,7 @@ package enum TokenVerifier {
         let hash = cache == nil ? 0 : SignatureCache.hash(token)
         let verified: VerifiedToken
         if let known = cache?.verified(token, hash: hash), view.isCurrent(known, at: clock) {
+            cache?.lookups.threadHits.increment()
             verified = known
         } else {
             do {
@@ -52,15 +53,29 @@ package enum TokenVerifier {
         try view.checkType(of: jws)
         guard let algorithm = jws.header.algorithm else { throw .unsupportedAlgorithm }
         let asked = try AskedSigner(jws, algorithm, in: view)
-        let (signer, key) = try view.signer(asked, of: jws, algorithm, token, at: now)
+        let (signer, key) = try view.signer(asked, of: jws, algorithm, token, at: now, cache: cache?.shared)
+        let newDigest: SignatureDigest? = try checkSignature(of: jws, token, key: key, cache: cache)
+        if let cache, known?.begins(token) != true { cache.lastHeader = KnownHeader(of: jws, token) }
+        guard let claims = asked.claims ?? (try? view.claims(jws.payload)) else { throw .malformed }
+        let verified: VerifiedToken = try verified(claims, of: jws, token, by: signer)
+        if let newDigest { cache?.shared?.insert(newDigest, expiresAt: verified.expiresAt, now: now) }
+        return verified
+    }
+
+    /// - Returns: the digest to add to the shared cache, or nil if it is already there or cannot be cached.
+    private static func checkSignature(
+        of jws: JWSCompact, _ token: Span<UInt8>, key: JWSVerificationKey, cache: SignatureCache?
+    ) throws(RejectionReason) -> SignatureDigest? {
+        let digest: SignatureDigest? = cache?.shared?.digest(of: token, key: key)
+        if let digest, let cache, cache.shared?.contains(digest) == true {
+            cache.lookups.sharedHits.increment()
+            return nil
+        }
+        cache?.lookups.misses.increment()
         guard key.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) else {
             throw .badSignature
         }
-        if let cache, known?.begins(token) != true { cache.lastHeader = KnownHeader(of: jws, token) }
-        if let claims = asked.claims { return try verified(claims, of: jws, token, by: signer) }
-        let claims: JWTClaims
-        do { claims = try view.claims(jws.payload) } catch { throw .malformed }
-        return try verified(claims, of: jws, token, by: signer)
+        return digest
     }
 
     private static func verified(

@@ -12,6 +12,19 @@ struct ListenerOptionTests {
         try ServeSettings(try #require(try Credence.parseAsRoot(["serve"] + flags) as? Serve))
     }
 
+    @Test("the limit of the signature cache is in MiB, and may be 0")
+    func signatureCache() throws {
+        for mebibytes in [0, 4_096] {
+            let parsed: ServeSettings = try Self.settings([
+                "--signature-cache", "\(mebibytes)", "--encrypt-keystore", "false",
+            ])
+            #expect(try parsed.serverOptions(join: nil, saveToken: nil).signatureCacheMebibytes == mebibytes)
+        }
+        for text in ["4097", "64M"] {
+            #expect(throws: CommandFailure.self) { try Self.settings(["--signature-cache", text]) }
+        }
+    }
+
     @Test(
         "an address is accepted in its common forms",
         arguments: [

@@ -27,7 +27,7 @@ package final class APIHandler: RequestHandler {
         self.settings = settings
         self.logger = logger
         let prefix = Hex.encode(SecureRandom.bytes(6))
-        workspace = LoopBound(Workspace(strangers: settings.strangers, requestPrefix: prefix), on: loop)
+        workspace = LoopBound(Workspace(strangers: settings.strangers, requestPrefix: prefix, signatures: settings.signatures), on: loop)
         vouched = settings.counters.countsOfLoop()
         member.tellsJudged { [counters = settings.counters] in counters.judgedTotals }
     }

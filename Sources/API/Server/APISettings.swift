@@ -1,4 +1,6 @@
 import Cluster
+import Crypto
+import Tokens
 
 /// What the handlers of all loops have in common besides the member.
 package struct APISettings: Sendable {
@@ -18,8 +20,10 @@ package struct APISettings: Sendable {
     let history = History()
     let providers = ProviderConnections()
     let events: EventHub
+    let signatures: SharedSignatureCache
 
-    package init(ownUserID: UInt32, events: EventHub = EventHub()) {
+    package init(ownUserID: UInt32, events: EventHub = EventHub(), signatureCacheMebibytes: Int = SharedSignatureCache.mebibytesDefault) {
+        signatures = SharedSignatureCache(bytesMax: signatureCacheMebibytes << 20, salt: SecureRandom.bytes(SharedSignatureCache.saltByteCount))
         self.ownUserID = ownUserID
         self.events = events
         // 200 signature checks a second are about one hundredth of a core.

@@ -99,7 +99,7 @@ package final class CredenceServer: Sendable {
         _ member: Member, _ options: ServerOptions, _ addresses: ListenAddresses, _ loops: [EventLoop], _ events: EventHub,
         _ logger: Logger, _ endNotice: EndNotice
     ) async throws(ServerError) -> CredenceServer {
-        var settings = APISettings(ownUserID: options.ownUserID, events: events)
+        var settings = APISettings(ownUserID: options.ownUserID, events: events, signatureCacheMebibytes: options.signatureCacheMebibytes)
         settings.console = options.console
         settings.bootstrap = options.clusterSecret.map { BootstrapAdmission(secret: $0, logger: logger) }
         var serving = options.listener.serverSettings

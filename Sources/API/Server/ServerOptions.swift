@@ -1,4 +1,5 @@
 package import Cluster
+import Tokens
 
 /// What `credence serve` was told, checked.
 package struct ServerOptions: Sendable {
@@ -12,6 +13,7 @@ package struct ServerOptions: Sendable {
     package var ownUserID: UInt32
     package var listener = ListenerOptions()
     package var console = ConsoleSource.embedded
+    package var signatureCacheMebibytes: Int = SharedSignatureCache.mebibytesDefault
     /// With a secret, an empty data directory creates or joins a cluster as the listed peers decide (`ClusterFormation`).
     package var clusterSecret: ClusterSecret?
 

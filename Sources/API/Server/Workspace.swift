@@ -3,7 +3,7 @@ import Tokens
 
 /// What one request loop keeps between requests. Never leaves its loop.
 final class Workspace {
-    let signatures = SignatureCache()
+    let signatures: SignatureCache
     let statusLists = StatusListCache()
     let paths = PathCache()
     var strangersTold = StrangerLog()
@@ -13,7 +13,8 @@ final class Workspace {
     private var requestsSeen: UInt64 = 0
 
     /// - Parameter requestPrefix: tells apart the request ids of different loops and runs.
-    init(strangers: RequestRateLimit.Settings, requestPrefix: String) {
+    init(strangers: RequestRateLimit.Settings, requestPrefix: String, signatures shared: SharedSignatureCache) {
+        signatures = SignatureCache(shared: shared)
         self.strangers = RequestRateLimit(strangers)
         self.requestPrefix = Array("\(requestPrefix)-".utf8)
     }

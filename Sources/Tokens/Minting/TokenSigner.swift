@@ -64,7 +64,8 @@ enum TokenSigner {
 extension TokenView {
     /// The key that has to have signed, if it is in force now and for that algorithm, and whose it is.
     func signer(
-        _ asked: AskedSigner, of jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>, at now: Int64
+        _ asked: AskedSigner, of jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>, at now: Int64,
+        cache: SharedSignatureCache? = nil
     ) throws(RejectionReason) -> (TokenSigner, JWSVerificationKey) {
         switch asked {
         case .cluster(let keyID):
@@ -75,7 +76,7 @@ extension TokenView {
             let (key, opened) = try CertificateToken.key(of: record, for: algorithm, in: self)
             return (.certificate(record, validity: opened.validity, strangeKeyID: jws.header.keyID), key)
         case .issuer(let record, _):
-            let (name, key) = try issuerKey(of: record, for: jws, algorithm, token)
+            let (name, key) = try issuerKey(of: record, for: jws, algorithm, token, cache: cache)
             return (.issuer(record, name, keyID: jws.header.keyID), key)
         case .imported:
             let key = try importedKey(of: jws.signature.span, over: token.extracting(0..<jws.signedByteCount))

@@ -68,7 +68,8 @@ extension TokenView {
 
     /// The candidate that signed the token. If none did, the first one, so that the caller's own check of the signature fails.
     func issuerKey(
-        of record: IssuerRecord, for jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>
+        of record: IssuerRecord, for jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>,
+        cache: SharedSignatureCache?
     ) throws(RejectionReason) -> (IssuerKeyName, JWSVerificationKey) {
         guard algorithm.signingKeyAlgorithm != nil else { throw .unsupportedAlgorithm }
         let found = issuerKeyCandidates(of: record, for: jws.header)
@@ -81,10 +82,15 @@ extension TokenView {
         guard let set = keys.issuerKeys(of: record) else { throw .unknownKey }
         if found.count > 1 {
             guard IssuerFeatures.areEnabled(in: state) else { throw .unknownKey }
-            for candidate in found.prefix(StateLimits.issuerKeyCandidatesMax) {
-                guard let key = set[candidate], let verification = try? JWSVerificationKey(key, algorithm: algorithm),
-                    verification.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount))
-                else { continue }
+            let candidates: [(IssuerKey, JWSVerificationKey)] = found.prefix(StateLimits.issuerKeyCandidatesMax)
+                .compactMap { candidate in
+                    set[candidate].flatMap { try? JWSVerificationKey($0, algorithm: algorithm) }.map { (candidate, $0) }
+                }
+            for (candidate, verification) in candidates where cache?.contains(token, key: verification) == true {
+                return (IssuerKeyName(candidate, of: record), verification)
+            }
+            for (candidate, verification) in candidates
+            where verification.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) {
                 return (IssuerKeyName(candidate, of: record), verification)
             }
             guard found.count <= StateLimits.issuerKeyCandidatesMax else { throw .unknownKey }

@@ -50,6 +50,8 @@ struct Serve: Verb {
     @Option(help: "Configuration file with any of these options, in YAML (NAME: VALUE) or JSON.", completion: .file())
     var config: String?
     @Option(help: "Number of threads that serve requests. Default: one for each CPU that the process may use.") var requestLoops: String?
+    @Option(help: "Memory limit in MiB for the cache of valid token signatures, or 0 to disable it. Each MiB holds about 32,000 tokens. Default: 64.")
+    var signatureCache: String?
     @Option(help: "Number of Raft log entries to keep for lagging members. Members that are further behind receive a snapshot.")
     var logKeep: String?
     @Option(help: "Seconds between scans of the state database for corruption. Default: 3600.") var scrubEvery: String?

@@ -6,6 +6,7 @@ import HTTP
 import Intake
 import JOSE
 import Logging
+import Tokens
 import TrustStore
 
 /// The options of `serve` after flags, file and environment have been asked, in that order.
@@ -22,6 +23,7 @@ struct ServeSettings {
     let listener: ListenerOptions
     let shutdownDelay: Duration
     let requestLoops: Int
+    let signatureCacheMebibytes: Int?
     let encryptsKeystore: Bool
     let passphraseFile: String?
     let logFormat: LogFormat
@@ -53,6 +55,8 @@ struct ServeSettings {
         listener = try ListenerOptions(flags, sources)
         shutdownDelay = try ShutdownDelayOption.duration(try sources.value("shutdown-delay", flags.shutdownDelay))
         requestLoops = try Self.loops(try sources.value("request-loops", flags.requestLoops))
+        signatureCacheMebibytes = try Self.number(
+            "signature-cache", of: "MiB", in: SharedSignatureCache.mebibytesRange, try sources.value("signature-cache", flags.signatureCache))
         encryptsKeystore = try Self.flag("encrypt-keystore", try sources.value("encrypt-keystore", flags.encryptKeystore)) ?? true
         passphraseFile = try sources.value("keystore-passphrase-file", flags.keystorePassphraseFile)
         guard let format = LogFormat(rawValue: try sources.value("log-format", flags.logFormat)?.lowercased() ?? "text") else {
@@ -160,7 +164,7 @@ struct ServeSettings {
             ("client-address-from", listener.trustedProxies.method == former.listener.trustedProxies.method),
             ("tls-min-version", listener.allowsTLS12 == former.listener.allowsTLS12),
             ("shutdown-delay", shutdownDelay == former.shutdownDelay),
-            ("console", console == former.console),
+            ("console", console == former.console), ("signature-cache", signatureCacheMebibytes == former.signatureCacheMebibytes),
         ]
         return pairs.filter { !$0.1 }.map(\.0)
     }
@@ -186,6 +190,7 @@ struct ServeSettings {
             ownUserID: Terminal.userID)
         options.listener = listener
         options.console = console.source
+        if let signatureCacheMebibytes { options.signatureCacheMebibytes = signatureCacheMebibytes }
         options.clusterSecret = clusterSecret
         return options
     }
@@ -205,7 +210,7 @@ final class OptionSources {
         "request-loops", "log-format", "log-level", "log-keep", "scrub-every", "disk-reserve", "audit-keep",
         "trusted-proxy", "client-address-from", "tls-min-version",
         "shutdown-delay", "cluster-secret-file",
-        "hold-feature-level", "console",
+        "hold-feature-level", "console", "signature-cache",
     ]
 
     init(

@@ -3,6 +3,7 @@ import HTTPTypes
 import HashTreeCollections
 import JOSE
 import Raft
+import Tokens
 import TrustStore
 
 /// `/metrics` and `/1.0/metrics`: for Prometheus, by a token with the scope read, a client certificate, or one of type metrics.
@@ -22,6 +23,7 @@ enum MetricsEndpoints {
         addLists(to: &text, exchange)
         addIssuers(to: &text, exchange)
         addRequests(to: &text, exchange.settings.counters)
+        addSignatureCache(to: &text, exchange.settings.signatures)
         text.add(
             "tls_handshake_failures_total", .counter, "TLS handshakes that failed since this member started, by cause.",
             exchange.settings.handshakeFailures.counts.map { ([("cause", $0.cause)], Double($0.count)) })
@@ -86,6 +88,16 @@ enum MetricsEndpoints {
                 issuer.fetch.fault.map { ([("issuer", issuer.name), ("fault", $0)], issuer.fetch.faultSince.map { Double(max(0, now - $0)) }) }
             })
         text.add("issuer_keys", .gauge, "Number of cached keys of an external issuer.", issuers.map { ([("issuer", $0.name)], Double($0.keys.count)) })
+    }
+
+    private static func addSignatureCache(to text: inout PrometheusText, _ cache: SharedSignatureCache) {
+        let statistics: SharedSignatureCache.Statistics = cache.statistics
+        let lookups: [(String, UInt64)] = [("thread_hit", statistics.threadHits), ("shared_hit", statistics.sharedHits), ("miss", statistics.misses)]
+        text.add("signature_cache_lookups_total", .counter, "Signature cache lookups, by result. Each miss costs a signature check.", lookups.map { ([("result", $0.0)], Double($0.1)) })
+        text.add("signature_cache_evictions_total", .counter, "Unexpired tokens that were evicted because the shared signature cache was full.", Double(statistics.evictions))
+        text.add("signature_cache_entries", .gauge, "Number of tokens in the shared signature cache.", Double(statistics.count))
+        text.add("signature_cache_bytes", .gauge, "Memory used by the shared signature cache, in bytes.", Double(statistics.byteCount))
+        text.add("signature_cache_limit_bytes", .gauge, "Memory limit of the shared signature cache, in bytes.", Double(cache.bytesMax))
     }
 
     private static func addDurations(to text: inout PrometheusText, _ counters: RequestCounters, _ durations: MemberDurations) {
