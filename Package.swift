@@ -22,7 +22,7 @@ let plain: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : [
 /// Optimising takes five times as long as compiling, which only the layers earn back that go over bytes or run at every tick.
 /// `cluster/test` turns it off for all, since no manifest reaches the libraries; only a flag for the frontend comes after that one.
 let optimised: [SwiftSetting] = isForTests ? plain + [.unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"])] : []
-let computing: Set = ["Notation", "EventLoop", "Crypto", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
+let computing: Set = ["Notation", "EventLoop", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
 /// Only an assertion notices a handle that outlives its loop.
 let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
 
@@ -31,6 +31,9 @@ let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "D
 let packed = ["-use-ld=lld", "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs", "-Xlinker", "--no-export-dynamic"]
 let linking: [LinkerSetting] = isForTests ? [] : [.unsafeFlags(packed, .when(configuration: .release))]
 
+/// SwiftPM refuses two targets with the same name in one application, and swift-crypto has a target named `Crypto`. This target
+/// and the C libraries therefore have a prefix in the manifest. The sources import them by the names of their directories.
+let crypto: Target.Dependency = "CredenceCrypto"
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
@@ -56,55 +59,59 @@ let package = Package(
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
     ],
     targets: [
-        .systemLibrary(name: "CUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
-        .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        .systemLibrary(name: "CYAML", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CredenceCUV", path: "Sources/CUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
+        .systemLibrary(name: "CredenceCOpenSSL", path: "Sources/COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CredenceCSodium", path: "Sources/CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+        .systemLibrary(name: "CredenceCSQLite", path: "Sources/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
+        .systemLibrary(name: "CredenceCYAML", path: "Sources/CYAML", providers: [.apt(["libyaml-dev"])]),
         layer("Notation", []),
-        layer("EventLoop", ["CUV", "CYAML"], adding: asserting),
-        layer("Crypto", ["COpenSSL", "CSodium", "Notation"]),
-        layer("TLS", ["COpenSSL", "Crypto", "EventLoop"]),
-        layer("HTTP", ["EventLoop", "TLS", "Crypto", "Notation", httpTypes]),
-        layer("JOSE", ["Crypto", "Notation"]),
-        layer("Intake", ["JOSE", "Crypto", "Notation"]),
+        layer("EventLoop", ["CredenceCUV", "CredenceCYAML"], adding: asserting),
+        .target(name: "CredenceCrypto", dependencies: ["CredenceCOpenSSL", "CredenceCSodium", "Notation"], path: "Sources/Crypto", swiftSettings: strict + optimised),
+        layer("TLS", ["CredenceCOpenSSL", crypto, "EventLoop"]),
+        layer("HTTP", ["EventLoop", "TLS", crypto, "Notation", httpTypes]),
+        layer("JOSE", [crypto, "Notation"]),
+        layer("Intake", ["JOSE", crypto, "Notation"]),
         .target(name: "Raft", swiftSettings: strict + optimised),
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
-        layer("Tokens", ["TrustStore", "Intake", "JOSE", "Crypto", "Raft", "Notation", collections]),
-        layer("Storage", ["CSQLite", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
-        layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", collections, httpTypes, logging]),
+        layer("Tokens", ["TrustStore", "Intake", "JOSE", crypto, "Raft", "Notation", collections]),
+        layer("Storage", ["CredenceCSQLite", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
+        layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
-        layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections]),
+        layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
         .executableTarget(
             name: "credence",
-            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, arguments],
+            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, arguments],
             swiftSettings: strict + plain, linkerSettings: linking),
         tests("EventLoopTests", ["EventLoop"]),
-        tests("CryptoTests", ["Crypto", "COpenSSL", "Notation", subprocess]),
-        tests("TLSTests", ["TLS", "COpenSSL", "Crypto", "EventLoop"]),
-        tests("HTTPTests", ["HTTP", "TLS", "Crypto", "EventLoop", httpTypes]),
-        tests("JOSETests", ["JOSE", "Crypto", "Notation"]),
-        tests("IntakeTests", ["Intake", "JOSE", "Crypto", "Notation", subprocess]),
+        tests("CryptoTests", [crypto, "CredenceCOpenSSL", "Notation", subprocess]),
+        tests("TLSTests", ["TLS", "CredenceCOpenSSL", crypto, "EventLoop"]),
+        tests("HTTPTests", ["HTTP", "TLS", crypto, "EventLoop", httpTypes]),
+        tests("JOSETests", ["JOSE", crypto, "Notation"]),
+        tests("IntakeTests", ["Intake", "JOSE", crypto, "Notation", subprocess]),
         .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + plain),
         .testTarget(
             name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"], swiftSettings: strict + plain),
-        tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", "Notation", collections, subprocess]),
-        tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"]),
-        tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation", collections, logging]),
-        tests("APITests", ["API", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", httpTypes, logging, collections]),
-        tests("CommandTests", ["credence", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", logging, arguments]),
+        tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", crypto, "Notation", collections, subprocess]),
+        tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"]),
+        tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", crypto, "EventLoop", "Notation", collections, logging]),
+        tests("APITests", ["API", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
+        tests("CommandTests", ["credence", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", logging, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", httpTypes, subprocess]),
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", "Crypto", "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
-            name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", "Crypto", "Notation", collections], path: "Benchmarks/Verification",
+            name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", crypto, "Notation", collections], path: "Benchmarks/Verification",
             swiftSettings: strict + plain),
     ]
 )
+
+for target in package.targets where target.dependencies.contains(where: { if case .byNameItem("CredenceCrypto", _) = $0 { true } else { false } }) {
+    target.swiftSettings?.append(.unsafeFlags(["-module-alias", "Crypto=CredenceCrypto"]))
+}
 
 /// `CREDENCE_TESTS=TokensTests,APITests swift build --build-tests` builds no other tests, while one thing is being changed.
 if let wanted = Context.environment["CREDENCE_TESTS"]?.split(separator: ",").map(String.init) {
