@@ -14,6 +14,14 @@ enum AccessEndpoints {
         },
     ]
 
+    private static let listSchema: Schema = .component(
+        "OwnerAccess", "An owner's credentials and their descendants.",
+        [
+            .required("of", .string),
+            .required("items", .array(AccessReport.itemSchema)),
+            .required("count", .integer), .required("warnings", .strings),
+        ])
+
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
         guard let holder = try exchange.query.value("of"), !holder.isEmpty else {
             throw .badRequest("query parameter of is required: \(holderForms)")
@@ -37,16 +45,19 @@ enum AccessEndpoints {
         "a token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client"
 
     private static let listing = EndpointDocument(
+        id: "listAccess", tag: .access, result: listSchema,
         summary:
             "List an owner's stored credentials and the stored credentials that descend from them. The response has at most \(AccessReport.itemsMax) items, working ones first. Unnamed tokens are not stored and do not appear",
         query: [
             EndpointDocument.Parameter(name: "of", summary: "The owner: \(holderForms)."),
             EndpointDocument.Parameter(
-                name: "since", summary: "Unix seconds. Omits descendants that the owner issued before this time."),
+                name: "since", schema: .integer,
+                summary: "Unix seconds. Omits descendants that the owner issued before this time."),
         ],
         statuses: [200, 400])
 
     private static let revoking = EndpointDocument(
+        id: "revokeAccess", tag: .access, result: AccessRevocationRun.schema,
         summary:
             "Revoke an owner's certificates, OAuth clients, enrollment tokens and tokens, and optionally everything that they issued. Repeat the request while the response has complete set to false",
         body: [

@@ -18,6 +18,19 @@ enum AccessReport {
         return .array(ordered.prefix(itemsMax).map { json(of: $0, in: state) })
     }
 
+    static let itemSchema: Schema = .component(
+        "AccessItem", "A stored credential, or another item that grants access.",
+        [
+            .required("kind", .values(AccessItem.Kind.allCases.map(\.rawValue))),
+            .required("id", .string), .required("name", .string), .optional("subject", .string),
+            .optional("scopes", .strings),
+            .required("state", .values(["works", "revoked", "expired"])),
+            .required("own", .boolean, "True if the item belongs to the owner, and false if it is a descendant."),
+            .required("created_at", .time), .required("created_by", .string),
+            .required("created_by_name", .nullable(.string)),
+            .required("expires_at", .nullable(.time)),
+        ])
+
     private static func json(of item: AccessItem, in state: TrustState) -> JSON {
         var object: JSONObject = [
             "kind": .string(item.kind.rawValue), "id": .string(item.id), "name": .string(item.name),

@@ -28,6 +28,17 @@ struct AccessRevocationRun {
             of: request.holder, extent: request.extent, since: request.since, reason: request.reason)
     }
 
+    static let schema: Schema = .component(
+        "AccessRevocationResult", "The result of revoking an owner's access.",
+        RevocationEffect.properties + [
+            .required("of", .string),
+            .required("complete", .boolean, "If false, repeat the request."),
+            .required("revoked", .array(AccessReport.itemSchema)),
+            .required("remaining", .array(AccessReport.itemSchema)),
+            .required("revoked_count", .integer), .required("remaining_count", .integer),
+            .required("warnings", .strings),
+        ])
+
     mutating func perform() async throws(Problem) -> JSON {
         do throws(ProposeError) { try await exchange.member.readBarrier() } catch { throw Problem(error) }
         let before = try await currentItems()

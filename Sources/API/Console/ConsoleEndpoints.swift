@@ -5,19 +5,31 @@ import HTTPTypes
 /// The web console: its page, asked for each time, and what the page names below the hash of all files, which never changes.
 enum ConsoleEndpoints {
     static let all: [Endpoint] = [
-        .get("/ui", EndpointDocument(summary: "Redirect to the web console at /ui/", statuses: [308, 404])) {
+        .get(
+            "/ui",
+            EndpointDocument(
+                id: "redirectToConsole", tag: .console, result: .noJSON,
+                summary: "Redirect to the web console at /ui/", statuses: [308, 404])
+        ) {
             (exchange) throws(Problem) in
             try ConsoleRequest(exchange: exchange).requireConsole()
             // Relative, since a proxy may have it under another path.
             return Answer(status: .permanentRedirect, body: .plain([], contentType: "")).with(.location, "ui/")
         },
-        .get("/ui/", EndpointDocument(summary: "Open the web console", statuses: [200, 304, 404])) {
+        .get(
+            "/ui/",
+            EndpointDocument(
+                id: "getConsolePage", tag: .console, result: .noJSON,
+                summary: "Open the web console", statuses: [200, 304, 404], plainType: "text/html")
+        ) {
             (exchange) throws(Problem) in
             try answer(ServedConsoleFile.page, exchange).tagged().with(.cacheControl, "no-cache")
         },
         .get(
             "/ui/{version}/{file}",
-            EndpointDocument(summary: "Get a static asset of the web console", statuses: [200, 404])
+            EndpointDocument(
+                id: "getConsoleAsset", tag: .console, result: .noJSON,
+                summary: "Get a static asset of the web console", statuses: [200, 404], plainType: "*/*")
         ) {
             (exchange) throws(Problem) in
             // While members are upgraded the page may come from another one. What it names is then the nearest there is.

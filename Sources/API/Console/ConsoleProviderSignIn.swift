@@ -27,6 +27,7 @@ enum ConsoleProviderSignIn {
     ]
 
     private static let beginningDocument = EndpointDocument(
+        id: "startProviderSignIn", tag: .console, result: ProviderSignInFlow.redirectSchema,
         summary: "Start a console sign-in at an identity provider (used by the console)",
         body: [
             .required("provider", .string, "Name of the identity provider."),
@@ -34,6 +35,7 @@ enum ConsoleProviderSignIn {
             .optional("page", .string, "Console page to show after sign-in."),
         ])
     private static let answerDocument = EndpointDocument(
+        id: "completeProviderSignIn", tag: .console, result: ConsoleSessions.schema,
         summary: "Complete a console sign-in at an identity provider, or extend the session (used by the console)",
         body: [
             .optional(
@@ -69,6 +71,12 @@ enum ConsoleProviderSignIn {
 /// Performs the two steps of a console sign-in at an identity provider.
 private struct ProviderSignInFlow {
     let exchange: Exchange
+
+    static let redirectSchema: Schema = .component(
+        "ProviderRedirect", "The URL at which the user signs in.",
+        [
+            .required("location", .string)
+        ])
 
     func sendAway(_ beginning: ConsoleProviderSignIn.Beginning) async throws(Problem) -> Answer {
         let grant = CodeGrant.begin(redirect: beginning.redirect)

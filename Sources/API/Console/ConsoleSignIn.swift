@@ -21,6 +21,7 @@ enum ConsoleSignIn {
         .getWaiting(
             path,
             EndpointDocument(
+                id: "getConsoleSession", tag: .console, result: ConsoleSessions.schema,
                 summary: "Get an access token for the current console session (used by the console)",
                 statuses: [200, 403, 404, 429])
         ) {
@@ -30,7 +31,10 @@ enum ConsoleSignIn {
             return try ConsoleSessions(exchange: exchange).resumeSession()
         },
         .post(
-            path, EndpointDocument(summary: "Sign in to the console with a token or a client certificate", body: []),
+            path,
+            EndpointDocument(
+                id: "createConsoleSession", tag: .console, result: ConsoleSessions.schema,
+                summary: "Sign in to the console with a token or a client certificate", body: []),
             reading: SignInRequest.init
         ) {
             (exchange, _) async throws(Problem) in
@@ -38,7 +42,12 @@ enum ConsoleSignIn {
             return ConsoleCookies(exchange: exchange).forgettingProvider(
                 in: try await ConsoleSessions(exchange: exchange).beginSession().answer)
         },
-        .delete(path, EndpointDocument(summary: "Sign out of the console and revoke the session's tokens")) {
+        .delete(
+            path,
+            EndpointDocument(
+                id: "deleteConsoleSession", tag: .console, result: ConsoleSessions.signOutSchema,
+                summary: "Sign out of the console and revoke the session's tokens")
+        ) {
             (exchange) async throws(Problem) in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             return try await ConsoleSessions(exchange: exchange).endSession()
@@ -191,6 +200,25 @@ struct ConsoleSessions {
             asLastKnown: true)
     }
 
+    private static let certificateSchema: Schema = .component(
+        "ConsoleCertificate", "A client certificate with which the user can sign in.",
+        [
+            .required("name", .string), .required("scopes", .strings),
+        ])
+
+    /// Describes the results of `page` and `signedOut`.
+    static let schema: Schema = .component(
+        "ConsoleSession", "The state of a console session.",
+        [
+            .required("token", .nullable(.string), "A short-lived access token, or null if the user is signed out."),
+            .required("cluster", .string), .optional("expires_in", .integer), .optional("ends_at", .nullable(.time)),
+            .optional("user", .string), .optional("scopes", .strings), .optional("renewable", .boolean),
+            .optional("page", .string),
+            .optional("refused", .nullable(.string), "When signed out: the reason why the session was rejected."),
+            .optional("certificate", .nullable(certificateSchema)),
+            .optional("providers", .strings),
+        ])
+
     /// What the page works with.
     private func page(of session: VerifiedToken, in view: MemberView, _ more: JSONObject) throws(Problem) -> Answer {
         var mint = MintRequest(subject: session.subject, scopes: session.scopes.names)
@@ -237,6 +265,12 @@ struct ConsoleSessions {
     }
 
     // MARK: Ending
+
+    static let signOutSchema: Schema = .component(
+        "ConsoleSignOut", "The result of signing out.",
+        [
+            .required("revoked", .boolean)
+        ])
 
     fileprivate func endSession() async throws(Problem) -> Answer {
         var session: VerifiedToken?

@@ -9,7 +9,9 @@ enum DoctorEndpoint {
     static let all: [Endpoint] = [
         .getWaiting(
             "/1.0/doctor",
-            EndpointDocument(summary: "Run health checks on this member and the cluster, with advice for each problem")
+            EndpointDocument(
+                id: "runDoctor", tag: .monitoring, result: .array(Finding.schema),
+                summary: "Run health checks on this member and the cluster, with advice for each problem")
         ) {
             (exchange) async throws(Problem) in
             exchange.markingAge(.sync(.array(findings(await exchange.member.status(), exchange).map(\.json))))

@@ -43,6 +43,16 @@ package struct Finding: Equatable, Sendable {
         return copy
     }
 
+    static let schema: Schema = .component(
+        "Finding", "The result of one health check.",
+        [
+            .required("check", .string),
+            .required("outcome", .values(["ok", "warning", "failure", "skipped"])),
+            .required("detail", .string),
+            .required("advice", .string, "What to do. Empty if no action is needed."),
+            .required("alarm", .nullable(.string), "The anchor of the runbook section that explains the problem."),
+        ])
+
     package var json: JSON {
         .object([
             "check": .string(check), "outcome": .string(outcome.rawValue), "detail": .string(detail),

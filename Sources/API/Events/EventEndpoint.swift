@@ -14,6 +14,7 @@ enum EventEndpoint {
     ]
 
     private static let document = EndpointDocument(
+        id: "streamEvents", tag: .audit, result: .noJSON,
         summary: "Stream events as server-sent events (id, event and data), or as the same objects over a WebSocket if "
             + "the client requests an upgrade. A client that reads too slowly receives a lagged event with the number of events it missed",
         query: EndpointDocument.Parameter.events, statuses: [101, 200, 409, 426], streamType: EventText.mediaType)

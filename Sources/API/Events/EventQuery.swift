@@ -48,6 +48,6 @@ extension HTTPField.Name {
 extension EndpointDocument.Parameter {
     static let events = [
         Self(name: "type", summary: "Comma-separated event types: lifecycle, logging, cluster. Default: all types that the caller may see. lifecycle and logging require the admin scope."),
-        Self(name: "after", summary: "Index of the last entry already received. Later entries are replayed from the audit log first. The Last-Event-ID header has the same effect. Default: only new events."),
+        Self(name: "after", schema: .integer, summary: "Index of the last entry already received. Later entries are replayed from the audit log first. The Last-Event-ID header has the same effect. Default: only new events."),
     ]
 }

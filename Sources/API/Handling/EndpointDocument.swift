@@ -14,7 +14,9 @@ struct EndpointDocument: Sendable {
     var unknownMembers = UnknownMembers.refused
     /// Statuses beyond those every endpoint may answer with.
     var statuses: [Int] = [200]
-    /// Of an answer under `/1.0` that is no envelope when all is well.
+    /// The body of an error, if it is not the usual one for the path.
+    var error: Schema?
+    /// The media type of a successful response that is not JSON.
     var plainType: String?
     /// Of an answer that goes on for as long as somebody listens.
     var streamType: String?

@@ -16,6 +16,30 @@ enum Envelope {
         make(type: "error", status: "", code: 0, errorCode: code, error: message, metadata: .null)
     }
 
+    /// Earlier versions of the document used this component for every response, so it remains for clients that refer to it.
+    static let untypedSchema: Schema = .component("Envelope", "The wrapper of every response under /1.0.", properties(metadata: .any))
+
+    static let errorSchema: Schema = .component(
+        "ErrorResponse", "An error. The field error has the message, and error_code repeats the HTTP status.", properties(metadata: .any))
+
+    /// The envelope around a result. It repeats the common fields, because generators produce awkward types for `allOf`.
+    static func schema(of result: Schema, operationID: String) -> Schema {
+        let name: String =
+            switch result {
+            case .named(let name, _, _): name
+            case .array(.named(let name, _, _)): name + "List"
+            default: operationID.prefix(1).uppercased() + operationID.dropFirst()
+            }
+        return .component(name + "Response", "An envelope whose metadata field holds the result.", properties(metadata: result))
+    }
+
+    private static func properties(metadata: Schema) -> [Schema.Property] {
+        [
+            .required("type", .string), .required("status", .string), .required("status_code", .integer), .required("operation", .string),
+            .required("error_code", .integer), .required("error", .string), .required("metadata", metadata),
+        ]
+    }
+
     private static func make(
         type: String, status: String, code: Int64, operation: String = "", errorCode: Int = 0, error: String = "",
         metadata: JSON

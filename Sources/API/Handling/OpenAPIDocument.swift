@@ -14,21 +14,41 @@ package enum OpenAPIDocument {
             "description": .string(description),
             "license": .object(["name": "Apache-2.0", "identifier": "Apache-2.0"]),
         ]),
+        "tags": .array(tags),
         "paths": .object(paths),
         "components": .object([
             "securitySchemes": .object([
                 "bearer": .object(["type": "http", "scheme": "bearer", "bearerFormat": "JWT"])
             ]),
-            "schemas": .object(["Envelope": envelope, "OAuthError": oauthError]),
+            "schemas": .object(schemas),
         ]),
     ])
 
     private static let description =
-        "Responses under /1.0 are wrapped in the Envelope, whose metadata field holds the result. Every response has the headers "
+        "Responses under /1.0 are wrapped in an envelope, whose metadata field holds the result. Later versions may add fields to any result, "
+        + "and values to any x-extensible-enum. Every response has the headers "
         + "Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, "
         + "Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). "
         + "x-credence-scope is the scope that an operation requires, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 "
         + "for a request that is invalid at the HTTP level."
+
+    private static var tags: [JSON] {
+        OperationTag.allCases.map { ["name": .string($0.rawValue), "description": .string($0.summary)] }
+    }
+
+    /// Every use of a component by a response. Uses with the same name must have the same definition.
+    static var components: [(name: String, definition: JSONObject)] {
+        let bodies: [Schema] = EndpointTable.all.endpoints.flatMap { endpoint in
+            let responses = OperationResponses(endpoint: endpoint)
+            return responses.statuses.compactMap { responses.body(of: $0)?.schema }
+        }
+        return (bodies + [Envelope.untypedSchema]).flatMap(\.components)
+    }
+
+    private static var schemas: JSONObject {
+        let definitions: [String: JSONObject] = Dictionary(components.map { ($0.name, $0.definition) }) { first, _ in first }
+        return JSONObject(definitions.sorted { $0.key < $1.key }.map { ($0.key, JSON.object($0.value)) })
+    }
 
     private static var paths: JSONObject {
         var paths = JSONObject()
@@ -43,6 +63,8 @@ package enum OpenAPIDocument {
 
     private static func operation(_ endpoint: Endpoint) -> JSON {
         var operation: JSONObject = [
+            "operationId": .string(endpoint.document.id),
+            "tags": .strings([endpoint.document.tag?.rawValue].compactMap(\.self)),
             "summary": .string(endpoint.document.summary),
             "x-credence-scope": .string(endpoint.access.documentedScope),
             "security": security(endpoint.access),
@@ -52,25 +74,10 @@ package enum OpenAPIDocument {
         if !parameters.isEmpty { operation["parameters"] = .array(parameters) }
         if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }
         var responses = JSONObject()
-        for status in statuses(endpoint).sorted() { responses[String(status)] = response(status, endpoint) }
+        let declared = OperationResponses(endpoint: endpoint)
+        for status in declared.statuses.sorted() { responses[String(status)] = response(status, declared.body(of: status)) }
         operation["responses"] = .object(responses)
         return .object(operation)
-    }
-
-    /// Those that an endpoint names, and those that its kind may always answer with.
-    private static func statuses(_ endpoint: Endpoint) -> Set<Int> {
-        var statuses = Set(endpoint.document.statuses).union([400, 503])
-        if endpoint.path.template != ForwardAuth.path, endpoint.path.template != ForwardAuth.envoyPath {
-            // Pages of other sites are refused where anybody else is let in.
-            if !endpoint.isPublicDocument { statuses.insert(403) }
-            if endpoint.access != .open, !endpoint.isUnderAPI { statuses.insert(401) }
-            if !endpoint.path.parameterNames.isEmpty { statuses.insert(404) }
-            // Also of a list that is to go on behind an element that is gone.
-            if endpoint.method != .get || endpoint.document.query.contains(where: { $0.name == "after" }) { statuses.insert(409) }
-            if endpoint.document.body != nil { statuses.formUnion([413, 415]) }
-            if [.open, .proof(.joinToken), .proof(.client)].contains(endpoint.access), !endpoint.isPublicDocument { statuses.insert(429) }
-        }
-        return statuses
     }
 
     private static func security(_ access: Access) -> JSON {
@@ -89,7 +96,7 @@ package enum OpenAPIDocument {
         let inQuery = endpoint.document.query.map { parameter -> JSON in
             .object([
                 "name": .string(parameter.name), "in": "query", "description": .string(parameter.summary),
-                "schema": .object(["type": "string"]),
+                "schema": .object(parameter.schema.json),
             ])
         }
         return inPath + inQuery
@@ -120,18 +127,14 @@ package enum OpenAPIDocument {
         }
     }
 
-    private static func response(_ status: Int, _ endpoint: Endpoint) -> JSON {
+    private static func response(_ status: Int, _ body: OperationResponses.Body?) -> JSON {
         let description: JSON = .string(meanings[status] ?? "Error")
-        if status >= 400, endpoint.isOAuth {
-            return .object(["description": description, "content": .object(["application/json": .object(["schema": .object(["$ref": "#/components/schemas/OAuthError"])])])])
+        guard let body else { return ["description": description] }
+        var schema: JSONObject = body.schema.json
+        if body.schema == .noJSON {
+            schema = body.mediaType.hasPrefix("text/") ? ["type": "string"] : ["type": "string", "format": "binary"]
         }
-        if status == 200, let type = endpoint.document.streamType {
-            return .object(["description": description, "content": .object([type: .object(["schema": .object(["type": "string"])])])])
-        }
-        guard endpoint.isUnderAPI, status >= 200 else { return .object(["description": description]) }
-        var content: JSONObject = ["application/json": .object(["schema": .object(["$ref": "#/components/schemas/Envelope"])])]
-        if status == 200, let type = endpoint.document.plainType { content[type] = .object(["schema": .object(["type": "string"])]) }
-        return .object(["description": description, "content": .object(content)])
+        return ["description": description, "content": .object([body.mediaType: ["schema": .object(schema)]])]
     }
 
     private static let meanings = [
@@ -139,21 +142,4 @@ package enum OpenAPIDocument {
         403: "Permission denied", 404: "Not found", 409: "Conflict with the current state; the error gives the reason", 412: "The resource has changed since it was read",
         413: "Request body too large", 415: "Unsupported Content-Type", 426: "Protocol upgrade required", 429: "Too many requests; see Retry-After", 503: "Temporarily unavailable; see Retry-After",
     ]
-
-    /// RFC 6749 §5.2.
-    private static let oauthError: JSON = [
-        "type": "object", "required": ["error"], "properties": ["error": ["type": "string"], "error_description": ["type": "string"]],
-    ]
-
-    private static var envelope: JSON {
-        func type(_ name: JSON) -> JSON { .object(["type": name]) }
-        return .object([
-            "type": "object",
-            "properties": .object([
-                "type": .object(["type": "string", "enum": ["sync", "async", "error"]]),
-                "status": type("string"), "status_code": type("integer"), "operation": type("string"),
-                "error_code": type("integer"), "error": type("string"), "metadata": .object([:]),
-            ]),
-        ])
-    }
 }

@@ -35,7 +35,7 @@ struct Page: Sendable {
 
 extension EndpointDocument.Parameter {
     static let page = [
-        Self(name: "limit", summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: \(Page.limitDefault)."),
+        Self(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: \(Page.limitDefault)."),
         Self(name: "after", summary: "ID of the last item of the previous page."),
     ]
 }

@@ -54,10 +54,11 @@ enum BackChannelLogout {
     }
 
     private static let document = EndpointDocument(
+        id: "backChannelLogout", tag: .issuers, result: .noJSON,
         summary:
             "Receive a logout notification from an identity provider and revoke all of that user's tokens (OpenID Connect Back-Channel Logout 1.0)",
         body: [.required("logout_token", .string, "Logout token (a JWT) signed by the provider.")], bodyType: .form,
-        statuses: [200, 400, 429, 503])
+        statuses: [200, 400, 429, 503], error: .either([Envelope.errorSchema, OAuthError.schema]))
 }
 
 /// Verifies the token of a back-channel logout request.

@@ -11,11 +11,20 @@ enum IssuerEndpoints {
     private static let path = "/1.0/issuers"
 
     static let all: [Endpoint] = [
-        .get(path, EndpointDocument(summary: "List trusted external issuers")) {
+        .get(
+            path,
+            EndpointDocument(
+                id: "listIssuers", tag: .issuers, result: .array(schema), summary: "List trusted external issuers")
+        ) {
             (exchange) throws(Problem) in
             .sync(.array(exchange.state.issuers.values.sorted { $0.name < $1.name }.map(json)))
         },
-        .get(path + "/{name}", EndpointDocument(summary: "Get an issuer")) { (exchange) throws(Problem) in
+        .get(
+            path + "/{name}",
+            EndpointDocument(
+                id: "getIssuer", tag: .issuers, result: schema,
+                summary: "Get an issuer")
+        ) { (exchange) throws(Problem) in
             .sync(json(try named(exchange)))
         },
         .post(path, creation, reading: NewIssuerBody.init) { (exchange, body) async throws(Problem) in
@@ -52,6 +61,7 @@ enum IssuerEndpoints {
         .delete(
             path + "/{name}",
             EndpointDocument(
+                id: "deleteIssuer", tag: .issuers, result: .empty,
                 summary: "Remove an issuer. Its tokens, and tokens derived from them, are rejected from then on")
         ) {
             (exchange) async throws(Problem) in
@@ -79,13 +89,16 @@ enum IssuerEndpoints {
         },
         .get(
             "/1.0/providers",
-            EndpointDocument(summary: "List identity providers for sign-in (issuers that have a client ID)")
+            EndpointDocument(
+                id: "listSignInProviders", tag: .issuers, result: .array(SignInProvider.schema),
+                summary: "List identity providers for sign-in (issuers that have a client ID)")
         ) { (exchange) throws(Problem) in
             .sync(.array(SignInProviderList(exchange: exchange).signInProviders.map(\.json)))
         },
     ]
 
     private static let creation = EndpointDocument(
+        id: "createIssuer", tag: .issuers, result: schema,
         summary:
             "Trust an external issuer. Its tokens have no scopes until a rule grants some. The member that handles the request fetches the issuer's keys first",
         body: [
@@ -98,11 +111,19 @@ enum IssuerEndpoints {
         ] + IssuerSettingsBody.fields, statuses: [201, 400, 409])
 
     private static let change = EndpointDocument(
+        id: "updateIssuer", tag: .issuers, result: schema,
         summary: "Update an issuer. Its name and its iss cannot be changed",
         body: [.optional("audiences", .strings, "Accepted audiences (aud). A token must have at least one.")]
             + IssuerSettingsBody.fields)
 
+    private static let createdRuleSchema: Schema = .component(
+        "CreatedIssuerRule", "A rule that was added to an issuer.",
+        [
+            .required("name", .string), .required("version", .integer),
+        ])
+
     private static let addition = EndpointDocument(
+        id: "createIssuerRule", tag: .issuers, result: createdRuleSchema,
         summary:
             "Add a rule that grants scopes to an issuer's tokens. A token gets the scopes of every rule that it matches",
         body: [
@@ -117,10 +138,12 @@ enum IssuerEndpoints {
         statuses: [201, 404, 409])
 
     private static let ruleRemoval = EndpointDocument(
+        id: "deleteIssuerRule", tag: .issuers, result: .empty,
         summary: "Remove a rule of an issuer. Fails with 409 if the removal could give a token more access",
         query: [
             EndpointDocument.Parameter(
-                name: "force", summary: "true removes the rule even if a token could gain access.")
+                name: "force", schema: .values(["true", "false"]),
+                summary: "true removes the rule even if a token could gain access.")
         ],
         statuses: [200, 409])
 
@@ -143,6 +166,36 @@ enum IssuerEndpoints {
     private static func now(_ exchange: Exchange, _ name: String) -> JSON {
         exchange.member.view.state.issuers[name].map(json) ?? .object([:])
     }
+
+    private static let keySchema: Schema = .component(
+        "IssuerKey", "A public key of an external issuer.",
+        [
+            .required("id", .nullable(.string)), .required("algorithm", .nullable(.string)),
+        ])
+
+    private static let skippedKeySchema: Schema = .component(
+        "SkippedIssuerKey", "A published key that Credence does not use.",
+        [
+            .required("reason", .string), .required("other_use", .boolean),
+        ])
+
+    private static let schema: Schema = .component(
+        "Issuer", "A trusted external issuer.",
+        [
+            .required("name", .string), .required("issuer", .string), .required("audiences", .strings),
+            .required("client_id", .nullable(.string)), .required("ca", .nullable(.string)),
+            .required("source", .values(["discovery", "url", "file"]), "Where the keys come from."),
+            .required("keys_url", .nullable(.string)), .required("discovery_url", .nullable(.string)),
+            .required("login_scopes", .nullable(.strings)), .required("refresh_seconds", .nullable(.integer)),
+            .required("keys", .array(keySchema)),
+            .required("skipped_keys", .array(skippedKeySchema)),
+            .required("audience_claim", .nullable(.string)), .required("subject_claim", .nullable(.string)),
+            .required("rules", .array(ruleSchema)),
+            .required("fetched_at", .nullable(.time)),
+            .required("fault", .nullable(.string), "Why the last fetch of the keys failed."),
+            .required("fault_since", .nullable(.time)), .required("created_at", .time),
+            .required("created_by", .string),
+        ])
 
     static func json(_ issuer: IssuerRecord) -> JSON {
         func text(_ text: String?) -> JSON { text.map(JSON.string) ?? .null }
@@ -170,6 +223,14 @@ enum IssuerEndpoints {
         object["created_by"] = .string(issuer.createdBy)
         return .object(object)
     }
+
+    private static let ruleSchema: Schema = .component(
+        "IssuerRule", "A rule that grants scopes to an issuer's tokens.",
+        [
+            .required("name", .string),
+            .required("match", .map(.strings), "The patterns for each claim."),
+            .required("scopes", .strings), .required("projects", .strings), .required("version", .integer),
+        ])
 
     private static func json(_ rule: IssuerRule) -> JSON {
         let match = rule.match.reduce(into: JSONObject()) { $0[$1.claim] = .strings($1.patterns) }

@@ -7,6 +7,7 @@ struct IssuerRuleTest {
     private static let draftName: String = "(new)"
 
     static let document: EndpointDocument = EndpointDocument(
+        id: "testIssuerRules", tag: .issuers, result: schema,
         summary: "Test an issuer's rules against a sample token. The token's signature and expiry are not checked",
         body: [
             .required("token", .string, "Sample token. It may be expired."),
@@ -31,6 +32,15 @@ struct IssuerRuleTest {
         try body.finish()
     }
 
+    private static let schema: Schema = .component(
+        "IssuerTestResult", "How an issuer's rules treat a sample token.",
+        [
+            .required("issuer_matches", .boolean), .required("audience_matches", .boolean),
+            .required("subject", .nullable(.string)),
+            .required("rules", .array(ruleSchema)),
+            .required("scopes", .strings), .required("projects", .strings),
+        ])
+
     func result(for stored: IssuerRecord, in state: TrustState) throws(Problem) -> JSON {
         var issuer: IssuerRecord = stored
         if var rule: IssuerRule = draft?.asNew(in: state) {
@@ -49,6 +59,20 @@ struct IssuerRuleTest {
             "scopes": .strings(grant?.scopes ?? []), "projects": .strings(grant?.projects ?? []),
         ]
     }
+
+    private static let conditionSchema: Schema = .component(
+        "IssuerConditionResult", "Whether a sample token meets one condition of a rule.",
+        [
+            .required("claim", .string), .required("patterns", .strings), .required("values", .strings),
+            .required("matches", .boolean),
+        ])
+
+    private static let ruleSchema: Schema = .component(
+        "IssuerRuleResult", "Whether a sample token matches a rule.",
+        [
+            .required("name", .string), .required("version", .integer), .required("matches", .boolean),
+            .required("conditions", .array(conditionSchema)),
+        ])
 
     private func result(of rule: IssuerRule) -> JSON {
         let conditions: [JSON] = rule.match.map { match in

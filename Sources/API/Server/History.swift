@@ -84,6 +84,24 @@ final class History: Sendable {
         }
     }
 
+    private static let series: Schema = .array(.nullable(.integer))
+
+    static let schema: Schema = .component(
+        "MetricsHistory", "Recent metrics of a member. Each series has one value per step.",
+        [
+            .required("member", .string), .required("step", .integer), .required("from", .time),
+            .required("accepted", series),
+            .required("refused", .map(series), "Rejected tokens by reason."),
+            .required("answers", .map(series), "Responses by status class, such as 2xx."),
+            .required("p50_us", series),
+            .required("p99_us", series),
+            .required("changes", series),
+            .required("log_bytes", series),
+            .required("state_bytes", series),
+            .required("audit_bytes", series),
+            .required("free_bytes", series),
+        ])
+
     /// The last hour or day, up to the stretch that has ended. Null stands where this member did not run.
     func json(step: Int64, member: String, at now: Int64) -> JSON? {
         guard let ring = rings.withLock({ $0.first { $0.step == step } }) else { return nil }
@@ -164,7 +182,10 @@ enum HistoryEndpoint {
     ]
 
     private static let document = EndpointDocument(
+        id: "getMetricsHistory", tag: .monitoring, result: History.schema,
         summary:
             "Get this member's recent metrics from memory: the last hour in 10 s steps, or the last day in 60 s steps. Values are null for periods when the member was not running",
-        query: [EndpointDocument.Parameter(name: "step", summary: "Step in seconds: 10 (default) or 60.")])
+        query: [
+            EndpointDocument.Parameter(name: "step", schema: .integer, summary: "Step in seconds: 10 (default) or 60.")
+        ])
 }

@@ -44,6 +44,14 @@ package struct SignInProvider: Equatable, Sendable {
         try reader.finish(unknown: .ignore)
     }
 
+    static let schema: Schema = .component(
+        "SignInProvider", "An identity provider at which users can sign in.",
+        [
+            .required("name", .string), .required("issuer", .string), .required("client_id", .string),
+            .required("scopes", .strings),
+            .optional("ca", .string), .optional("discovery_url", .string), .optional("exact_scopes", .boolean),
+        ])
+
     package var json: JSON {
         var object: JSONObject = [
             "name": .string(name), "issuer": .string(issuer), "client_id": .string(clientID),

@@ -12,6 +12,14 @@ import TrustStore
 struct OAuthGrant {
     let exchange: Exchange
 
+    static let schema: Schema = .component(
+        "OAuthToken", "An access token (RFC 6749, section 5.1).",
+        [
+            .required("access_token", .string), .required("token_type", .string), .required("expires_in", .integer),
+            .required("scope", .string),
+            .optional("issued_token_type", .string, "Present after a token exchange."),
+        ])
+
     func grant(_ request: OAuthTokenRequest, to client: OAuthClient) async throws(OAuthError) -> Answer {
         var mint: MintRequest
         switch request.grant {

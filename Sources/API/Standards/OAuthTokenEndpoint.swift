@@ -40,6 +40,7 @@ enum OAuthTokenEndpoint {
     ]
 
     private static let document = EndpointDocument(
+        id: "requestOAuthToken", tag: .oauth, result: OAuthGrant.schema,
         summary:
             "Issue a token to a client that authenticates with a trusted certificate or a secret. Supports client_credentials (RFC 6749) and exchange for a narrower token (RFC 8693)",
         body: [

@@ -11,7 +11,7 @@ enum RPCEndpoints {
     static let all: [Endpoint] = RPCVersion.allCases.flatMap { version in
         [
             Endpoint(
-                method: .post, path: PathPattern(version.path), document: document,
+                method: .post, path: PathPattern(version.path), document: document(version),
                 work: .waiting { (exchange) async throws(Problem) in
                     try await answer(RPCRequest(exchange: exchange, version: version))
                 }),
@@ -19,13 +19,16 @@ enum RPCEndpoints {
         ]
     }
 
-    private static let document = EndpointDocument(
-        summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch "
-            + "of at most \(batchCallsMax). Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, "
-            + "the caller has the read permission",
-        query: [EndpointDocument.Parameter(name: "token", summary: "The token, for clients that cannot send headers.")],
-        body: [],
-        statuses: [200, 204, 401, 429, 503])
+    private static func document(_ version: RPCVersion) -> EndpointDocument {
+        EndpointDocument(
+            id: "callRPC" + version.rawValue.uppercased(), tag: .rpc, result: .either([schema, .array(schema)]),
+            summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch "
+                + "of at most \(batchCallsMax). Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, "
+                + "the caller has the read permission",
+            query: [EndpointDocument.Parameter(name: "token", summary: "The token, for clients that cannot send headers.")],
+            body: [],
+            statuses: [200, 204, 401, 429, 503])
+    }
 
     private static func answer(_ request: RPCRequest) async throws(Problem) -> Answer {
         if case .untrusted(let reason?) = request.exchange.caller, request.bringsToken {
@@ -88,6 +91,15 @@ enum RPCEndpoints {
         do throws(RPCError) { try method.checkCount(call.params) } catch { throw .call(error) }
         return try await method.work(request, call.params)
     }
+
+    private static let schema: Schema = .component(
+        "RPCResponse", "The response to a JSON-RPC call. It has either result or error.",
+        [
+            .required("jsonrpc", .string),
+            .optional("result", .any),
+            .optional("error", RPCError.schema),
+            .required("id", .any),
+        ])
 
     static func response(_ outcome: JSONObject, to id: JSON) -> JSON {
         var response: JSONObject = ["jsonrpc": "2.0"]

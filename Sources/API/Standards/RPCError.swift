@@ -26,6 +26,12 @@ struct RPCError: Error, Equatable {
         RPCError(methodFailedCode, "missing permission to invoke '\(method)' (need '\(needed.rawValue)')")
     }
 
+    static let schema: Schema = .component(
+        "RPCError", "The error of a JSON-RPC call.",
+        [
+            .required("code", .integer), .required("message", .string),
+        ])
+
     var json: JSON { ["code": .integer(code), "message": .string(message)] }
 }
 

@@ -11,6 +11,7 @@ enum RPCSocket {
         Endpoint(
             method: .get, path: PathPattern(version.path),
             document: EndpointDocument(
+                id: "openRPCWebSocket" + version.rawValue.uppercased(), tag: .rpc, result: .noJSON,
                 summary:
                     "Call the same JSON-RPC methods over a WebSocket. Each message is one call or a batch. Requires a token",
                 query: [

@@ -14,6 +14,7 @@ enum TokenReviewEndpoint {
     ]
 
     private static let document = EndpointDocument(
+        id: "reviewToken", tag: .verification, result: schema,
         summary: "Review a token for Kubernetes. Accepts a TokenReview of authentication.k8s.io/v1 or v1beta1, and responds in the same version",
         body: [.required("spec", .object, "Contains token and, optionally, audiences. If audiences is set, the token must have one of them.")],
         unknownMembers: .ignored, statuses: [200, 429, 503])
@@ -43,6 +44,28 @@ enum TokenReviewEndpoint {
         answer.detail = reason.rawValue
         return answer
     }
+
+    private static let userSchema: Schema = .component(
+        "TokenReviewUser", "The Kubernetes user of a valid token.",
+        [
+            .required("username", .string), .required("uid", .string), .required("groups", .strings),
+            .required("extra", .map(.strings)),
+        ])
+
+    private static let statusSchema: Schema = .component(
+        "TokenReviewStatus", "The result of a TokenReview.",
+        [
+            .required("authenticated", .boolean),
+            .optional("user", userSchema),
+            .optional("audiences", .strings),
+        ])
+
+    private static let schema: Schema = .component(
+        "TokenReview", "A TokenReview of authentication.k8s.io.",
+        [
+            .required("apiVersion", .string), .required("kind", .string),
+            .required("status", statusSchema),
+        ])
 
     /// Names carry a prefix, so that no subject or scope of ours can pass for one that Kubernetes gives meaning to, such as
     /// `system:masters`.

@@ -13,7 +13,9 @@ enum AuditEndpoints {
             if let before = query.before { return try await AuditBackwards(query, before: before, exchange).answer() }
             return try await AuditPage(query, exchange).answer()
         },
-        .getWaiting("/1.0/audit/head", EndpointDocument(summary: "Get the first and last positions of this member's audit log")) {
+        .getWaiting("/1.0/audit/head", EndpointDocument(
+            id: "getAuditHead", tag: .audit, result: headSchema,
+            summary: "Get the first and last positions of this member's audit log")) {
             (exchange) async throws(Problem) in
             let head: AuditHead
             do throws(AuditError) { head = try await exchange.member.auditHead() } catch { throw Problem(error) }
@@ -30,7 +32,15 @@ enum AuditEndpoints {
         },
     ]
 
+    private static let headSchema: Schema = .component(
+        "AuditHead", "The extent of a member's audit log.",
+        [
+            .required("index", .integer), .required("term", .integer), .required("chain", .string), .required("from_index", .integer),
+            .required("archived_through", .integer), .required("trouble", .nullable(.string)), .required("refused_calls", .integer),
+        ])
+
     private static let listing = EndpointDocument(
+        id: "listAuditEntries", tag: .audit, result: AuditPage.schema,
         summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). "
             + "through is the last entry scanned, and base is the position that precedes the first entry scanned",
         query: EndpointDocument.Parameter.audit)
@@ -51,6 +61,21 @@ struct AuditPage {
         self.exchange = exchange
         after = query.after
     }
+
+    private static let positionSchema: Schema = .component(
+        "AuditPosition", "A position in the hash chain of the audit log.",
+        [
+            .required("index", .integer), .required("term", .integer), .required("chain", .string),
+        ])
+
+    /// Also describes the result of `AuditBackwards`.
+    static let schema: Schema = .component(
+        "AuditPage", "One page of the audit log. With before, it has only entries and next_before.",
+        [
+            .required("entries", .array(AuditItem.schema)),
+            .optional("base", .nullable(positionSchema)),
+            .optional("through", .integer), .optional("next_after", .nullable(.integer)), .optional("next_before", .nullable(.integer)),
+        ])
 
     consuming func answer() async throws(Problem) -> Answer {
         try await waitForMore()

@@ -32,6 +32,33 @@ struct AuditItem {
         return ["voters": .strings(voters.voters.map(\.description))]
     }
 
+    private static let actorSchema: Schema = .component(
+        "AuditActor", "The caller that requested a change.",
+        [
+            .required("id", .string), .required("name", .nullable(.string)), .required("method", .string),
+            .required("address", .nullable(.string)),
+        ])
+
+    private static let rawSchema: Schema = .component(
+        "AuditRawEntry", "A log entry as it is hashed.",
+        [
+            .required("kind", .integer),
+            .required("bytes", .string, "The payload in base64."),
+        ])
+
+    static let schema: Schema = .component(
+        "AuditEntry", "An entry of the audit log.",
+        [
+            .required("index", .integer), .required("term", .integer), .required("time", .nullable(.time)), .required("kind", .string),
+            .required("actor", .nullable(actorSchema)),
+            .required("request_id", .nullable(.string)),
+            .required("summary", .anyObject, "The fields of the change, which depend on its kind."),
+            .required("outcome", .nullable(.values(["done", "refused", "repeated"]))),
+            .required("code", .nullable(.string), "The cause, if the outcome is refused."),
+            .required("chain", .string, "The hash chain up to this entry, in hexadecimal."),
+            .optional("raw", rawSchema, "Present with raw=1."),
+        ])
+
     /// - Parameter state: remembers what became of entries that are not archived yet.
     func json(_ state: TrustState, isRaw: Bool) -> JSON {
         let outcome = outcome(state)

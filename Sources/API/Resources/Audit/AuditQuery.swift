@@ -99,7 +99,7 @@ struct AuditQuery: Sendable {
 
 extension EndpointDocument.Parameter {
     static let audit = [
-        Self(name: "after", summary: "Return entries after this index. Default: 0."),
+        Self(name: "after", schema: .integer, summary: "Return entries after this index. Default: 0."),
         Self(
             name: "before",
             summary:
@@ -109,7 +109,7 @@ extension EndpointDocument.Parameter {
             name: "about",
             summary: "Return only entries whose actor or target contains this string."),
         Self(
-            name: "limit",
+            name: "limit", schema: .integer,
             summary:
                 "Maximum number of entries to return, 1 to \(AuditQuery.limitMax). Default: \(AuditQuery.limitDefault)."
         ),
@@ -128,12 +128,12 @@ extension EndpointDocument.Parameter {
         ),
         Self(name: "until", summary: "Return only entries at or before this time. A date includes the whole day."),
         Self(
-            name: "raw",
+            name: "raw", schema: .integer,
             summary:
                 "Set to 1 to include the raw bytes of each entry (base64), from which the hash chain is computed. They contain encrypted keys and hashes of secrets, but no plaintext secrets."
         ),
         Self(
-            name: "wait",
+            name: "wait", schema: .integer,
             summary:
                 "Seconds to wait for a new entry if none follows after, 0 to \(AuditQuery.waitSecondsMax). Default: 0."
         ),

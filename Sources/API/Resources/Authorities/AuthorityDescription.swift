@@ -17,6 +17,18 @@ struct AuthorityDescription {
 
     var url: String { "/1.0/authorities/\(record.fingerprint)" }
 
+    static let schema: Schema = .component(
+        "Authority", "A trusted client CA.",
+        [
+            .required("fingerprint", .string), .required("certificate", .string), .required("name", .string),
+            .required("type", .values(["client", "metrics"])),
+            .required("restricted", .boolean), .required("projects", .strings), .required("description", .string),
+            .required("crl_overdue", .values(["refuse", "warn"])),
+            .required("crl", .nullable(RevocationListRecord.schema)),
+            .required("crl_url", .nullable(.string)), .required("crl_refresh_seconds", .integer),
+            .required("crl_fetch", .nullable(RevocationListAttempt.schema)),
+        ])
+
     var json: JSON {
         .object([
             "fingerprint": .string(record.fingerprint), "certificate": .string(PEM.encode(label: "CERTIFICATE", record.certificate)),
@@ -31,6 +43,13 @@ struct AuthorityDescription {
 }
 
 extension RevocationListAttempt {
+    fileprivate static let schema: Schema = .component(
+        "CRLFetchStatus", "One member's attempts to fetch a CRL.",
+        [
+            .required("member", .string), .required("attempted_at", .nullable(.time)), .required("succeeded_at", .nullable(.time)),
+            .required("error", .nullable(.string)), .required("failures", .integer), .required("next_at", .nullable(.time)),
+        ])
+
     fileprivate func json(member: String) -> JSON {
         func time(_ seconds: Int64?) -> JSON { seconds.map { .string(RFC3339.text($0)) } ?? .null }
         return .object([
@@ -41,6 +60,18 @@ extension RevocationListAttempt {
 }
 
 extension RevocationListRecord {
+    static let schema: Schema = .component(
+        "CRL", "A certificate revocation list.",
+        [
+            .required("number", .nullable(.string), "The CRL number in hexadecimal."),
+            .required("this_update", .time), .required("next_update", .time), .required("entries", .integer), .required("sha256", .string),
+            .optional("imported_at", .time, "Absent for the CRL of the cluster CA."),
+            .optional("imported_by", .string),
+            .optional("authority", .nullable(.string), "In the list of all CRLs: the fingerprint of the CA, or null for the cluster CA."),
+            .optional("issuer", .string, "In the list of all CRLs: the name of the CA."),
+            .optional("new", .boolean, "After a fetch: whether the CRL changed."),
+        ])
+
     var json: JSON {
         .object([
             "number": contents.number.map { .string($0) } ?? .null, "this_update": .string(RFC3339.text(contents.thisUpdateAt)),

@@ -11,12 +11,16 @@ import TrustStore
 /// CA certificates whose clients are trusted without an entry of their own, and their revocation lists.
 enum AuthorityEndpoints {
     static let all: [Endpoint] = [
-        .get("/1.0/authorities", EndpointDocument(summary: "List trusted client CAs", query: [.recursion])) {
+        .get("/1.0/authorities", EndpointDocument(
+            id: "listAuthorities", tag: .authorities, result: .array(.either([AuthorityDescription.schema, .string])),
+            summary: "List trusted client CAs", query: [.recursion])) {
             (exchange) throws(Problem) in
             let isRecursive = try exchange.isRecursive
             return .sync(.array(AuthorityLookup(exchange: exchange).authorities.map { isRecursive ? $0.json : .string($0.url) }))
         },
-        .get("/1.0/authorities/{fingerprint}", EndpointDocument(summary: "Get a trusted CA by fingerprint or fingerprint prefix")) {
+        .get("/1.0/authorities/{fingerprint}", EndpointDocument(
+            id: "getAuthority", tag: .authorities, result: AuthorityDescription.schema,
+            summary: "Get a trusted CA by fingerprint or fingerprint prefix")) {
             (exchange) throws(Problem) in
             .sync(AuthorityLookup(exchange: exchange).describe(try AuthorityLookup(exchange: exchange).authorityOfPath()).json)
         },
@@ -53,7 +57,9 @@ enum AuthorityEndpoints {
                 throw Problem(error)
             }
         },
-        .get("/1.0/crls", EndpointDocument(summary: "List active certificate revocation lists (CRLs)")) { (exchange) throws(Problem) in
+        .get("/1.0/crls", EndpointDocument(
+            id: "listCRLs", tag: .authorities, result: .array(RevocationListRecord.schema),
+            summary: "List active certificate revocation lists (CRLs)")) { (exchange) throws(Problem) in
             .sync(lists(exchange))
         },
     ]
@@ -68,6 +74,12 @@ enum AuthorityEndpoints {
         })
     }
 
+    private static let warningSchema: Schema = .component(
+        "AuthorityWarning", "A problem with a CA that was added anyway.",
+        [
+            .required("warning", .string),
+        ])
+
     /// Of a CA whose clients are all refused. It is added all the same: its CRL counts for certificates that are trusted by themselves.
     private static func warning(of certificate: Certificate, at now: Int64) -> JSON {
         guard let flaw = try? certificate.flawAsAuthority(at: now) else { return .null }
@@ -75,6 +87,7 @@ enum AuthorityEndpoints {
     }
 
     private static let creation = EndpointDocument(
+        id: "createAuthority", tag: .authorities, result: .nullable(warningSchema),
         summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted",
         body: [
             .required("certificate", .string, "CA certificate, as PEM or base64-encoded DER."),
@@ -97,6 +110,7 @@ enum AuthorityEndpoints {
             + "\(AuthorityRecord.listRefreshSecondsDefault). The CRL is fetched sooner when its nextUpdate is near.")
 
     private static let change = EndpointDocument(
+        id: "updateAuthority", tag: .authorities, result: AuthorityDescription.schema,
         summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed",
         body: [
             .optional("name", .string, "Display name."), .optional("description", .string, "Free-form description."),
@@ -106,14 +120,17 @@ enum AuthorityEndpoints {
         ])
 
     private static let removal = EndpointDocument(
+        id: "deleteAuthority", tag: .authorities, result: .empty,
         summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue",
-        query: [EndpointDocument.Parameter(name: "force", summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409])
+        query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409])
 
     private static let listFetch = EndpointDocument(
+        id: "fetchCRL", tag: .authorities, result: .nullable(RevocationListRecord.schema),
         summary: "Fetch the CA's CRL from its crl_url now and activate it. The member that handles the request does the fetch. A failed fetch returns 502 with the reason",
         body: [], statuses: [200, 409, 502])
 
     private static let listImport = EndpointDocument(
+        id: "importCRL", tag: .authorities, result: .nullable(RevocationListRecord.schema),
         summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness", body: [], bodyType: .crl)
 }
 

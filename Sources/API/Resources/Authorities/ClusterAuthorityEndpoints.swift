@@ -9,7 +9,9 @@ enum ClusterAuthorityEndpoints {
     private static let path = "/1.0/cluster/authority"
 
     static let all: [Endpoint] = [
-        .get(path, EndpointDocument(summary: "Get the cluster CA and, during a rotation, the previous CA")) { (exchange) throws(Problem) in
+        .get(path, EndpointDocument(
+            id: "getClusterAuthority", tag: .cluster, result: schema,
+            summary: "Get the cluster CA and, during a rotation, the previous CA")) { (exchange) throws(Problem) in
             .sync(try describe(exchange.state))
         },
         .post(path, rotation, reading: RotationRequest.init) { (exchange, request) async throws(Problem) in
@@ -33,6 +35,7 @@ enum ClusterAuthorityEndpoints {
     ]
 
     private static let rotation = EndpointDocument(
+        id: "rotateClusterAuthority", tag: .cluster, result: schema,
         summary: "Rotate the cluster CA. Members keep serving a certificate from the previous CA until the overlap ends",
         body: [
             .optional(
@@ -40,7 +43,23 @@ enum ClusterAuthorityEndpoints {
                 "Length of the overlap in seconds, at most \(RotateAuthority.overlapSecondsRange.upperBound). Default: \(RotateAuthority.overlapSecondsDefault).")
         ])
 
-    private static let end = EndpointDocument(summary: "End the CA overlap now. Members serve a certificate from the new CA, and the previous CA is deleted", statuses: [200, 404])
+    private static let end = EndpointDocument(
+        id: "deletePreviousClusterAuthority", tag: .cluster, result: schema,
+        summary: "End the CA overlap now. Members serve a certificate from the new CA, and the previous CA is deleted", statuses: [200, 404])
+
+    private static let previousSchema: Schema = .component(
+        "PreviousClusterAuthority", "The previous cluster CA during a rotation.",
+        [
+            .required("fingerprint", .string), .required("certificate", .string), .required("expires_at", .nullable(.time)),
+            .required("overlap_ends_at", .time),
+        ])
+
+    private static let schema: Schema = .component(
+        "ClusterAuthority", "The cluster CA.",
+        [
+            .required("fingerprint", .string), .required("certificate", .string), .required("expires_at", .nullable(.time)),
+            .required("former", .nullable(previousSchema)),
+        ])
 
     private static func describe(_ state: TrustState) throws(Problem) -> JSON {
         guard let cluster = state.cluster else { throw .unavailable("this member has not received the cluster's state yet; try again, or try another member") }

@@ -49,6 +49,16 @@ struct CertificateDescription: Sendable {
         }
     }
 
+    static let schema: Schema = .component(
+        "Certificate", "A trusted client certificate, or the certificate of a member.",
+        [
+            .required("fingerprint", .string), .required("name", .string),
+            .required("type", .values(["client", "metrics", "server"])),
+            .required("certificate", .string, "The certificate in PEM."),
+            .required("restricted", .boolean), .required("projects", .strings), .required("description", .string),
+            .optional("revoked", .boolean, "Absent for the certificate of a member."),
+        ])
+
     var json: JSON {
         var object: JSONObject = ["fingerprint": .string(fingerprint), "name": .string(name), "type": .string(type)]
         switch owner {

@@ -14,7 +14,9 @@ enum CertificateEndpoints {
                 .array(CertificateLookup(exchange: exchange).certificates.filter(filter.admits).map { isRecursive ? $0.json : .string($0.url) })
             }
         },
-        .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(summary: "Get a trusted certificate by fingerprint or fingerprint prefix")) {
+        .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(
+            id: "getCertificate", tag: .certificates, result: CertificateDescription.schema,
+            summary: "Get a trusted certificate by fingerprint or fingerprint prefix")) {
             (exchange) async throws(Problem) in
             let certificate = try await CertificateLookup(exchange: exchange).certificateOfPath()
             return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
@@ -32,7 +34,9 @@ enum CertificateEndpoints {
             (exchange, body) async throws(Problem) in
             try await CertificateUpdate(exchange: exchange).changeCertificate(body, isWhole: false)
         },
-        .delete("/1.0/certificates/{fingerprint}", EndpointDocument(summary: "Remove a certificate from the trust store on every member", statuses: [200, 412])) {
+        .delete("/1.0/certificates/{fingerprint}", EndpointDocument(
+            id: "deleteCertificate", tag: .certificates, result: .empty,
+            summary: "Remove a certificate from the trust store on every member", statuses: [200, 412])) {
             (exchange) async throws(Problem) in
             let record = try await CertificateUpdate(exchange: exchange).entryOfPath()
             let version = try exchange.expectedVersion(of: record.version)
@@ -42,6 +46,7 @@ enum CertificateEndpoints {
     ]
 
     private static let listing = EndpointDocument(
+        id: "listCertificates", tag: .certificates, result: .array(.either([CertificateDescription.schema, .string])),
         summary: "List trusted certificates, including those of members",
         query: [.recursion, EndpointDocument.Parameter(name: "filter", summary: "Filter expression, such as \"type eq client and name eq ci\".")])
 
@@ -55,6 +60,7 @@ enum CertificateEndpoints {
     ]
 
     private static let creation = EndpointDocument(
+        id: "createCertificate", tag: .certificates, result: .nullable(TokenOperation.schema),
         summary: "Trust a certificate, create an enrollment token (a certificate add token in Incus), or redeem one for the client certificate of the TLS connection",
         body: members + [
             .optional("token", .boolean, "If true, create an enrollment token."),
@@ -68,9 +74,11 @@ enum CertificateEndpoints {
         "Required when a non-administrator renews their own certificate: a PKCS #10 request in PEM, signed with the new certificate's key, with the old certificate's fingerprint as its common name.")
 
     private static let replacement = EndpointDocument(
+        id: "replaceCertificate", tag: .certificates, result: .empty,
         summary: "Replace a trust store entry. Omitted fields are cleared, except certificate and name", body: members + [proof],
         unknownMembers: .ignored, statuses: [200, 412])
 
     private static let change = EndpointDocument(
+        id: "updateCertificate", tag: .certificates, result: .empty,
         summary: "Update the given fields of a trust store entry", body: members + [proof], unknownMembers: .ignored, statuses: [200, 412])
 }

@@ -25,7 +25,26 @@ enum CertificateExplainEndpoint {
         }
     ]
 
+    private static let stepSchema: Schema = .component(
+        "ExplanationStep", "One check of a token or a certificate.",
+        [
+            .required("check", .string),
+            .required("outcome", .values(["pass", "fail", "skipped"])),
+            .required("detail", .string),
+            .optional("hint", .string, "The likely cause, or what to do."),
+        ])
+
+    /// The JSON of an `Explanation`.
+    static let explanationSchema: Schema = .component(
+        "Explanation", "The checks that led to accepting or rejecting a credential.",
+        [
+            .required("valid", .boolean),
+            .optional("reason", .string, "The rejection reason."),
+            .required("steps", .array(stepSchema)),
+        ])
+
     private static let document = EndpointDocument(
+        id: "explainCertificate", tag: .certificates, result: explanationSchema,
         summary: "Explain why a client certificate is accepted or rejected: each check in order, and the likely cause",
         body: [
             .required(

@@ -23,12 +23,16 @@ enum IssuingEndpoints {
             }
             return .created(IssuingResponses(exchange: exchange).describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
         },
-        .get("/crl/cluster.crl", EndpointDocument(summary: "Get the CRL of the cluster CA in DER format. It is identical on every member", statuses: [200, 304, 404])) {
+        .get("/crl/cluster.crl", EndpointDocument(
+            id: "getClusterCRL", tag: .certificates, result: .noJSON,
+            summary: "Get the CRL of the cluster CA in DER format. It is identical on every member", statuses: [200, 304, 404], plainType: "application/pkix-crl")) {
             (exchange) throws(Problem) in
             guard let list = exchange.state.clusterList else { throw .notFound("the cluster CA has not issued any client certificates yet, so it has no CRL") }
             return IssuingResponses(exchange: exchange).answer(list: list.der)
         },
-        .get("/crl/cluster-former.crl", EndpointDocument(summary: "Get the same CRL signed by the previous cluster CA, during a CA rotation", statuses: [200, 304, 404])) {
+        .get("/crl/cluster-former.crl", EndpointDocument(
+            id: "getPreviousClusterCRL", tag: .certificates, result: .noJSON,
+            summary: "Get the same CRL signed by the previous cluster CA, during a CA rotation", statuses: [200, 304, 404], plainType: "application/pkix-crl")) {
             (exchange) throws(Problem) in
             guard exchange.state.cluster?.formerAuthority != nil, let list = exchange.state.clusterList?.formerDER else { throw .notFound("no CA rotation is in progress, so there is no previous CA") }
             return IssuingResponses(exchange: exchange).answer(list: list)
@@ -36,6 +40,7 @@ enum IssuingEndpoints {
     ]
 
     private static let issuing = EndpointDocument(
+        id: "issueCertificate", tag: .certificates, result: IssuingResponses.issuedSchema,
         summary: "Issue a client certificate from the cluster CA for a certificate signing request, and trust it",
         body: [
             .required("name", .string, "Common name of the certificate and name of its trust store entry, at most 64 bytes."),
@@ -95,6 +100,15 @@ private struct IssuingResponses {
     func answer(list der: [UInt8]) -> Answer {
         Answer(status: .ok, body: .plain(der, contentType: "application/pkix-crl")).tagged()
     }
+
+    static let issuedSchema: Schema = .component(
+        "IssuedCertificate", "A client certificate that the cluster CA issued.",
+        [
+            .required("fingerprint", .string),
+            .required("certificate", .string, "The certificate in PEM."),
+            .required("name", .string), .required("serial", .nullable(.string)), .required("expires_at", .nullable(.time)),
+            .required("authority", .string, "The certificate of the cluster CA in PEM."),
+        ])
 
     func describe(issued record: TrustedCertificateRecord) -> JSON {
         // Of the newest view: this exchange's is older than the entry.

@@ -14,6 +14,7 @@ enum ClientEndpoints {
         .getWaiting(
             path,
             EndpointDocument(
+                id: "listClients", tag: .clients, result: .array(schema),
                 summary: "List OAuth clients that authenticate with a secret", query: EndpointDocument.Parameter.page)
         ) {
             (exchange) async throws(Problem) in
@@ -24,7 +25,12 @@ enum ClientEndpoints {
                 return .array(try page.of(sorted, id: \.id).map(json))
             }
         },
-        .get(path + "/{id}", EndpointDocument(summary: "Get an OAuth client")) { (exchange) throws(Problem) in
+        .get(
+            path + "/{id}",
+            EndpointDocument(
+                id: "getClient", tag: .clients, result: schema,
+                summary: "Get an OAuth client")
+        ) { (exchange) throws(Problem) in
             .sync(json(try named(exchange)))
         },
         .post(path, creation, reading: NewClientBody.init) { (exchange, body) async throws(Problem) in
@@ -61,7 +67,9 @@ enum ClientEndpoints {
         },
         .delete(
             path + "/{id}",
-            EndpointDocument(summary: "Delete an OAuth client. The tokens issued to it are rejected from then on")
+            EndpointDocument(
+                id: "deleteClient", tag: .clients, result: .empty,
+                summary: "Delete an OAuth client. The tokens issued to it are rejected from then on")
         ) {
             (exchange) async throws(Problem) in
             _ = try await exchange.propose(RemoveOAuthClient(id: try named(exchange).id))
@@ -74,11 +82,13 @@ enum ClientEndpoints {
         "Scopes that the client's tokens may have. read allows introspection, and admin allows administration.")
 
     private static let creation = EndpointDocument(
+        id: "createClient", tag: .clients, result: secretSchema,
         summary:
             "Create an OAuth client that authenticates with an ID and a secret. The secret is returned only in this response and is not stored",
         body: [.required("name", .string, "Display name."), scopes], statuses: [201, 409])
 
     private static let change = EndpointDocument(
+        id: "updateClient", tag: .clients, result: schema,
         summary: "Update an OAuth client. Existing tokens with scopes that the client no longer has are rejected",
         body: [
             .optional("name", .string, "Display name."),
@@ -86,6 +96,7 @@ enum ClientEndpoints {
         ])
 
     private static let rotation = EndpointDocument(
+        id: "rotateClientSecret", tag: .clients, result: secretSchema,
         summary: "Rotate an OAuth client's secret",
         body: [
             .optional("overlap_seconds", .integer, "Seconds for which the previous secret remains valid. Default: 0.")
@@ -98,9 +109,24 @@ enum ClientEndpoints {
         return client
     }
 
+    private static let secretSchema: Schema = .component(
+        "OAuthClientSecret", "The credentials of an OAuth client. The secret is returned only once.",
+        [
+            .required("client_id", .string), .required("client_secret", .string),
+        ])
+
     private static func json(_ grant: ClientGrant) -> JSON {
         ["client_id": .string(grant.id), "client_secret": .string(grant.secret)]
     }
+
+    private static let schema: Schema = .component(
+        "OAuthClient", "An OAuth client that authenticates with a secret.",
+        [
+            .required("client_id", .string), .required("name", .string), .required("scopes", .strings),
+            .required("secret_since", .time),
+            .required("created_at", .time), .required("created_by", .string),
+            .optional("former_secret_until", .time, "The time until which the previous secret is valid."),
+        ])
 
     private static func json(_ client: OAuthClientRecord) -> JSON {
         var json: JSONObject = [

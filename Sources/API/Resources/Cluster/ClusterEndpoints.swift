@@ -7,7 +7,9 @@ import TrustStore
 
 enum ClusterEndpoints {
     static let all: [Endpoint] = [
-        .get("/1.0/cluster", EndpointDocument(summary: "Report whether this server is clustered (always true)")) {
+        .get("/1.0/cluster", EndpointDocument(
+            id: "getCluster", tag: .cluster, result: schema,
+            summary: "Report whether this server is clustered (always true)")) {
             (exchange) throws(Problem) in
             let configuration: JSON = .array([])
             return Answer.sync(
@@ -22,7 +24,9 @@ enum ClusterEndpoints {
             let operation = TokenOperation(grant, location: exchange.member.name)
             return .operation(operation.json, at: operation.url)
         },
-        .getWaiting("/1.0/cluster/status", EndpointDocument(summary: "Get the status of the Raft log and of every member, as this member sees it")) {
+        .getWaiting("/1.0/cluster/status", EndpointDocument(
+            id: "getClusterStatus", tag: .cluster, result: ClusterStatus.schema,
+            summary: "Get the status of the Raft log and of every member, as this member sees it")) {
             (exchange) async throws(Problem) in
             exchange.markingAge(.sync((await exchange.member.status()).json))
         },
@@ -50,7 +54,30 @@ enum ClusterEndpoints {
         },
     ]
 
+    private static let schema: Schema = .component(
+        "Cluster", "The clustering state, as in Incus.",
+        [
+            .required("server_name", .string), .required("enabled", .boolean),
+            .required("member_config", .array(.anyObject)),
+        ])
+
+    private static let leaderSchema: Schema = .component(
+        "Leader", "The leader after a transfer.",
+        [
+            .required("leader", .string),
+        ])
+
+    /// The JSON of a `JoinResponse`.
+    private static let joinSchema: Schema = .component(
+        "JoinResult", "What a new member needs to start. Internal to Credence.",
+        [
+            .required("cluster_id", .string), .required("certificate", .string), .required("ca_certificate", .string),
+            .required("data_key", .nullable(.string)),
+            .required("members", .array(.anyObject)),
+        ])
+
     private static let joinTokenDocument = EndpointDocument(
+        id: "createJoinToken", tag: .members, result: TokenOperation.schema,
         summary: "Create a join token for a new member. The result is an operation of class token",
         body: [
             .required("server_name", .string, "Name of the new member."),
@@ -60,21 +87,24 @@ enum ClusterEndpoints {
         unknownMembers: .ignored, statuses: [202])
 
     private static let leaderDocument = EndpointDocument(
+        id: "transferLeadership", tag: .cluster, result: leaderSchema,
         summary: "Transfer leadership, and respond once the new leader is known",
         body: [.optional("member", .string, "Name of the voter to transfer to. Default: the most up-to-date voter.")],
         statuses: [200, 404, 409, 503])
 
     private static let healDocument = EndpointDocument(
+        id: "healMember", tag: .cluster, result: .empty,
         summary: "Replace this member's Raft log and state with a snapshot from the leader",
         body: [], statuses: [200, 409, 503])
 
     private static let joinDocument = EndpointDocument(
+        id: "joinCluster", tag: .cluster, result: joinSchema,
         summary: "Redeem a join token (used internally by joining members). The token's secret in the body authenticates the request",
         body: [], statuses: [200, 403, 429])
 }
 
 extension EndpointDocument.Parameter {
-    static let recursion = Self(name: "recursion", summary: "Set to 1 to return objects instead of URLs.")
+    static let recursion = Self(name: "recursion", schema: .values(["0", "1"]), summary: "Set to 1 to return objects instead of URLs.")
 }
 
 struct LeaderRequest {

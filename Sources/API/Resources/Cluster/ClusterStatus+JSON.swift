@@ -4,6 +4,18 @@ import Notation
 import Raft
 
 extension ClusterStatus {
+    static let schema: Schema = .component(
+        "ClusterStatus", "The status of the cluster as one member sees it. Unknown values are null.",
+        [
+            .required("leader", .nullable(.string)), .required("term", .integer), .required("commit_index", .integer),
+            .required("applied_index", .integer), .required("feature_level", .integer), .required("halted", .nullable(.string)),
+            .required("out_of_service", .nullable(.string)), .required("time", .nullable(.time)),
+            .required("log_ahead_ms", .nullable(.integer)), .required("recovering", .boolean),
+            .required("snapshot", .nullable(SnapshotProgress.schema)),
+            .required("storage_trouble", .nullable(.string)),
+            .required("members", .array(MemberStatus.schema)),
+        ])
+
     /// What `GET /1.0/cluster/status` answers with. Unknown is null, never zero.
     var json: JSON {
         .object([
@@ -26,6 +38,12 @@ extension ClusterStatus {
 }
 
 extension SnapshotProgress {
+    fileprivate static let schema: Schema = .component(
+        "SnapshotProgress", "The progress of a snapshot transfer.",
+        [
+            .required("index", .integer), .required("bytes", .integer), .required("bytes_total", .integer),
+        ])
+
     fileprivate var json: JSON {
         .object([
             "index": .integer(Int64(clamping: index.rawValue)), "bytes": .integer(Int64(clamping: bytesDone)),
@@ -35,6 +53,20 @@ extension SnapshotProgress {
 }
 
 extension MemberStatus {
+    static let schema: Schema = .component(
+        "MemberStatus", "The status of a member. Unknown values are null.",
+        [
+            .required("name", .string), .required("id", .string), .required("role", .string), .required("leader", .boolean),
+            .required("state", .string),
+            .required("snapshot", .nullable(SnapshotProgress.schema)),
+            .required("match_index", .nullable(.integer)), .required("lag", .nullable(.integer)), .required("age_ms", .nullable(.integer)),
+            .required("version", .nullable(.string)), .required("clock_skew_ms", .nullable(.integer)),
+            .required("clock_error_ms", .nullable(.integer)), .required("addresses", .strings),
+            .required("certificate_expires_at", .nullable(.time)), .required("last_contact_ms", .nullable(.integer)),
+            .required("hears", .nullable(.strings), "The members from which this member receives heartbeats."),
+            .required("accepted_total", .nullable(.integer)), .required("refused_total", .nullable(.integer)),
+        ])
+
     var json: JSON {
         .object([
             "name": .string(name), "id": .string(id.description), "role": .string(role.rawValue),

@@ -17,6 +17,7 @@ enum ClusterTimeEndpoint {
     ]
 
     private static let document = EndpointDocument(
+        id: "resetClusterTime", tag: .cluster, result: .empty,
         summary:
             "Reset the log's time to the cluster's time when `log_ahead_ms` in the status exceeds one minute. This revokes all tokens issued so far and all join and "
             + "enrollment tokens, and replaces the signing keys")

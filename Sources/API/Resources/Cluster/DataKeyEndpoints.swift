@@ -17,6 +17,7 @@ enum DataKeyEndpoints {
     ]
 
     private static let rotation = EndpointDocument(
+        id: "rotateDataKey", tag: .cluster, result: .empty,
         summary: "Rotate the cluster's encryption key and re-encrypt every secret with it. Only current members can decrypt the new key")
 }
 

@@ -9,7 +9,12 @@ enum SettingEndpoints {
     static let path = "/1.0/cluster/settings"
 
     static let all: [Endpoint] = [
-        .get(path, EndpointDocument(summary: "Get the cluster settings")) { (exchange) throws(Problem) in
+        .get(
+            path,
+            EndpointDocument(
+                id: "getSettings", tag: .cluster, result: schema,
+                summary: "Get the cluster settings")
+        ) { (exchange) throws(Problem) in
             let settings = json(exchange.state)
             return .sync(settings).with(.eTag, EntityTag.of(settings))
         },
@@ -25,6 +30,7 @@ enum SettingEndpoints {
     ]
 
     private static let change = EndpointDocument(
+        id: "updateSettings", tag: .cluster, result: schema,
         summary:
             "Update the given settings atomically. With If-Match set to the ETag from a GET, the request fails if the settings have changed since",
         body: ClusterSetting.allCases.map { setting in
@@ -42,6 +48,12 @@ enum SettingEndpoints {
         }
         return exchange.state.expectedSettings
     }
+
+    private static let schema: Schema = .component(
+        "Settings", "The cluster settings.",
+        ClusterSetting.allCases.map { setting in
+            .required(setting.rawValue, setting.bounds.areWords ? .string : .integer, "\(setting.summary).")
+        })
 
     private static func json(_ state: TrustState) -> JSON {
         .object(JSONObject(ClusterSetting.allCases.map { ($0.rawValue, state.cluster?[$0] ?? .null) }))

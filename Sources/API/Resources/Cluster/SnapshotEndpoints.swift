@@ -25,12 +25,14 @@ enum SnapshotEndpoints {
     ]
 
     private static let download = EndpointDocument(
+        id: "downloadBackup", tag: .cluster, result: .noJSON,
         summary: "Download a backup of this member's applied state. The file contains a format line, a line of JSON, a SQLite database and a SHA-256 checksum. "
             + "Private keys are encrypted with the cluster's encryption key, which is encrypted with the passphrase of this member's keystore",
         query: [.init(name: "data_key", summary: "Set to clear to store the encryption key in plaintext. Anyone who can read the file then has every key of the cluster.")],
         statuses: [200, 409], plainType: contentType)
 
     private static let sealed = EndpointDocument(
+        id: "downloadBackupWithPassphrase", tag: .cluster, result: .noJSON,
         summary: "Download a backup whose encryption key is protected by a passphrase that you supply",
         body: [.required("passphrase", .string, "Passphrase required to restore the backup. It is not stored.")], plainType: contentType)
 }

@@ -32,6 +32,7 @@ enum ExpiryEndpoint {
     ]
 
     private static let document = EndpointDocument(
+        id: "listExpiries", tag: .monitoring, result: schema,
         summary:
             "List trusted items by expiry time. The response has the total, the number that expire in each coming week ([renewed automatically, not renewed]), and one page of items",
         query: [
@@ -46,6 +47,18 @@ enum ExpiryEndpoint {
 
     private static let weekSeconds: Int64 = 7 * 86_400
     private static let weeksCount = 53
+
+    private static let schema: Schema = .component(
+        "ExpiryPage", "One page of trusted items, by expiry time.",
+        [
+            .required("total", .integer),
+            .required(
+                "weeks", .array(.array(.integer)),
+                "For each coming week: the number of expiring items that are renewed automatically, and of the others."),
+            .required("items", .array(ExpiringItem.schema)),
+            .required(
+                "next_after", .nullable(.string), "The value of after for the next page, or null on the last page."),
+        ])
 
     private static func answer(
         _ all: [ExpiringItem], _ page: Page, _ kind: ExpiringItem.Kind?, _ about: String?, _ now: Int64
@@ -98,6 +111,15 @@ struct ExpiringItem: Sendable {
     var isRenewed = false
 
     func isAbout(_ text: String) -> Bool { name.lowercased().contains(text) || id.lowercased().contains(text) }
+
+    static let schema: Schema = .component(
+        "ExpiringItem", "A trusted item and its expiry time.",
+        [
+            .required("kind", .values(Kind.allCases.map(\.rawValue))),
+            .required("id", .string), .required("name", .string),
+            .required("may", .string, "The access that the item grants."),
+            .required("ends_at", .nullable(.time)), .required("renews", .boolean),
+        ])
 
     var json: JSON {
         [

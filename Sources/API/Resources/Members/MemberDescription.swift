@@ -10,6 +10,19 @@ struct MemberDescription {
     /// For so long a member vouches by what it knew.
     let stalenessMax: Int64
 
+    static let schema: Schema = .component(
+        "Member", "A member of the cluster.",
+        [
+            .required("server_name", .string), .required("url", .string),
+            .required("database", .boolean, "Whether the member is a voter."),
+            .required("status", .values(["Online", "Offline"])),
+            .required("message", .string), .required("architecture", .string), .required("verifier", .boolean), .required("roles", .strings),
+            .required("failure_domain", .string), .required("description", .string),
+            .required("config", .map(.string)),
+            .required("groups", .strings),
+            .required("role", .values(RoleWish.allCases.map(\.rawValue)), "The requested role."),
+        ])
+
     var json: JSON {
         var object: JSONObject = [
             "server_name": .string(record.name), "url": .string(record.addresses.first.map { "https://\($0)" } ?? ""),

@@ -19,7 +19,7 @@ enum MemberEndpoints {
             let status = await exchange.member.status(), bound = exchange.state.settings.maxStalenessMilliseconds
             return .sync(.array(members.map { MemberDescription(record: $0, status: status, stalenessMax: bound).json }))
         },
-        .getWaiting("\(path)/{name}", EndpointDocument(summary: "Get a member")) {
+        .getWaiting("\(path)/{name}", EndpointDocument(id: "getMember", tag: .members, result: MemberDescription.schema, summary: "Get a member")) {
             (exchange) async throws(Problem) in
             let record = try MemberResource(exchange: exchange).memberOfPath()
             let description = MemberDescription(
@@ -55,6 +55,7 @@ enum MemberEndpoints {
     ]
 
     private static let listing = EndpointDocument(
+        id: "listMembers", tag: .members, result: .array(.either([MemberDescription.schema, .string])),
         summary: "List members, as URLs or objects", query: [.recursion])
 
     private static let members: [EndpointDocument.Field] = [
@@ -68,17 +69,21 @@ enum MemberEndpoints {
     ]
 
     private static let replacement = EndpointDocument(
+        id: "replaceMember", tag: .members, result: .empty,
         summary: "Replace a member's editable fields. role and addresses keep their values if omitted", body: members,
         unknownMembers: .ignored, statuses: [200, 404, 412])
 
     private static let change = EndpointDocument(
+        id: "updateMember", tag: .members, result: .empty,
         summary: "Update the given fields of a member", body: members, unknownMembers: .ignored, statuses: [200, 404, 412])
 
     private static let renaming = EndpointDocument(
+        id: "renameMember", tag: .members, result: .nullable(.empty),
         summary: "Rename a member", body: [.required("server_name", .string, "The new name.")], unknownMembers: .ignored,
         statuses: [201, 404, 409, 412])
 
     private static let removal = EndpointDocument(
+        id: "deleteMember", tag: .members, result: .empty,
         summary: "Remove a member, even if it is offline or the leader. Responds once the member's key no longer grants any access. Fails if too few reachable voters would remain",
         statuses: [200, 404, 409, 503])
 }

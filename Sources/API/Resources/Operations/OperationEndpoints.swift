@@ -10,7 +10,9 @@ enum OperationEndpoints {
     static let all: [Endpoint] = [
         .get(
             "/1.0/operations",
-            EndpointDocument(summary: "List join tokens and enrollment tokens, grouped by status", query: [.recursion])
+            EndpointDocument(
+                id: "listOperations", tag: .operations, result: listSchema,
+                summary: "List join tokens and enrollment tokens, grouped by status", query: [.recursion])
         ) { (exchange) throws(Problem) in
             let operations = OperationLookup(exchange: exchange).tokenOperations
             // An object even when empty: the client of LXD takes an array for an error.
@@ -18,11 +20,15 @@ enum OperationEndpoints {
             let isRecursive = try exchange.isRecursive
             return .sync(.object(["running": .array(operations.map { isRecursive ? $0.json : .string($0.url) })]))
         },
-        .get("/1.0/operations/{id}", EndpointDocument(summary: "Get a join token or enrollment token")) {
+        .get("/1.0/operations/{id}", EndpointDocument(
+            id: "getOperation", tag: .operations, result: TokenOperation.schema,
+            summary: "Get a join token or enrollment token")) {
             (exchange) throws(Problem) in
             .sync(try operation(exchange).json)
         },
-        .delete("/1.0/operations/{id}", EndpointDocument(summary: "Revoke a join token or enrollment token that has not been redeemed")) {
+        .delete("/1.0/operations/{id}", EndpointDocument(
+            id: "deleteOperation", tag: .operations, result: .empty,
+            summary: "Revoke a join token or enrollment token that has not been redeemed")) {
             (exchange) async throws(Problem) in
             let operation = try operation(exchange)
             switch operation.kind {
@@ -32,6 +38,12 @@ enum OperationEndpoints {
             return .sync(.object([:]))
         },
     ]
+
+    private static let listSchema: Schema = .component(
+        "OperationsByStatus", "Operations, as URLs or objects.",
+        [
+            .optional("running", .array(.either([TokenOperation.schema, .string])), "Absent if there are none."),
+        ])
 
     private static func operation(_ exchange: Exchange) throws(Problem) -> TokenOperation {
         guard let found = OperationLookup(exchange: exchange).tokenOperations.first(where: { $0.id == exchange.parameter("id") }) else {

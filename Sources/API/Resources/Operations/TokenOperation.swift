@@ -98,6 +98,33 @@ struct TokenOperation {
         }
     }
 
+    private static let requestSchema: Schema = .component(
+        "EnrollmentRequest", "The trust store entry that an enrollment token creates.",
+        [
+            .required("name", .string), .required("type", .string), .required("restricted", .boolean), .required("projects", .strings),
+            .required("token", .boolean),
+        ])
+
+    private static let metadataSchema: Schema = .component(
+        "OperationMetadata", "The content of a join token or an enrollment token.",
+        [
+            .required("secret", .string), .required("fingerprint", .string), .required("addresses", .strings), .optional("expiresAt", .time),
+            .optional("serverName", .string, "The name of the new member. Present only for a join token."),
+            .optional("verifier", .boolean), .optional("replicas", .integer),
+            .optional("request", requestSchema, "Present only for an enrollment token."),
+            .optional("authority", .string, "The fingerprint of the CA that issued a custom server certificate."),
+        ])
+
+    static let schema: Schema = .component(
+        "Operation", "A join token or an enrollment token, in the form of an Incus operation.",
+        [
+            .required("id", .string), .required("class", .string), .required("description", .string), .required("created_at", .time),
+            .required("updated_at", .time), .required("status", .string), .required("status_code", .integer),
+            .required("resources", .map(.strings)),
+            .required("metadata", metadataSchema),
+            .required("may_cancel", .boolean), .required("err", .string), .required("location", .string),
+        ])
+
     var json: JSON {
         .object([
             "id": .string(id), "class": "token", "description": kind == .join ? "Cluster join token" : "Certificate add token",

@@ -10,6 +10,21 @@ enum RevocationEffect {
     /// Longer than any staleness bound plus the difference between clocks.
     private static let removedSecondsMin = ClusterSettings.maxStalenessRange.upperBound / 1_000 + 60
 
+    static let memberSchema: Schema = .component(
+        "MemberEffect", "Whether one member enforces a revocation.",
+        [
+            .required("name", .string),
+            .required("reason", .values(["applied", "stale", "unknown", "waiting"])),
+            .optional("after_ms", .nullable(.integer), "Milliseconds that the member took to apply the revocation."),
+        ])
+
+    static let properties: [Schema.Property] = [
+        .required("id", .string),
+        .required("index", .integer, "The log index of the revocation."),
+        .required("effective_everywhere", .boolean, "Whether it is certain that no member accepts the credential."),
+        .optional("members", .array(memberSchema), "Present with wait=everywhere."),
+    ]
+
     static func json(id: String, index: LogIndex, waitsEverywhere: Bool, at member: Member) async -> JSONObject {
         var answer: JSONObject = [
             "id": .string(id), "index": .integer(Int64(clamping: index.rawValue)),

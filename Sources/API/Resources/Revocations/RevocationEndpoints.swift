@@ -34,7 +34,9 @@ enum RevocationEndpoints {
                 await RevocationConfirmation.adding(to: try await Revoker(exchange: exchange).answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange),
                 location: "/1.0/revocations/\(committed.result.id)")
         }).acceptingLongBodies(RevocationRequest.bodyBytesMax),
-        .getWaiting("/1.0/revocations/{id}", EndpointDocument(summary: "Get a revocation, and whether each member enforces it yet")) {
+        .getWaiting("/1.0/revocations/{id}", EndpointDocument(
+            id: "getRevocation", tag: .revocations, result: statusSchema,
+            summary: "Get a revocation, and whether each member enforces it yet")) {
             (exchange) async throws(Problem) in
             try await standing(exchange)
         },
@@ -44,15 +46,34 @@ enum RevocationEndpoints {
         },
     ]
 
-    private static let listing = EndpointDocument(summary: "List revocations, oldest first (newest first with before)", query: EndpointDocument.Parameter.page + [
+    private static let resultSchema: Schema = .component(
+        "RevocationResult", "A committed revocation.",
+        RevocationEffect.properties + [
+            .optional("count", .integer, "With token_ids: the number of IDs that were newly revoked."),
+            .optional("confirmed", .integer, "The number of requested tokens that are now revoked."),
+            .optional("stored", .integer, "The number of requested IDs that belong to stored tokens."),
+        ])
+
+    private static let statusSchema: Schema = .component(
+        "RevocationStatus", "A revocation, and whether each member enforces it.",
+        RevocationDescription.schema.properties + [
+            .required("effective_everywhere", .boolean),
+            .required("members", .array(RevocationEffect.memberSchema)),
+        ])
+
+    private static let listing = EndpointDocument(
+        id: "listRevocations", tag: .revocations, result: .array(RevocationDescription.schema),
+        summary: "List revocations, oldest first (newest first with before)", query: EndpointDocument.Parameter.page + [
             EndpointDocument.Parameter(name: "before", summary: "Return revocations before this ID, newest first. If empty, start at the newest. Returns at most \(newestMax) per page."),
             EndpointDocument.Parameter(name: "about", summary: "Return only revocations whose ID, subject, certificate, certificate name, actor or reason contains this string."),
         ])
 
     private static let withdrawal = EndpointDocument(
+        id: "deleteRevocation", tag: .revocations, result: .empty,
         summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn", statuses: [200, 409])
 
     private static let creation = EndpointDocument(
+        id: "createRevocation", tag: .revocations, result: resultSchema,
         summary: "Revoke a token, token ID, subject, key or certificate, or all tokens issued up to a given time. Responds once a majority of the voters has stored the revocation on disk",
         query: [EndpointDocument.Parameter(name: "wait", summary: "Set to everywhere for the same effect as wait in the body, which it overrides.")],
         body: [
@@ -91,6 +112,19 @@ enum RevocationDescription: Sendable {
         case .broad(let record): RevocationPlace(index: record.index)
         }
     }
+
+    static let schema: Schema = .component(
+        "Revocation", "A revocation. Its kind determines which optional fields are present.",
+        [
+            .required("id", .string),
+            .required("kind", .values(["token", "descendants", "subject", "certificate", "key", "everything", "issuer", "session", "former_certificate", "former_authority"])),
+            .optional("token_id", .string), .optional("subject", .string), .optional("certificate", .string), .optional("key_id", .string),
+            .optional("issuer", .string), .optional("session", .string),
+            .optional("since", .integer, "Unix time in seconds. Descendants issued earlier stay valid."),
+            .optional("before", .integer, "Unix time in seconds. Tokens issued in or before this second are revoked."),
+            .optional("expires_at", .nullable(.time)), .required("reason", .nullable(.string)), .required("created_at", .time),
+            .required("created_by", .string), .required("index", .integer),
+        ])
 
     var json: JSON {
         switch self {

@@ -9,7 +9,9 @@ import TrustStore
 /// `/metrics` and `/1.0/metrics`: for Prometheus, by a token with the scope read, a client certificate, or one of type metrics.
 enum MetricsEndpoints {
     static let all: [Endpoint] = ["/metrics", "/1.0/metrics"].map { path in
-        .getWaiting(path, EndpointDocument(summary: "Get metrics in the Prometheus text format", plainType: "text/plain")) {
+        .getWaiting(path, EndpointDocument(
+            id: path == "/metrics" ? "getMetrics" : "getIncusMetrics", tag: .monitoring, result: .noJSON,
+            summary: "Get metrics in the Prometheus text format", plainType: "text/plain")) {
             (exchange) async throws(Problem) in
             let status = await exchange.member.status()
             return exchange.markingAge(Answer(status: .ok, body: .plain(Array(text(exchange, status).utf8), contentType: PrometheusText.mediaType)))

@@ -31,6 +31,7 @@ enum ServerCertificateEndpoints {
     ]
 
     private static let replacement = EndpointDocument(
+        id: "replaceServerCertificate", tag: .cluster, result: .empty,
         summary: "Install a custom server certificate on every member. You are responsible for renewing it",
         body: [
             .required("cluster_certificate", .string, "Server certificate and its intermediate certificates, in PEM."),
@@ -39,6 +40,7 @@ enum ServerCertificateEndpoints {
         unknownMembers: .ignored)
 
     private static let reset = EndpointDocument(
+        id: "resetServerCertificate", tag: .cluster, result: .empty,
         summary: "Switch back to a server certificate issued by the cluster CA, with a new key and the addresses of all members")
 }
 

@@ -11,12 +11,13 @@ import TrustStore
 /// `GET /` and `GET /1.0`: what a client of Incus asks before anything else (docs/guides/incus.md, "The server").
 enum ServerEndpoints {
     static let all: [Endpoint] = [
-        .get("/", EndpointDocument(summary: "List API versions")) { (_) throws(Problem) in
+        .get("/", EndpointDocument(id: "listAPIVersions", tag: .server, result: .strings, summary: "List API versions")) { (_) throws(Problem) in
             .sync(["/1.0"])
         },
         .getWaiting(
             "/1.0",
             EndpointDocument(
+                id: "getServer", tag: .server, result: schema,
                 summary: "Get server information and the caller's authentication status",
                 query: [EndpointDocument.Parameter(name: "target", summary: "Name of the member to describe. Default: the member that handles the request.")], statuses: [200, 404])
         ) {
@@ -26,18 +27,21 @@ enum ServerEndpoints {
             return Answer.sync(exchange.caller.isTrusted ? try await trusted(exchange, config) : untrusted(config))
                 .with(.eTag, EntityTag.of(config))
         },
-        .put("/1.0", configuration, reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
+        .put("/1.0", configuration(id: "replaceServerConfig"), reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: true)
         },
-        .patch("/1.0", configuration, reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
+        .patch("/1.0", configuration(id: "updateServerConfig"), reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: false)
         },
     ]
 
-    private static let configuration = EndpointDocument(
-        summary: "Update the Incus-compatible settings. PUT resets omitted settings to their defaults",
-        body: [.optional("config", .object, "\(ServerConfig.addTokenExpiry) and \(ServerConfig.joinTokenExpiry), such as 3H or 1d 12H.")],
-        unknownMembers: .ignored, statuses: [200, 412])
+    private static func configuration(id: String) -> EndpointDocument {
+        EndpointDocument(
+            id: id, tag: .server, result: .empty,
+            summary: "Update the Incus-compatible settings. PUT resets omitted settings to their defaults",
+            body: [.optional("config", .object, "\(ServerConfig.addTokenExpiry) and \(ServerConfig.joinTokenExpiry), such as 3H or 1d 12H.")],
+            unknownMembers: .ignored, statuses: [200, 412])
+    }
 
     /// What we serve of the extensions that clients of Incus look for, and no more: an extension
     /// promised and not served fails in the middle of a command.
@@ -47,6 +51,17 @@ enum ServerEndpoints {
         "cluster_join_token_expiry", "auth_user", "auth_tls_jwt", "api_filtering", "certificate_token", "certificate_update",
         "certificate_project", "certificate_self_renewal", "certificate_description", "explicit_trust_token", "remote_token_expiry", "metrics",
     ]
+
+    private static let schema: Schema = .component(
+        "Server", "Server information. The optional fields are present only for an authenticated caller.",
+        [
+            .required("api_extensions", .nullable(.strings)), .required("api_status", .string), .required("api_version", .string),
+            .required("auth", .values(["trusted", "untrusted"])),
+            .required("public", .boolean), .required("auth_methods", .strings),
+            .required("config", .map(.string)),
+            .optional("auth_user_name", .string), .optional("auth_user_method", .string),
+            .optional("environment", environmentSchema),
+        ])
 
     private static func common(auth: String, extensions: JSON, config: JSON) -> JSONObject {
         [
@@ -90,6 +105,21 @@ enum ServerEndpoints {
 
     /// Of the member that answers.
     static func environment(_ exchange: Exchange) -> JSON { environment(exchange, own(exchange)) }
+
+    private static let environmentSchema: Schema = .component(
+        "ServerEnvironment", "Details of a member. Fields that only apply to Incus are empty.",
+        [
+            .required("addresses", .strings), .required("architectures", .strings), .required("certificate", .string),
+            .required("certificate_fingerprint", .string), .required("certificate_authority", .string),
+            .required("certificate_authority_next", .string), .required("driver", .string), .required("driver_version", .string),
+            .required("firewall", .string), .required("kernel", .string), .required("kernel_architecture", .string),
+            .required("kernel_version", .string), .required("kernel_features", .anyObject), .required("lxc_features", .anyObject),
+            .required("os_name", .string), .required("os_version", .string), .required("project", .string), .required("server", .string),
+            .required("server_clustered", .boolean), .required("server_event_mode", .string), .required("server_name", .string),
+            .required("server_pid", .integer), .required("server_version", .string), .required("storage", .string),
+            .required("storage_version", .string),
+            .required("storage_supported_drivers", .array(.anyObject)),
+        ])
 
     private static func environment(_ exchange: Exchange, _ server: Server) -> JSON {
         let cluster = exchange.state.cluster

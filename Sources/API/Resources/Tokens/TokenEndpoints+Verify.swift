@@ -18,6 +18,19 @@ struct VerifyRequest {
 }
 
 extension TokenEndpoints {
+    static let verificationSchema: Schema = .component(
+        "TokenVerification", "Whether a token is valid. The fields that describe the token are present if it is valid, and may be present if it is not.",
+        [
+            .required("valid", .boolean),
+            .optional("reason", .string, "The rejection reason, if valid is false. Treat an unknown reason as a rejection."),
+            .optional("method", .string), .optional("subject", .string), .optional("scopes", .strings), .optional("claims", .anyObject),
+            .optional("token_id", .string), .optional("key_id", .string), .optional("projects", .strings),
+            .optional("expires_at", .nullable(.time)),
+            .required("index", .integer, "The log index of the state that was used."),
+            .required("age_ms", .nullable(.integer), "Milliseconds since that state was confirmed to be up to date."),
+            .optional("warning", .string, "member_stale, if the member accepted the token based on stale state."),
+        ])
+
     /// The certificate on this connection is that of whoever asks, not of whoever holds the token, so
     /// a bound token is good for nothing here (RFC 8705 §3).
     static func verify(_ exchange: Exchange, _ request: VerifyRequest) throws(Problem) -> Answer {

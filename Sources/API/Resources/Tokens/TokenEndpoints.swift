@@ -21,11 +21,13 @@ enum TokenEndpoints {
                 return .array(try page.of(sorted, id: \.id).map { json($0, in: view, at: now) })
             }
         },
-        .get("/1.0/tokens/{id}", EndpointDocument(summary: "Get a stored token's record")) {
+        .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, result: schema, summary: "Get a stored token's record")) {
             (exchange) throws(Problem) in
             .sync(json(try named(exchange), in: exchange.view.tokens, at: exchange.member.time.roughSeconds))
         },
-        .delete("/1.0/tokens/{id}", EndpointDocument(summary: "Revoke a named token and delete its record")) {
+        .delete("/1.0/tokens/{id}", EndpointDocument(
+            id: "deleteToken", tag: .tokens, result: .empty,
+            summary: "Revoke a named token and delete its record")) {
             (exchange) async throws(Problem) in
             let token = try named(exchange)
             _ = try await exchange.propose(RemoveNamedToken(id: token.id, reason: nil))
@@ -50,12 +52,35 @@ enum TokenEndpoints {
 
     // MARK: What they look like
 
+    private static let explanationSchema: Schema = .component(
+        "TokenExplanation", "The checks that led to accepting or rejecting a token.",
+        CertificateExplainEndpoint.explanationSchema.properties + [
+            .required("now", .time, "The time that the token's times were compared with."),
+        ])
+
+    private static let issuedSchema: Schema = .component(
+        "IssuedToken", "A newly issued token.",
+        [
+            .required("token", .string, "The JWT. It is returned only once."),
+            .required("id", .string, "The token ID (jti)."),
+            .required("key_id", .string), .required("expires_at", .time),
+        ])
+
     private static func minted(_ token: MintedToken) -> JSON {
         .object([
             "token": .string(token.token), "id": .string(token.id), "key_id": .string(token.keyID),
             "expires_at": .string(RFC3339.text(token.expiresAt)),
         ])
     }
+
+    private static let schema: Schema = .component(
+        "Token", "The record of a stored token. It does not contain the JWT.",
+        [
+            .required("id", .string), .required("name", .string), .required("subject", .string), .required("scopes", .strings),
+            .required("key_id", .string), .required("created_at", .time), .required("created_by", .string),
+            .required("created_by_name", .nullable(.string), "The name of the certificate in created_by, if it is one."),
+            .required("expires_at", .time), .required("revoked", .boolean),
+        ])
 
     private static func json(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> JSON {
         .object([
@@ -69,9 +94,11 @@ enum TokenEndpoints {
     }
 
     private static let listing = EndpointDocument(
+        id: "listTokens", tag: .tokens, result: .array(schema),
         summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope", query: EndpointDocument.Parameter.page)
 
     private static let creation = EndpointDocument(
+        id: "createToken", tag: .tokens, result: issuedSchema,
         summary: "Issue a token. A record of it is stored if it has a name or the admin scope",
         body: [
             .required("subject", .string, "Subject (sub) of the token."),
@@ -88,6 +115,7 @@ enum TokenEndpoints {
         statuses: [201])
 
     private static let verification = EndpointDocument(
+        id: "verifyToken", tag: .tokens, result: verificationSchema,
         summary: "Verify a token. Unauthenticated callers are rate-limited, and any reason that cannot be derived from the token itself "
             + "is reported to them as invalid_token",
         body: [
@@ -98,6 +126,7 @@ enum TokenEndpoints {
         statuses: [200, 429])
 
     private static let explanation = EndpointDocument(
+        id: "explainToken", tag: .tokens, result: explanationSchema,
         summary: "Explain why a token is accepted or rejected: each check in order, and the likely cause",
         body: [
             .required("token", .string, "The token to check."), .optional("scope", .string, "Required scopes, separated by spaces."),

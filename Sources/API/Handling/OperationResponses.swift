@@ -1,0 +1,50 @@
+import HTTPTypes
+
+/// The statuses that an endpoint may respond with, and the body of each. The OpenAPI document and the API tests both use it.
+struct OperationResponses {
+    struct Body {
+        let mediaType: String
+        let schema: Schema
+
+        static func json(_ schema: Schema) -> Body { Body(mediaType: "application/json", schema: schema) }
+    }
+
+    let endpoint: Endpoint
+
+    /// The statuses that the endpoint declares, and those that any endpoint of its kind may return.
+    var statuses: Set<Int> {
+        var statuses: Set<Int> = Set(endpoint.document.statuses).union([400, 503])
+        if case .forwardAuth = endpoint.work { return statuses }
+        // Cross-site requests are rejected even where no credential is required.
+        if !endpoint.isPublicDocument { statuses.insert(403) }
+        if endpoint.access != .open, !endpoint.isUnderAPI { statuses.insert(401) }
+        if !endpoint.path.parameterNames.isEmpty { statuses.insert(404) }
+        // A list conflicts when the item named by `after` no longer exists.
+        if endpoint.method != .get || endpoint.document.query.contains(where: { $0.name == "after" }) {
+            statuses.insert(409)
+        }
+        if endpoint.document.body != nil { statuses.formUnion([413, 415]) }
+        if [.open, .proof(.joinToken), .proof(.client)].contains(endpoint.access), !endpoint.isPublicDocument {
+            statuses.insert(429)
+        }
+        return statuses
+    }
+
+    /// Returns nil if a response with this status has no body.
+    func body(of status: Int) -> Body? {
+        let document: EndpointDocument = endpoint.document
+        switch status {
+        case 200...202:
+            if let type: String = document.plainType ?? document.streamType {
+                return Body(mediaType: type, schema: .noJSON)
+            }
+            guard let result: Schema = document.result, result != .noJSON else { return nil }
+            let isEnveloped: Bool = endpoint.isUnderAPI || endpoint.path.segments.isEmpty
+            return .json(isEnveloped ? Envelope.schema(of: result, operationID: document.id) : result)
+        // Forest and Lotus also send no body.
+        case 401 where endpoint.isRPC && endpoint.method == .post: return nil
+        case 400...: return .json(document.error ?? (endpoint.isOAuth ? OAuthError.schema : Envelope.errorSchema))
+        default: return nil
+        }
+    }
+}
