@@ -47,6 +47,7 @@ struct BadInputTests {
         case .boolean: true
         case .strings: ["read"]
         case .object: .object([:])
+        case .objects: .array([])
         }
     }
 

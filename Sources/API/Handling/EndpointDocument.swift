@@ -39,7 +39,7 @@ struct EndpointDocument: Sendable {
     }
 
     struct Field: Sendable {
-        enum Kind: String, Sendable { case string, integer, boolean, strings, object }
+        enum Kind: String, Sendable { case string, integer, boolean, strings, object, objects }
         var name: String
         var kind: Kind
         var isRequired = false

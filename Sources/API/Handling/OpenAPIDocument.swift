@@ -122,6 +122,7 @@ package enum OpenAPIDocument {
         // In JSON null stands for a field that is left out.
         func named(_ kind: JSON) -> JSON { field.isRequired || type != .json ? kind : [kind, "null"] }
         return switch field.kind {
+        case .objects: ["type": named("array"), "items": ["type": "object"], "description": .string(field.summary)]
         case .string, .integer, .boolean, .object: ["type": named(.string(field.kind.rawValue)), "description": .string(field.summary)]
         case .strings: ["type": named("array"), "items": .object(["type": "string"]), "description": .string(field.summary)]
         }

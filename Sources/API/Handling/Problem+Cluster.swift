@@ -164,7 +164,7 @@ extension RefusalCode {
         switch self {
         case .invalid, .memberNameInvalid, .memberIsLast, .revocationListOlder, .signingKeyTooEarly, .requestTooOld: .badRequest
         case .joinTokenUnknown, .joinTokenUsed, .joinTokenExpired, .joinTokenMismatch, .addTokenUnknown, .addTokenExpired: .forbidden
-        case .certificateChanged, .memberChanged, .settingsChanged: .preconditionFailed
+        case .certificateChanged, .memberChanged, .settingsChanged, .versionChanged: .preconditionFailed
         case .memberTooOld, .memberRole, .memberRemoved, .dataKeyChanged, .authorityOverlaps, .issuerChanged: .conflict
         case .memberUnknown, .signingKeyUnknown, .namedTokenUnknown, .certificateUnknown, .revocationUnknown, .importedKeyUnknown,
             .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown: .notFound

@@ -158,3 +158,23 @@ struct IssuerRuleBody {
             projects: try reader.optionalStrings("projects", max: StateLimits.projectsMax) ?? [])
     }
 }
+
+/// The body of a PATCH of an issuer.
+struct IssuerChangeBody {
+    let settings: IssuerSettingsBody
+    /// The complete list of rules, or nil to keep the current one.
+    let rules: [IssuerRule]?
+
+    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
+        settings = try IssuerSettingsBody(&reader)
+        let elements: [JSON]? = try reader.optionalArray("rules", max: StateLimits.issuerRulesMax)
+        rules = try elements?.enumerated().map { (position, element) throws(JSONFieldError) in
+            var reader: JSONObjectReader = try JSONObjectReader(element, context: "rules[\(position)]")
+            var rule: IssuerRule = try IssuerRuleBody(&reader).rule
+            rule.version =
+                try reader.optionalInteger("version", in: 1...IssuerRule.newestVersion) ?? IssuerRule.newestVersion
+            try reader.finish()
+            return rule
+        }
+    }
+}

@@ -1,5 +1,6 @@
 import Cluster
 import Crypto
+import HTTPTypes
 import HashTreeCollections
 import Intake
 import JOSE
@@ -25,7 +26,8 @@ enum IssuerEndpoints {
                 id: "getIssuer", tag: .issuers, result: schema,
                 summary: "Get an issuer")
         ) { (exchange) throws(Problem) in
-            .sync(json(try named(exchange)))
+            let issuer = try named(exchange)
+            return Answer.sync(json(issuer)).with(.eTag, VersionCondition.tag(issuer.version))
         },
         .post(path, creation, reading: NewIssuerBody.init) { (exchange, body) async throws(Problem) in
             if let conflict = ReservedIssuerNames.conflict(of: body.name) {
@@ -53,19 +55,25 @@ enum IssuerEndpoints {
             _ = try await exchange.propose(new)
             return .created(now(exchange, body.name), location: "\(path)/\(body.name)")
         },
-        .patch(path + "/{name}", change, reading: IssuerSettingsBody.init) { (exchange, body) async throws(Problem) in
+        .patch(path + "/{name}", change, reading: IssuerChangeBody.init) { (exchange, body) async throws(Problem) in
             let issuer = try named(exchange)
-            _ = try await exchange.propose(try await IssuerUpdate(exchange: exchange).change(of: issuer, to: body))
+            let condition = try VersionCondition(exchange, version: issuer.version)
+            var change = try await IssuerUpdate(exchange: exchange).change(of: issuer, to: body.settings)
+            change.rules = body.rules
+            _ = try await exchange.propose(condition.applied(to: change))
             return .sync(now(exchange, issuer.name))
         },
         .delete(
             path + "/{name}",
             EndpointDocument(
                 id: "deleteIssuer", tag: .issuers, result: .empty,
-                summary: "Remove an issuer. Its tokens, and tokens derived from them, are rejected from then on")
+                summary: "Remove an issuer. Its tokens, and tokens derived from them, are rejected from then on",
+                statuses: [200, 412])
         ) {
             (exchange) async throws(Problem) in
-            _ = try await exchange.propose(RemoveIssuer(name: try named(exchange).name))
+            let issuer = try named(exchange)
+            let condition = try VersionCondition(exchange, version: issuer.version)
+            _ = try await exchange.propose(condition.applied(to: RemoveIssuer(name: issuer.name)))
             return .sync(.object([:]))
         },
         .post(path + "/{name}/rules", addition, reading: IssuerRuleBody.init) {
@@ -113,8 +121,13 @@ enum IssuerEndpoints {
     private static let change = EndpointDocument(
         id: "updateIssuer", tag: .issuers, result: schema,
         summary: "Update an issuer. Its name and its iss cannot be changed",
-        body: [.optional("audiences", .strings, "Accepted audiences (aud). A token must have at least one.")]
-            + IssuerSettingsBody.fields)
+        body: [
+            .optional("audiences", .strings, "Accepted audiences (aud). A token must have at least one."),
+            .optional(
+                "rules", .objects,
+                "Replaces all rules in one step. Each rule has a unique name, match and scopes, and optionally projects and version."
+            ),
+        ] + IssuerSettingsBody.fields, statuses: [200, 412])
 
     private static let createdRuleSchema: Schema = .component(
         "CreatedIssuerRule", "A rule that was added to an issuer.",
@@ -188,6 +201,7 @@ enum IssuerEndpoints {
             .required("keys_url", .nullable(.string)), .required("discovery_url", .nullable(.string)),
             .required("login_scopes", .nullable(.strings)), .required("refresh_seconds", .nullable(.integer)),
             .required("keys", .array(keySchema)),
+            .required("static_keys", .nullable(.anyObject), "The keys as a JWKS, if an administrator supplied them."),
             .required("skipped_keys", .array(skippedKeySchema)),
             .required("audience_claim", .nullable(.string)), .required("subject_claim", .nullable(.string)),
             .required("rules", .array(ruleSchema)),
@@ -211,6 +225,7 @@ enum IssuerEndpoints {
         object["refresh_seconds"] = issuer.source == .file ? .null : .integer(issuer.refreshSeconds)
         object["keys"] = .array(
             issuer.keys.map { key in .object(["id": text(key.keyID), "algorithm": text(key.algorithm?.rawValue)]) })
+        object["static_keys"] = StaticIssuerKeys.json(of: issuer)
         object["skipped_keys"] = .array(
             issuer.skippedKeys.map { ["reason": .string($0.reason), "other_use": .bool($0.isForOtherUse)] })
         object["audience_claim"] = text(issuer.audienceClaim)

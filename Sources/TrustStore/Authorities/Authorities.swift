@@ -126,7 +126,7 @@ extension AuthorityRecord: TableRow {
 }
 
 /// New values of some members of an authority; the others stay as they are. Its certificate and its type never change.
-package struct ChangeAuthority: AppliedChange {
+package struct ChangeAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_authority", event: "authority-updated")
 
     package var fingerprint = ""
@@ -139,6 +139,7 @@ package struct ChangeAuthority: AppliedChange {
     package var listURL: String?
     /// 0: the default.
     package var listRefreshSeconds: Int64?
+    package var expectedVersion: LogIndex?
 
     init() {}
 
@@ -166,12 +167,14 @@ package struct ChangeAuthority: AppliedChange {
         visit("crl_overdue", &overdue, shown: true)
         visit("crl_url", &listURL, .listURLOrNone, shown: true)
         visit("crl_refresh_seconds", &listRefreshSeconds, .zeroOr(AuthorityRecord.listRefreshRange), shown: true)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let former = step.state.authorities[fingerprint] else { throw RemoveAuthority.noSuchAuthority }
+        try checkVersion(former.version)
         var record = former
         record.authority.name = name ?? former.name
         record.authority.summary = summary ?? former.summary
@@ -189,12 +192,13 @@ package struct ChangeAuthority: AppliedChange {
     }
 }
 
-package struct RemoveAuthority: AppliedChange {
+package struct RemoveAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_authority", event: "authority-deleted")
 
     package var fingerprint = ""
     /// Given of one that is revoked: nobody admits its clients afterwards.
     package var name: String?
+    package var expectedVersion: LogIndex?
 
     init() {}
 
@@ -206,13 +210,15 @@ package struct RemoveAuthority: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("name", &name, .key, since: 2)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     /// Its lists go with it.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard step.state.authorities[fingerprint] != nil else { throw Self.noSuchAuthority }
+        guard let record = step.state.authorities[fingerprint] else { throw Self.noSuchAuthority }
+        try checkVersion(record.version)
         step.forgetLists { $0.authority == fingerprint }
         step.remove(AuthorityRecord.self, fingerprint)
         if let name { try step.putRevocation(of: .formerAuthority(name: name)) }

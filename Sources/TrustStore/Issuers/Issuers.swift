@@ -181,7 +181,7 @@ extension TrustState {
 }
 
 /// What is absent stays. Its name and its `iss` never change: they say whose the tokens are.
-package struct ChangeIssuer: AppliedChange {
+package struct ChangeIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_issuer", event: "issuer-updated", since: 2)
 
     package var name = ""
@@ -205,6 +205,9 @@ package struct ChangeIssuer: AppliedChange {
     /// An empty string removes the setting.
     package var audienceClaim: String?
     package var subjectClaim: String?
+    /// Replaces all rules at once.
+    package var rules: [IssuerRule]?
+    package var expectedVersion: LogIndex?
 
     init() {}
 
@@ -239,12 +242,22 @@ package struct ChangeIssuer: AppliedChange {
         visit("skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax, since: 3)
         visit("audience_claim", &audienceClaim, .substituteClaimOrNone, shown: true, since: 3)
         visit("subject_claim", &subjectClaim, .substituteClaimOrNone, shown: true, since: 3)
+        visit("rules", &rules, shown: true, max: StateLimits.issuerRulesMax, since: 3)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        let names = rules?.map(\.name) ?? []
+        guard Set(names).count == names.count, !names.contains("") else {
+            throw .invalid("rules", "must each have a different name")
+        }
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former = try step.issuer(name)
+        try checkVersion(former.version)
         var record = former
         record.settings.audiences = audiences ?? former.audiences
         if let clientID { record.settings.clientID = clientID.isEmpty ? nil : clientID }
@@ -264,12 +277,14 @@ package struct ChangeIssuer: AppliedChange {
         if let subjectClaim { record.settings.subjectClaim = subjectClaim.isEmpty ? nil : subjectClaim }
         if let discoveryURL { record.settings.discoveryURL = discoveryURL.isEmpty ? nil : discoveryURL }
         if let loginScopes { record.settings.loginScopes = loginScopes.isEmpty ? nil : loginScopes }
+        if let rules { record.rules = rules }
         try record.settings.checkWhole()
         guard record != former || keys != nil else { return step.done(name) }
         if keys != nil { record.fetchedAt = step.now }
         record.version = step.index
         record.sourceVersion = step.index
         if !Set(former.audiences).isSubset(of: record.audiences) { record.narrowedVersion = step.index }
+        if !record.rules.starts(with: former.rules) { record.narrowedVersion = step.index }
         let substitutes = [(former.audienceClaim, record.audienceClaim), (former.subjectClaim, record.subjectClaim)]
         if substitutes.contains(where: { old, new in old != nil && old != new }) { record.narrowedVersion = step.index }
         record.fetch = IssuerFetch()
@@ -279,21 +294,25 @@ package struct ChangeIssuer: AppliedChange {
 }
 
 /// Its tokens are refused from then on, and what was made from them.
-package struct RemoveIssuer: AppliedChange {
+package struct RemoveIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_issuer", event: "issuer-deleted", since: 2)
 
     package var name = ""
+    package var expectedVersion: LogIndex?
 
     init() {}
 
     package init(name: String) { self.name = name }
 
-    mutating func fields(_ visit: inout some FieldVisitor) { visit("name", &name, .issuerName, shown: "issuer") }
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("name", &name, .issuerName, shown: "issuer")
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        _ = try step.issuer(name)
+        try checkVersion(try step.issuer(name).version)
         step.remove(IssuerRecord.self, name)
         return step.done(name)
     }

@@ -38,6 +38,7 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case addTokenExists = "add_token_exists"
     case addTokenExpired = "add_token_expired"
     case settingsChanged = "settings_changed"
+    case versionChanged = "version_changed"
     case clientUnknown = "client_unknown"
     case clientExists = "client_exists"
     case issuerUnknown = "issuer_unknown"

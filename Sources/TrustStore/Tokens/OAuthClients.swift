@@ -110,7 +110,7 @@ extension OAuthClientRecord: TableRow {
 }
 
 /// What is absent stays.
-package struct ChangeOAuthClient: AppliedChange {
+package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_oauth_client", event: "client-updated", since: 2)
 
     /// A new secret, and for how long the one before it is good yet.
@@ -135,6 +135,7 @@ package struct ChangeOAuthClient: AppliedChange {
     package var name: String?
     package var scopes: [String]?
     package var secret: NewSecret?
+    package var expectedVersion: LogIndex?
 
     init() {}
 
@@ -150,6 +151,7 @@ package struct ChangeOAuthClient: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret", &secret)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
@@ -159,6 +161,7 @@ package struct ChangeOAuthClient: AppliedChange {
     /// At most two secrets are good at a time: what replaces one ends the one before that.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard var record = step.state.oauthClients[id] else { throw RemoveOAuthClient.isNoClient }
+        try checkVersion(record.version)
         record.previousNames = PreviousNames.updated(
             record.previousNames, renaming: record.name, to: name ?? record.name, in: step.state)
         record.client.name = name ?? record.name
@@ -183,21 +186,26 @@ package struct ChangeOAuthClient: AppliedChange {
     }
 }
 
-package struct RemoveOAuthClient: AppliedChange {
+package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_oauth_client", event: "client-deleted", since: 2)
 
     package var id = ""
+    package var expectedVersion: LogIndex?
 
     init() {}
 
     package init(id: String) { self.id = id }
 
-    mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .clientID, shown: "client") }
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .clientID, shown: "client")
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard step.state.oauthClients[id] != nil else { throw Self.isNoClient }
+        guard let record = step.state.oauthClients[id] else { throw Self.isNoClient }
+        try checkVersion(record.version)
         step.remove(OAuthClientRecord.self, id)
         return step.done(id)
     }

@@ -22,7 +22,9 @@ enum AuthorityEndpoints {
             id: "getAuthority", tag: .authorities, result: AuthorityDescription.schema,
             summary: "Get a trusted CA by fingerprint or fingerprint prefix")) {
             (exchange) throws(Problem) in
-            .sync(AuthorityLookup(exchange: exchange).describe(try AuthorityLookup(exchange: exchange).authorityOfPath()).json)
+            let lookup = AuthorityLookup(exchange: exchange)
+            let authority = try lookup.authorityOfPath()
+            return Answer.sync(lookup.describe(authority).json).with(.eTag, VersionCondition.tag(authority.version))
         },
         .post("/1.0/authorities", creation, reading: AuthorityBody.init) { (exchange, body) async throws(Problem) in
             let certificate = try body.parsed(at: exchange.member.time.roughSeconds)
@@ -36,7 +38,7 @@ enum AuthorityEndpoints {
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeBody.init) {
             (exchange, body) async throws(Problem) in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-            _ = try await exchange.propose(body.change(of: authority))
+            _ = try await exchange.propose(try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority)))
             return .sync(exchange.member.view.state.authorities[authority.fingerprint].map { AuthorityLookup(exchange: exchange).describe($0).json } ?? .object([:]))
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws(Problem) in
@@ -117,12 +119,12 @@ enum AuthorityEndpoints {
             .optional("restricted", .boolean, "If true, the CA's clients have no administrative access."),
             .optional("projects", .strings, "Projects that restricted clients may use."),
             .optional("crl_overdue", .string, "How to treat the CA's certificates when its CRL is overdue: refuse or warn."), listURL, listRefresh,
-        ])
+        ], statuses: [200, 412])
 
     private static let removal = EndpointDocument(
         id: "deleteAuthority", tag: .authorities, result: .empty,
         summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue",
-        query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409])
+        query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409, 412])
 
     private static let listFetch = EndpointDocument(
         id: "fetchCRL", tag: .authorities, result: .nullable(RevocationListRecord.schema),

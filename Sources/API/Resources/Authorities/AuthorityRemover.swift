@@ -21,6 +21,7 @@ struct AuthorityRemover {
             throw Problem(error)
         }
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
+        let condition = try VersionCondition(exchange, version: authority.version)
         let (newest, now) = (exchange.member.view, exchange.member.time.roughSeconds)
         let removal = try await exchange.offLoop { newest.tokens.removal(ofAuthority: authority.fingerprint, at: now) }
         if !isForced { try requireNobodyGains(by: removal, of: authority, in: newest.state) }
@@ -29,7 +30,7 @@ struct AuthorityRemover {
                 "cannot remove this CA: its CRL lists \(removal.revokedEntries.count) certificates that have their own trust store entries, and one removal can revoke at most "
                     + "\(Self.carriedRevocationsMax); remove those entries first (credence trust remove)")
         }
-        try await exchange.propose(inOrder: removal.commands(removing: authority))
+        try await exchange.propose(inOrder: removal.commands(removing: authority).map(condition.applied))
         return .sync(.object([:]))
     }
 

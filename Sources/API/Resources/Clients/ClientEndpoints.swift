@@ -1,5 +1,6 @@
 import Cluster
 import HTTP
+import HTTPTypes
 import HashTreeCollections
 import JOSE
 import Notation
@@ -31,7 +32,8 @@ enum ClientEndpoints {
                 id: "getClient", tag: .clients, result: schema,
                 summary: "Get an OAuth client")
         ) { (exchange) throws(Problem) in
-            .sync(json(try named(exchange)))
+            let client = try named(exchange)
+            return Answer.sync(json(client)).with(.eTag, VersionCondition.tag(client.version))
         },
         .post(path, creation, reading: NewClientBody.init) { (exchange, body) async throws(Problem) in
             let requestID = try exchange.requestID
@@ -46,8 +48,10 @@ enum ClientEndpoints {
         },
         .patch(path + "/{id}", change, reading: ClientChangeBody.init) { (exchange, body) async throws(Problem) in
             let client = try named(exchange)
+            let condition = try VersionCondition(exchange, version: client.version)
             if body.name != nil || body.scopes != nil {
-                _ = try await exchange.propose(ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes))
+                _ = try await exchange.propose(
+                    condition.applied(to: ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)))
             }
             return .sync(exchange.member.view.state.oauthClients[client.id].map(json) ?? .object([:]))
         },
@@ -69,10 +73,13 @@ enum ClientEndpoints {
             path + "/{id}",
             EndpointDocument(
                 id: "deleteClient", tag: .clients, result: .empty,
-                summary: "Delete an OAuth client. The tokens issued to it are rejected from then on")
+                summary: "Delete an OAuth client. The tokens issued to it are rejected from then on",
+                statuses: [200, 412])
         ) {
             (exchange) async throws(Problem) in
-            _ = try await exchange.propose(RemoveOAuthClient(id: try named(exchange).id))
+            let client = try named(exchange)
+            let condition = try VersionCondition(exchange, version: client.version)
+            _ = try await exchange.propose(condition.applied(to: RemoveOAuthClient(id: client.id)))
             return .sync(.object([:]))
         },
     ]
@@ -93,7 +100,7 @@ enum ClientEndpoints {
         body: [
             .optional("name", .string, "Display name."),
             .optional("scopes", .strings, "Scopes that the client's tokens may have."),
-        ])
+        ], statuses: [200, 412])
 
     private static let rotation = EndpointDocument(
         id: "rotateClientSecret", tag: .clients, result: secretSchema,

@@ -60,7 +60,7 @@ enum ServerEndpoints {
             .required("public", .boolean), .required("auth_methods", .strings),
             .required("config", .map(.string)),
             .optional("auth_user_name", .string), .optional("auth_user_method", .string),
-            .optional("environment", environmentSchema),
+            .optional("auth_sources", CallerSources.schema), .optional("environment", environmentSchema),
         ])
 
     private static func common(auth: String, extensions: JSON, config: JSON) -> JSONObject {
@@ -78,6 +78,7 @@ enum ServerEndpoints {
         var server = common(auth: "trusted", extensions: .strings(extensions), config: config)
         server["auth_user_name"] = .string(exchange.caller.id)
         server["auth_user_method"] = .string(exchange.caller.authenticationMethod)
+        server["auth_sources"] = CallerSources.json(of: exchange.caller, in: exchange.state)
         server["environment"] = environment(exchange, try await asked(exchange))
         return .object(server)
     }
