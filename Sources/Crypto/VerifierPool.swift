@@ -64,8 +64,6 @@ internal import Synchronization
     private let context: OpaquePointer
     /// Makes the digest. +1 from `EVP_MD_CTX_new`, returned in `deinit`.
     private let hashing: OpaquePointer
-    /// Asked instead of `context`, where there is one.
-    private let pkcs1: PKCS1Verifier?
 
     init?(_ key: KeyHandle, _ algorithm: SignatureAlgorithm, _ hash: HashAlgorithm) {
         guard let context = unsafe EVP_PKEY_CTX_new_from_pkey(nil, key.pointer, nil) else { return nil }
@@ -77,8 +75,6 @@ internal import Synchronization
         self.hash = hash
         unsafe self.context = context
         unsafe self.hashing = hashing
-        let numbers = algorithm == .rsaPKCS1(hash) ? key.rsaNumbers() : nil
-        pkcs1 = numbers.flatMap { PKCS1Verifier(modulus: $0.modulus, exponent: $0.exponent, hash: hash) }
         guard unsafe EVP_PKEY_verify_init(context) == 1,
             // RSA names the hash inside the signature; ECDSA takes whatever digest it is given. Before the padding, which
             // would look for a hash of its own.
@@ -94,13 +90,6 @@ internal import Synchronization
 
     /// Digest and DER signature live on the stack.
     func verify(_ signature: Span<UInt8>, _ message: Span<UInt8>) -> Outcome {
-        if let pkcs1, hash == .sha256 {
-            // RS256 is so quick that what `EVP` allocates for a digest counts.
-            var stream = SHA256Stream()
-            stream.update(message)
-            let digest = stream.finalizeAndRestart()
-            return pkcs1.isValid(signature, digest: digest.span).map { $0 ? .valid : .invalid } ?? .failed
-        }
         let (context, hashing, hash, isECDSA) = unsafe (context, hashing, hash, algorithm.isECDSA)
         let status: Int32? = unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 64) { digest in
             let done = unsafe message.withUnsafeBytes { message in
@@ -108,10 +97,6 @@ internal import Synchronization
                     && EVP_DigestFinal_ex(hashing, digest.baseAddress, nil) == 1
             }
             guard done else { return nil }
-            if let pkcs1 {
-                let made = unsafe UnsafeBufferPointer(rebasing: digest[..<hash.byteCount])
-                return unsafe pkcs1.isValid(signature, digest: made.span).map { $0 ? 1 : 0 }
-            }
             guard isECDSA else {
                 return unsafe signature.withUnsafeBufferPointer { signature in
                     unsafe EVP_PKEY_verify(context, signature.baseAddress, signature.count, digest.baseAddress, hash.byteCount)
