@@ -134,7 +134,7 @@ extension Node {
         }
         if let new = proposal.change(SetTime.self) { stamps.proposed(new, in: core.term) }
         let command = Command(dated, stampedAtMilliseconds: stamp)
-        let offer = offers.add(command.encode(proposedAs: encoded), requestID: proposal.requestID, origin: origin)
+        let offer = offers.add(command.encode(), requestID: proposal.requestID, origin: origin)
         if isWriteUnderWay {
             if offer.isFirst { gatheringTimer?.schedule(after: Self.gatheringMax, proposingBatch) }
         } else if offer.isFirst || gatheringTimer?.isScheduled == true, !holdThinBatch() {

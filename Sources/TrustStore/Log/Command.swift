@@ -28,20 +28,7 @@ package struct Command: Sendable, Equatable {
 
     package func encode() -> [UInt8] { CommandEnvelope.encode(proposal, stampedAtMilliseconds: stampedAtMilliseconds) }
 
-    /// - Parameter proposed: the bytes that its proposal was decoded from, which for one revocation need only the stamp.
-    package func encode(proposedAs proposed: [UInt8]) -> [UInt8] {
-        RevocationEntry.stamped(proposed, atMilliseconds: stampedAtMilliseconds) ?? encode()
-    }
-
     package init(decoding bytes: [UInt8]) throws(CommandError) {
-        if let usual = RevocationEntry(bytes.span), let stamp = usual.stampedAtMilliseconds {
-            self.init(usual.proposal, stampedAtMilliseconds: stamp)
-        } else {
-            try self.init(parsing: bytes)
-        }
-    }
-
-    init(parsing bytes: [UInt8]) throws(CommandError) {
         (proposal, stampedAtMilliseconds) = try CommandEnvelope.open(bytes, bytesMax: Self.encodedBytesMax) { (reader) throws(JSONFieldError) in
             try reader.integer("stamped_at_milliseconds", in: 0...StateLimits.timeMillisecondsMax)
         }

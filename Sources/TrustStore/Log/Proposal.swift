@@ -54,14 +54,6 @@ package struct Proposal: Sendable, Equatable {
     }
 
     package init(decoding bytes: [UInt8]) throws(CommandError) {
-        if let usual = RevocationEntry(bytes.span), usual.stampedAtMilliseconds == nil {
-            self = usual.proposal
-        } else {
-            try self.init(parsing: bytes)
-        }
-    }
-
-    init(parsing bytes: [UInt8]) throws(CommandError) {
         (self, _) = try CommandEnvelope.open(bytes, bytesMax: Self.encodedBytesMax) { (_) throws(JSONFieldError) in }
     }
 
