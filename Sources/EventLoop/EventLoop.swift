@@ -30,7 +30,6 @@ internal import Synchronization
     let moreWork: UnsafeMutablePointer<uv_idle_t>
     let readBuffer: UnsafeMutableRawBufferPointer
     let heldAnswers = HeldAnswers()
-    let heldWakeUps = HeldWakeUps()
 
     /// The loop's thread as `pthread_self()` gives it, zero when it does not run.
     private let threadID = Atomic<UInt>(0)
@@ -99,10 +98,6 @@ internal import Synchronization
     }
 
     func add(_ work: sending LoopInbox.Work) -> Bool {
-        if !isCurrent, let held = HeldWakeUps.current {
-            held.hold(self)
-            return inbox.addQuietly(work)
-        }
         switch inbox.add(work) {
         case .dropped: return false
         case .joined: return true
@@ -229,14 +224,12 @@ extension EventLoop {
             inbox.take(into: &batch)
             if batch.isEmpty { break }
             for work in batch {
-                heldWakeUps.sendIfDue(at: .now())
                 switch work {
                 case .closure(let body): body()
                 case .job(let job): run(job)
-                case .task(let job, let tasks): heldWakeUps.holding { tasks.run(job) }
+                case .task(let job, let tasks): tasks.run(job)
                 }
             }
-            heldWakeUps.send()
             batch.removeAll(keepingCapacity: batch.capacity <= 4096)
         }
         if inbox.isEmpty {

@@ -2,8 +2,6 @@
 ///
 /// The loop itself runs every job as one of its actors'. Code that belongs to none leaves that at each return from an `async`
 /// call, by way of the inbox: nine times in the course of one revocation.
-///
-/// Other loops are woken once for all that the tasks of one turn give them (`HeldWakeUps`).
 package final class LoopTasks: TaskExecutor {
     private let loop: EventLoop
 

@@ -104,7 +104,7 @@ extension Node {
         if batch.touched.contains(.members) { membershipChanged() } else if hasNewLevel { updateLinks() }
         if batch.touched.contains(.cluster) { publishServerIdentity() }
         step(.applied(through: last))
-        loop.wakingOthersAfter { settle(batch.commands) }
+        settle(batch.commands)
         // Somebody may wait until all have it.
         report(to: owedReports.takeDue(applied: last), now: .now())
         reportToPeers(now: .now())
