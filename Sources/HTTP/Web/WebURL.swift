@@ -1,4 +1,5 @@
 internal import EventLoop
+internal import Notation
 
 /// Where a server of others is: `https://HOST[:PORT][/PATH][?QUERY]`, and `http://` only on this machine.
 package struct WebURL: Sendable, Hashable, CustomStringConvertible {
@@ -15,35 +16,18 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     /// No user information, for a password does not belong there, and no fragment.
     package init(_ text: String) throws(WebURLFlaw) {
         guard text.utf8.count <= Self.bytesMax else { throw .tooLong }
-        guard let colon = text.firstRange(of: "://") else { throw .noScheme }
-        switch text[..<colon.lowerBound].lowercased() {
+        guard let parts = URLParts(text) else { throw .noScheme }
+        switch parts.scheme.lowercased() {
         case "https": isSecure = true
         case "http": isSecure = false
         default: throw .noScheme
         }
-        let rest = text[colon.upperBound...]
-        let end = rest.firstIndex { "/?#".contains($0) } ?? rest.endIndex
-        let authority = Array(rest[..<end].utf8)
+        let authority = Array(parts.authority.utf8.prefix { $0 != UInt8(ascii: "#") })
         guard authority.isHost(0..<authority.count) else { throw .noHost }
-        let target = String(rest[end...])
-        guard target.utf8.allSatisfy({ $0.isTargetCharacter || $0 == UInt8(ascii: "?") }) else { throw .badPath }
-        self.target = target.hasPrefix("/") ? target : "/" + target
-        (host, port) = Self.split(String(rest[..<end]).lowercased(), usual: isSecure ? 443 : 80)
-        guard port != 0 else { throw .noHost }
+        guard authority.count == parts.authority.utf8.count, parts.hasValidTarget else { throw .badPath }
+        guard let port = parts.port(default: isSecure ? 443 : 80) else { throw .noHost }
+        (host, self.port, target) = (parts.host.lowercased(), port, parts.target)
         guard isSecure || Self.isLoopback(host) else { throw .clearText }
-    }
-
-    /// Of an authority that `isHost` has let through.
-    private static func split(_ authority: String, usual: UInt16) -> (String, UInt16) {
-        let end =
-            authority.hasPrefix("[")
-            ? authority.lastIndex(of: "]").map(authority.index(after:)) : authority.firstIndex(of: ":")
-        let host = authority[..<(end ?? authority.endIndex)]
-        let digits = end.map { authority[$0...].dropFirst() } ?? ""
-        return (
-            host.hasPrefix("[") ? String(host.dropFirst().dropLast()) : String(host),
-            digits.isEmpty ? usual : UInt16(digits) ?? 0
-        )
     }
 
     /// The target of a redirect. Returns nil unless it has the same scheme, host and port as this URL.
