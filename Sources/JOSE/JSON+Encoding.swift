@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 extension JSON {
     /// The compact text of the value. The same value always gives the same bytes: members stay in

@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 /// Why bytes are not the JSON this parser accepts, and where.
 package struct JSONError: Error, Equatable, Sendable {

@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 extension JSONParser {
     /// Reads a string, its opening quote at the position.

@@ -1,4 +1,3 @@
-internal import Crypto
 internal import Notation
 
 /// A token taken apart but not believed: its payload means nothing until the signature is checked

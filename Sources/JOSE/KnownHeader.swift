@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 /// A header that was read, with the segment that it was read from: all tokens of a key begin alike.
 package final class KnownHeader: Sendable {

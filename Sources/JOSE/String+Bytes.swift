@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 extension String {
     /// So many bytes a string holds in itself. Two such are compared in a few instructions, and slowly by their spans.

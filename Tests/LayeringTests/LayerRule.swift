@@ -22,7 +22,9 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("CSQLite"),
         LayerRule("CYAML"),
         LayerRule("Notation"),
-        LayerRule("EventLoop", imports: ["CUV", "CYAML"], c: true),
+        LayerRule("YAMLSyntax", imports: ["CYAML"], c: true),
+        LayerRule("Systemd", imports: ["CUV"], c: true),
+        LayerRule("EventLoop", imports: ["CUV"], c: true),
         LayerRule("Crypto", imports: ["COpenSSL", "CSodium", "Notation"], c: true),
         LayerRule("TLS", imports: ["COpenSSL", "Crypto", "EventLoop", "Notation"], c: true),
         LayerRule("HTTP", imports: ["EventLoop", "TLS", "Crypto", "Notation"]),
@@ -37,9 +39,12 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("API", imports: ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),
         LayerRule(
             "credence",
-            imports: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
+            imports: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax", "Systemd"]),
     ]
 
     /// Asking for a passphrase without showing it is a matter of the terminal, which no layer below has a use for.
-    static let filesThatMayImportC: Set = ["credence/Terminal.swift", "credence/InheritedState.swift", "credence/Arguments/StreamArgument.swift"]
+    /// `WordScan` calls `memchr` and `memcmp`.
+    static let filesThatMayImportC: Set = [
+        "credence/Terminal.swift", "credence/InheritedState.swift", "credence/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
+    ]
 }

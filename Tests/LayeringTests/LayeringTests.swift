@@ -1,6 +1,6 @@
 import Testing
 
-/// The rule of docs/architecture.md: imports point down only, and C is reached through four layers.
+/// The rule of docs/architecture.md: imports point down only, and only a few layers reach C.
 @Suite("Layers")
 struct LayeringTests {
     private let sources = SourceTree.ofThisPackage
@@ -28,7 +28,7 @@ struct LayeringTests {
         }
     }
 
-    @Test("only EventLoop, TLS, Crypto and Storage import C", arguments: LayerRule.bottomUp)
+    @Test("only the layers that wrap a C library import C", arguments: LayerRule.bottomUp)
     func cIsWalledIn(layer: LayerRule) throws {
         let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "CSQLite", "CYAML", "SwiftShims"]
         for file in try sources.files(of: layer.name) where !LayerRule.filesThatMayImportC.contains(file.name) {
@@ -70,6 +70,13 @@ struct LayeringTests {
                 else { continue }
                 #expect(line.contains("isolated Node)") || before.contains("isolated Node)"), "\(file.name): \(line)")
             }
+        }
+    }
+
+    @Test("Exchange is extended only by the code that handles every request")
+    func exchangeHoldsNoResourceLogic() throws {
+        for file in try sources.files(of: "API") where !file.name.hasPrefix("API/Handling/") {
+            #expect(!file.lines.contains { $0.contains(/\bextension Exchange\b/) }, "\(file.name)")
         }
     }
 

@@ -25,16 +25,28 @@ struct SourceTree: Sendable {
     /// Every rule goes over every layer.
     private static let read = Mutex<[String: [SourceFile]]>([:])
 
-    /// The names between the brackets of `layer("TARGET", [...])`, or of the executable's `dependencies:`.
+    /// Returns the dependencies of a target in Package.swift, by the names of their directories.
+    ///
+    /// The manifest puts `Credence` before the names of `Crypto` and the C libraries, and refers to `Crypto` by the constant `crypto`.
     func manifestDependencies(of target: String) throws -> Set<String> {
-        let manifest = try text("Package.swift")
-        for start in [#"layer("\#(target)", ["#, #"name: "\#(target)",\#n            dependencies: ["#] {
-            guard let opening = manifest.firstRange(of: start), let closing = manifest[opening.upperBound...].firstIndex(of: "]")
-            else { continue }
-            let names = manifest[opening.upperBound..<closing].split(separator: ",")
-            return Set(names.map { String($0.filter { $0.isLetter || $0.isNumber }) })
+        let manifest = try text("Package.swift").filter { !$0.isWhitespace }
+        for name in [target, "Credence" + target] {
+            for start in [#"layer("\#(name)",["#, #"name:"\#(name)",dependencies:["#] {
+                guard let opening = manifest.firstRange(of: start), let closing = manifest[opening.upperBound...].firstIndex(of: "]")
+                else { continue }
+                let names = manifest[opening.upperBound..<closing].split(separator: ",").map { String($0.filter { $0.isLetter || $0.isNumber }) }
+                let directories = try targetFolders()
+                return Set(names.map { $0 == "crypto" ? "Crypto" : directories.contains($0) ? $0 : String($0.trimmingPrefix("Credence")) })
+            }
         }
         return []
+    }
+
+    /// Returns the text of each JavaScript module of the console, by file name.
+    func consoleModules() throws -> [String: String] {
+        let directory = "Sources/Console/Web"
+        let names = try FileManager.default.contentsOfDirectory(atPath: "\(root)/\(directory)").filter { $0.hasSuffix(".js") }
+        return Dictionary(uniqueKeysWithValues: try names.map { ($0, try text("\(directory)/\($0)")) })
     }
 
     private func text(_ path: String) throws -> String {

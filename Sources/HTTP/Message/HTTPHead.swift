@@ -1,5 +1,5 @@
-internal import Crypto
 package import HTTPTypes
+internal import Notation
 
 /// One request's line and header fields, kept as the bytes that arrived.
 ///

@@ -1,5 +1,5 @@
-internal import Crypto
 internal import HTTPTypes
+internal import Notation
 
 /// The start line and field lines of one message while they arrive, and after.
 ///

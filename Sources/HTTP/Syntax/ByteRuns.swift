@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 /// Comparing and moving runs of bytes, bounds-checked.
 extension [UInt8] {

@@ -1,4 +1,4 @@
-internal import Crypto
+internal import Notation
 
 /// Percent-encoding (RFC 3986 §2.1), strictly: `%` and exactly two hexadecimal digits, and text that is UTF-8.
 package enum PercentEncodingError: Error, Equatable, Sendable {

@@ -1,5 +1,6 @@
 import EventLoop
 import Logging
+import Systemd
 
 /// What SIGHUP does: reads the options again, takes up the level of the log, and names what only a restart takes up. A
 /// configuration that is wrong changes nothing.

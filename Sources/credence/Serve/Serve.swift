@@ -4,6 +4,7 @@ import Cluster
 import Crypto
 import EventLoop
 import Logging
+import Systemd
 
 struct Serve: Verb {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,7 @@
 import EventLoop
 import Intake
 import JOSE
+import YAMLSyntax
 
 /// What `serve --config` and `init --preseed` name: names and their values, in YAML or as a JSON object.
 ///

@@ -1,6 +1,7 @@
 import EventLoop
 import JOSE
 import Testing
+import YAMLSyntax
 
 /// What a shipped file tells an orchestrator to run for one member.
 struct Container: Sendable {

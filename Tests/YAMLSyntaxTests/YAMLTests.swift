@@ -1,5 +1,5 @@
-import EventLoop
 import Testing
+import YAMLSyntax
 
 @Suite("YAML")
 struct YAMLTests {

@@ -1,4 +1,4 @@
-import Crypto
+import Notation
 import Testing
 
 @Suite("Text that can be compared in reasonable time")

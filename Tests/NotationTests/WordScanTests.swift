@@ -1,4 +1,4 @@
-import Crypto
+import Notation
 import Testing
 
 @Suite("Scanning by words")

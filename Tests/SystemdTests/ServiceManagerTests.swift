@@ -1,5 +1,5 @@
-import EventLoop
 import Glibc
+import Systemd
 import Testing
 
 @Suite("What the service manager is told")
@@ -8,8 +8,8 @@ struct ServiceManagerTests {
 
     @Test("messages arrive as one datagram, by path and by abstract name", arguments: [true, false])
     func arrives(isAbstract: Bool) throws {
-        let directory = try TemporaryDirectory()
-        let socket = isAbstract ? "@credence-test-\(UInt64.random(in: 0 ... .max))" : directory.path + "/notify"
+        let socket = isAbstract ? "@credence-test-\(UInt64.random(in: 0 ... .max))" : "/tmp/credence-notify-\(UInt64.random(in: 0 ... .max))"
+        defer { if !isAbstract { _ = unsafe unlink(socket) } }
         let inbox = try DatagramInbox(socket)
         let manager = Self.manager(["NOTIFY_SOCKET": socket])
         #expect(manager.isListening && inbox.next() == nil)
