@@ -54,7 +54,7 @@ extension ClusterTests {
                 for (answer, (request, status)) in zip(answers, cases) {
                     #expect(answer["status"] == status, "\(request.encodedString.prefix(200)): \(answer)")
                     #expect(answer["fields"]?["x-auth-subject"] == (status == 200 ? "alice" : nil))
-                    #expect(answer["fields"]?.objectValue?.members.count == (status == 200 ? 4 : 0))
+                    #expect(answer["fields"]?.objectValue?.members.count == (status == 200 ? 5 : 0))
                 }
             }
         }

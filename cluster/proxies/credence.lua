@@ -6,6 +6,8 @@ local answer_fields = {
     ["x-auth-scopes"] = "txn.credence_scopes",
     ["x-auth-method"] = "txn.credence_method",
     ["x-auth-token-id"] = "txn.credence_token_id",
+    ["x-auth-projects"] = "txn.credence_projects",
+    ["x-auth-claims"] = "txn.credence_claims",
     ["www-authenticate"] = "txn.credence_challenge",
 }
 

@@ -56,13 +56,15 @@ static_resources:
                   - { key: Credence-Scope, value: reports }
                   - { key: Credence-Audience, value: reports.example }
                 authorization_response:
-                  # These replace any headers of the same name from the client. Every 200 response contains all four.
+                  # These replace any headers of the same name from the client. X-Auth-Claims needs Credence-Claims above.
                   allowed_upstream_headers:
                     patterns:
                     - { exact: x-auth-subject }
                     - { exact: x-auth-scopes }
                     - { exact: x-auth-method }
                     - { exact: x-auth-token-id }
+                    - { exact: x-auth-projects }
+                    - { exact: x-auth-claims }
                   # Envoy also passes on WWW-Authenticate, which gives the reason for a rejection.
                   allowed_client_headers: { patterns: [{ exact: retry-after }] }
           - name: envoy.filters.http.router

@@ -28,7 +28,7 @@ http:
         # Do not forward client headers that change how the member handles the request.
         authRequestHeaders: [Authorization]
         # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.
-        authResponseHeadersRegex: "(?i)^x.auth.(subject|scopes|method|token.id)$"
+        authResponseHeadersRegex: "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims)$"
     # Do not pass the token to the application, so that it cannot leak from there.
     without-token: { headers: { customRequestHeaders: { Authorization: "" } } }
   services:

@@ -14,7 +14,13 @@ enum ForwardAuth {
     static let path = "/auth/verify"
     /// All it knows. Anything else is refused: a misspelt `scope` in a proxy's configuration must not
     /// become a check that nobody makes.
-    static let parameters: Set = ["scope", "audience", "consistency"]
+    static let parameters: Set = ["scope", "audience", "claims", "consistency"]
+
+    /// What a request requires of the token, and which claims it wants returned.
+    struct Question: Sendable {
+        var expectation = Expectation()
+        var claims: RequestedClaims?
+    }
 
     static let noToken = Problem.notAuthorized(.missing, message: "no bearer token in the Authorization header")
 
@@ -33,14 +39,16 @@ enum ForwardAuth {
     }
 
     /// An empty field, or one that came twice, must not become a check that nobody makes.
-    static func expectation(ofEnvoy head: HTTPHead) throws(Problem) -> Expectation {
+    static func question(ofEnvoy head: HTTPHead) throws(Problem) -> Question {
         func value(_ name: HTTPField.Name) throws(Problem) -> String? {
             guard head.count(of: name) <= 1 else { throw .badRequest("header \(name.rawName) is given more than once") }
             guard let value = head.value(of: name) else { return nil }
             guard !value.isEmpty else { throw .badRequest("header \(name.rawName) must not be empty") }
             return String(value)
         }
-        return Expectation(scope: try value(.credenceScope), audience: try value(.credenceAudience))
+        return Question(
+            expectation: Expectation(scope: try value(.credenceScope), audience: try value(.credenceAudience)),
+            claims: try RequestedClaims(try value(.credenceClaims)))
     }
 
     /// The header lines of an accepted token.
@@ -66,40 +74,42 @@ extension APIHandler {
         let label = requestLabel(head)
         let view = member.view
         do throws(Problem) {
-            if ForwardAuth.isOfEnvoy(head) { return .now(try vouch(request, try ForwardAuth.expectation(ofEnvoy: head), view, label)) }
+            if ForwardAuth.isOfEnvoy(head) { return .now(try vouch(request, try ForwardAuth.question(ofEnvoy: head), view, label)) }
             if head.queryRange == nil && head.range(of: .credenceMinIndex) == nil {
-                return .now(try vouch(request, Expectation(), view, label))
+                return .now(try vouch(request, ForwardAuth.Question(), view, label))
             }
             let query = try QueryParameters(head)
             try query.requireOnly(ForwardAuth.parameters)
             let conditions = try Conditions(head, query)
-            let expectation = Expectation(scope: try query.value("scope"), audience: try query.value("audience"))
-            if conditions.areMet(by: view) { return .now(try vouch(request, expectation, view, label)) }
+            let question = ForwardAuth.Question(
+                expectation: Expectation(scope: try query.value("scope"), audience: try query.value("audience")),
+                claims: try RequestedClaims(try query.value("claims")))
+            if conditions.areMet(by: view) { return .now(try vouch(request, question, view, label)) }
             // Waiting is for those who hold something that looks like a token, and not at will: who
             // waits holds a place that others need.
             guard let authorization = head.authorizationRange,
                 BearerToken.range(in: authorization, of: head.bytes.span) != nil
             else { throw ForwardAuth.noToken }
             if !request.connection.isUnix { try limitStrangers(request) }
-            return .later { await self.forwardAuthLater(request, conditions, expectation, label) }
+            return .later { await self.forwardAuthLater(request, conditions, question, label) }
         } catch {
             return .now(encode(error, for: request, label: label, caller: nil, view: view))
         }
     }
 
     private func forwardAuthLater(
-        _ request: IncomingRequest, _ conditions: Conditions, _ expectation: Expectation, _ label: RequestLabel
+        _ request: IncomingRequest, _ conditions: Conditions, _ question: ForwardAuth.Question, _ label: RequestLabel
     ) async -> OutgoingResponse {
         do throws(Problem) {
             try await wait(for: conditions)
-            return try vouch(request, expectation, member.view, label)
+            return try vouch(request, question, member.view, label)
         } catch {
             return encode(error, for: request, label: label, caller: nil, view: member.view)
         }
     }
 
     private func vouch(
-        _ request: IncomingRequest, _ expectation: Expectation, _ view: MemberView, _ label: RequestLabel
+        _ request: IncomingRequest, _ question: ForwardAuth.Question, _ view: MemberView, _ label: RequestLabel
     ) throws(Problem) -> OutgoingResponse {
         let head = request.head
         let bytes = head.bytes.span
@@ -109,17 +119,18 @@ extension APIHandler {
         let workspace = workspace.value
         var judgedAt = request.requestStart
         let (verdict, freshness) = member.vouch(
-            bytes.extracting(token), in: view, expecting: bound(expectation, to: request), cache: workspace.signatures, at: &judgedAt)
+            bytes.extracting(token), in: view, expecting: bound(question.expectation, to: request), cache: workspace.signatures, at: &judgedAt)
         switch verdict {
         case .accepted(let accepted):
             vouched.addAlone(judgedAt - request.requestStart)
             var fields = commonFields(view, label: label, freshness)
             ForwardAuth.appendFields(accepted, to: &fields)
+            CallerDetails.appendFields(accepted, in: view.tokens, claims: question.claims, to: &fields)
             if let warning = StalenessWarning(freshness) { fields += warning.line }
             return OutgoingResponse(status: .ok, preencodedFields: fields)
         case .rejected(let reason, _):
             settings.counters.refused(reason, since: request.requestStart)
-            throw Self.problem(reason, expectation)
+            throw Self.problem(reason, question.expectation)
         }
     }
 
@@ -147,6 +158,8 @@ extension APIHandler {
                 .invalidToken(hint: reason.isDisclosable ? reason.rawValue : nil), message: reason.disclosed)
         }
         problem.detail = reason.rawValue
+        let isForbidden = reason == .insufficientScope || reason == .audienceMismatch
+        problem.fields[.credenceReason] = isForbidden ? reason.rawValue : reason.disclosed
         return problem
     }
 }

@@ -19,7 +19,7 @@ enum OAuthEndpoints {
         .get("/.well-known/oauth-authorization-server", EndpointDocument(summary: "Get the OAuth authorization server metadata (RFC 8414)", statuses: [200, 304]), discovery),
         .get(authorizationPath, EndpointDocument(summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
         .postForm(introspectionPath, introspection) { (exchange, form) throws(Problem) in
-            try introspect(exchange, token: try form.required("token"))
+            try introspect(exchange, token: try form.required("token"), claims: try RequestedClaims(try form.value("claims")))
         },
         .postFormWaiting(revocationPath, revocation) { (exchange, form) async throws(Problem) in
             try await revoke(exchange, token: try form.required("token"))
@@ -31,6 +31,7 @@ enum OAuthEndpoints {
         body: [
             .required("token", .string, "The token."),
             .optional("token_type_hint", .string, "Ignored, because there is only one token type."),
+            .optional("claims", .string, "Names of up to \(RequestedClaims.countMax) claims to return in the claims field, separated by spaces."),
         ],
         bodyType: .form, statuses: [200, 401, 503])
 
@@ -46,7 +47,7 @@ enum OAuthEndpoints {
 
     /// The caller asks for somebody else's token, which may be bound to a certificate that only he has seen: then `cnf`
     /// tells him which (RFC 8705 §3.2).
-    private static func introspect(_ exchange: Exchange, token: String) throws(Problem) -> Answer {
+    private static func introspect(_ exchange: Exchange, token: String, claims: RequestedClaims?) throws(Problem) -> Answer {
         var expectation = Expectation()
         expectation.isBindingAsked = false
         let verdict = exchange.member.verify(
@@ -69,7 +70,9 @@ enum OAuthEndpoints {
         answer["iat"] = good.issuedAt.map(JSON.integer)
         answer["nbf"] = good.notBeforeAt.map(JSON.integer)
         answer["aud"] = good.claims["aud"]
-        if !good.projects.isEmpty { answer["projects"] = .strings(good.projects) }
+        let projects = CallerDetails.projects(of: good, in: exchange.view.tokens)
+        if !projects.isEmpty { answer["projects"] = .strings(projects) }
+        answer["claims"] = claims?.values(in: good)
         answer["cnf"] = good.claims["cnf"]
         let reply = Answer.json(.object(answer))
         return StalenessWarning(freshness).map { reply.with(.warning, $0.value) } ?? reply

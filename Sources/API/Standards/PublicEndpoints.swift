@@ -49,12 +49,17 @@ enum PublicEndpoints {
         query: [
             EndpointDocument.Parameter(name: "scope", summary: "Required scopes, separated by spaces."),
             EndpointDocument.Parameter(name: "audience", summary: "Required audience (aud)."),
+            EndpointDocument.Parameter(
+                name: "claims",
+                summary:
+                    "Names of up to \(RequestedClaims.countMax) claims to return in X-Auth-Claims, separated by spaces."
+            ),
         ],
         statuses: [200, 401, 403, 503])
 
     private static let verifyingForEnvoy = EndpointDocument(
         summary:
-            "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience",
+            "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return",
         statuses: [200, 401, 403, 503])
 
     private static func keySet(_ exchange: Exchange) -> Answer {

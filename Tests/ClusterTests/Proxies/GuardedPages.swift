@@ -23,7 +23,7 @@ struct GuardedPages: Sendable {
 
 extension GuardedPages {
     /// Each as the proxies write it, and with every choice of underscores and dots for dashes: PHP takes them all for one.
-    private static let claimedNames = ["X-Auth-Subject", "x-auth-scopes", "X-Auth-Token-Id", "X-Auth-Method"].flatMap { name in
+    private static let claimedNames = ["X-Auth-Subject", "x-auth-scopes", "X-Auth-Token-Id", "X-Auth-Method", "X-Auth-Projects", "X-Auth-Claims"].flatMap { name in
         name.split(separator: "-").dropFirst().reduce([String(name.prefix { $0 != "-" })]) { spellings, part in
             spellings.flatMap { ["\($0)-\(part)", "\($0)_\(part)", "\($0).\(part)"] }
         }
