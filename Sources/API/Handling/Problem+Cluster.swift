@@ -135,6 +135,7 @@ extension Problem {
         case .invalid(let field): self.init(field)
         case .tooLarge, .traceTooLong: self = .badRequest("\(error)")
         case .noActiveKey: self = .conflict("\(error); create one with POST /1.0/keys")
+        case .roleForbids(let message): self = Problem(.forbidden, message)
         case .dead: self = .conflict("\(error)")
         case .noCluster, .signingFailed, .logAhead: self = .unavailable("\(error)")
         }
@@ -163,14 +164,14 @@ extension RefusalCode {
     fileprivate var status: HTTPResponse.Status {
         switch self {
         case .invalid, .memberNameInvalid, .memberIsLast, .revocationListOlder, .signingKeyTooEarly, .requestTooOld: .badRequest
-        case .joinTokenUnknown, .joinTokenUsed, .joinTokenExpired, .joinTokenMismatch, .addTokenUnknown, .addTokenExpired: .forbidden
-        case .certificateChanged, .memberChanged, .settingsChanged, .versionChanged: .preconditionFailed
+        case .joinTokenUnknown, .joinTokenUsed, .joinTokenExpired, .joinTokenMismatch, .addTokenUnknown, .addTokenExpired, .roleForbids: .forbidden
+        case .certificateChanged, .memberChanged, .settingsChanged, .versionChanged, .roleChanged: .preconditionFailed
         case .memberTooOld, .memberRole, .memberRemoved, .dataKeyChanged, .authorityOverlaps, .issuerChanged: .conflict
         case .memberUnknown, .signingKeyUnknown, .namedTokenUnknown, .certificateUnknown, .revocationUnknown, .importedKeyUnknown,
-            .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown: .notFound
+            .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .roleUnknown: .notFound
         case .clusterExists, .clusterNotFounded, .requestReused, .limitReached, .memberNameTaken, .memberIDTaken,
             .memberKeyTaken, .joinTokenExists, .signingKeyExists, .signingKeyState, .namedTokenExists,
-            .certificateExists, .certificateRevoked, .addTokenExists, .authorityExists, .revocationListUnknown, .revocationFinal, .clientExists, .issuerExists, .issuerRuleExists:
+            .certificateExists, .certificateRevoked, .addTokenExists, .authorityExists, .revocationListUnknown, .revocationFinal, .clientExists, .issuerExists, .issuerRuleExists, .roleExists:
             .conflict
         }
     }

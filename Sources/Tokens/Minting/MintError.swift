@@ -10,6 +10,8 @@ package enum MintError: Error, Equatable, Sendable {
     case tooLarge
     /// The caller has more than `IssuanceTrace.stepsMax` principals above it.
     case traceTooLong
+    /// The token would exceed the limits of the role through which it is issued.
+    case roleForbids(String)
     case noCluster
     case signingFailed
     /// The newest change is dated ahead of the cluster's time, so whatever is dated now would be refused.
@@ -26,6 +28,7 @@ extension MintError: CustomStringConvertible {
         case .noActiveKey(nil): "there is no active signing key"
         case .tooLarge: "the token would be longer than \(TokenMinter.tokenBytesMax) bytes; request fewer claims, scopes or audiences"
         case .traceTooLong: "the caller's credential was issued through a chain of more than \(IssuanceTrace.stepsMax) principals; use a credential that was issued through the Unix socket"
+        case .roleForbids(let message): message
         case .noCluster: "this member has not joined a cluster yet"
         case .signingFailed: "cannot sign the token with the signing key"
         case .logAhead: "clock_unsure: the log's time is ahead of the cluster's time; run `credence cluster set-time`"
