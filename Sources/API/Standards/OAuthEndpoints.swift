@@ -15,9 +15,15 @@ enum OAuthEndpoints {
     static let authorizationPath = "/oauth2/authorize"
 
     static let all: [Endpoint] = [
-        .get("/.well-known/openid-configuration", EndpointDocument(summary: "Get the OpenID Connect discovery document", statuses: [200, 304]), discovery),
-        .get("/.well-known/oauth-authorization-server", EndpointDocument(summary: "Get the OAuth authorization server metadata (RFC 8414)", statuses: [200, 304]), discovery),
-        .get(authorizationPath, EndpointDocument(summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
+        .get("/.well-known/openid-configuration", EndpointDocument(
+            id: "getOpenIDConfiguration", tag: .discovery, result: metadataSchema,
+            summary: "Get the OpenID Connect discovery document", statuses: [200, 304]), discovery),
+        .get("/.well-known/oauth-authorization-server", EndpointDocument(
+            id: "getAuthorizationServerMetadata", tag: .discovery, result: metadataSchema,
+            summary: "Get the OAuth authorization server metadata (RFC 8414)", statuses: [200, 304]), discovery),
+        .get(authorizationPath, EndpointDocument(
+            id: "authorize", tag: .oauth, result: .noJSON,
+            summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
         .postForm(introspectionPath, introspection) { (exchange, form) throws(Problem) in
             try introspect(exchange, token: try form.required("token"), claims: try RequestedClaims(try form.value("claims")))
         },
@@ -27,6 +33,7 @@ enum OAuthEndpoints {
     ]
 
     private static let introspection = EndpointDocument(
+        id: "introspectToken", tag: .oauth, result: introspectionSchema,
         summary: "Introspect a token: whether it is active, and its claims (RFC 7662)",
         body: [
             .required("token", .string, "The token."),
@@ -36,6 +43,7 @@ enum OAuthEndpoints {
         bodyType: .form, statuses: [200, 401, 503])
 
     private static let revocation = EndpointDocument(
+        id: "revokeOAuthToken", tag: .oauth, result: .noJSON,
         summary: "Revoke a token (RFC 7009) as an administrator, as its bearer, or as the client it was issued to. Revoking an invalid token is not an error",
         body: [
             .required("token", .string, "The token."),
@@ -44,6 +52,17 @@ enum OAuthEndpoints {
         bodyType: .form, statuses: [200, 401, 403, 503])
 
     // MARK: Introspection
+
+    private static let introspectionSchema: Schema = .component(
+        "Introspection", "The result of an introspection (RFC 7662). An inactive token has only the field active.",
+        [
+            .required("active", .boolean), .optional("token_type", .string), .optional("scope", .string), .optional("sub", .string),
+            .optional("jti", .string), .optional("exp", .integer), .optional("client_id", .string), .optional("iss", .string),
+            .optional("iat", .integer), .optional("nbf", .integer),
+            .optional("aud", .either([.string, .strings])),
+            .optional("projects", .strings), .optional("cnf", .anyObject),
+            .optional("claims", .anyObject, "The claims that the request named."),
+        ])
 
     /// The caller asks for somebody else's token, which may be bound to a certificate that only he has seen: then `cnf`
     /// tells him which (RFC 8705 §3.2).
@@ -112,6 +131,19 @@ enum OAuthEndpoints {
     private static func authorize(_ exchange: Exchange) throws(Problem) -> Answer {
         OAuthError(.unsupportedResponseType, "browser authorization is not supported: applications get tokens at \(OAuthTokenEndpoint.path), and users get them from an administrator").answer
     }
+
+    private static let metadataSchema: Schema = .component(
+        "AuthorizationServerMetadata", "The server metadata of RFC 8414 and OpenID Connect Discovery.",
+        [
+            .required("issuer", .string), .required("jwks_uri", .string), .required("introspection_endpoint", .string),
+            .required("introspection_endpoint_auth_methods_supported", .strings), .required("revocation_endpoint", .string),
+            .required("revocation_endpoint_auth_methods_supported", .strings), .required("scopes_supported", .strings),
+            .required("authorization_endpoint", .string), .required("response_types_supported", .strings),
+            .required("subject_types_supported", .strings), .required("token_endpoint", .string),
+            .required("grant_types_supported", .strings), .required("token_endpoint_auth_methods_supported", .strings),
+            .required("token_endpoint_auth_signing_alg_values_supported", .strings),
+            .required("tls_client_certificate_bound_access_tokens", .boolean), .required("id_token_signing_alg_values_supported", .strings),
+        ])
 
     private static func discovery(_ exchange: Exchange) throws(Problem) -> Answer {
         guard let cluster = exchange.state.cluster, let place = exchange.view.tokens.documentsURL(at: exchange.member.id) else {

@@ -13,23 +13,36 @@ enum PublicEndpoints {
         [
             .get(
                 "/.well-known/jwks.json",
-                EndpointDocument(summary: "Get the public signing keys as a JWKS (RFC 7517)", statuses: [200, 304])
+                EndpointDocument(
+                    id: "getJWKS", tag: .discovery, result: keySetSchema,
+                    summary: "Get the public signing keys as a JWKS (RFC 7517)", statuses: [200, 304])
             ) {
                 (exchange) throws(Problem) in
                 keySet(exchange)
             }.servedInClear(),
-            .get("/healthz", EndpointDocument(summary: "Liveness check: succeeds while the process is running")) {
+            .get(
+                "/healthz",
+                EndpointDocument(
+                    id: "getLiveness", tag: .monitoring, result: healthSchema,
+                    summary: "Liveness check: succeeds while the process is running")
+            ) {
                 (_) throws(Problem) in
                 .json(.object(["status": "ok"]))
             }.servedInClear(),
             .get(
                 "/readyz",
                 EndpointDocument(
+                    id: "getReadiness", tag: .monitoring, result: healthSchema,
                     summary: "Readiness check: succeeds while this member can verify tokens", statuses: [200, 503]),
                 ready
             )
             .servedInClear(),
-            .get("/openapi.json", EndpointDocument(summary: "Get this OpenAPI document", statuses: [200, 304])) {
+            .get(
+                "/openapi.json",
+                EndpointDocument(
+                    id: "getOpenAPIDocument", tag: .discovery, result: .anyObject,
+                    summary: "Get this OpenAPI document", statuses: [200, 304])
+            ) {
                 (_) throws(Problem) in
                 Answer(status: .ok, body: .plain(OpenAPIDocument.encoded, contentType: "application/json")).tagged(
                     OpenAPIDocument.tag)
@@ -41,10 +54,14 @@ enum PublicEndpoints {
     private static func verification(_ method: HTTPRequest.Method, at path: String, _ document: EndpointDocument)
         -> Endpoint
     {
-        Endpoint(method: method, path: PathPattern(path), document: document, isServedInClear: true, work: .forwardAuth)
+        var document: EndpointDocument = document
+        document.id += method.rawValue.prefix(1) + method.rawValue.dropFirst().lowercased()
+        return Endpoint(
+            method: method, path: PathPattern(path), document: document, isServedInClear: true, work: .forwardAuth)
     }
 
     private static let verifying = EndpointDocument(
+        id: "forwardAuth", tag: .verification, result: .noJSON,
         summary: "Verify the bearer token of this request (forward auth for proxies)",
         query: [
             EndpointDocument.Parameter(name: "scope", summary: "Required scopes, separated by spaces."),
@@ -58,9 +75,24 @@ enum PublicEndpoints {
         statuses: [200, 401, 403, 503])
 
     private static let verifyingForEnvoy = EndpointDocument(
+        id: "envoyAuth", tag: .verification, result: .noJSON,
         summary:
             "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return",
         statuses: [200, 401, 403, 503])
+
+    static let keySchema: Schema = .component(
+        "JWK", "A public key as a JSON Web Key (RFC 7517).",
+        [
+            .required("kty", .string), .required("kid", .string), .required("alg", .string), .required("use", .string),
+            .optional("crv", .string), .optional("x", .string), .optional("y", .string), .optional("n", .string),
+            .optional("e", .string),
+        ])
+
+    private static let keySetSchema: Schema = .component(
+        "JWKS", "The public signing keys of the cluster.",
+        [
+            .required("keys", .array(keySchema))
+        ])
 
     private static func keySet(_ exchange: Exchange) -> Answer {
         let keySet = exchange.settings.keySets.keySet(
@@ -71,6 +103,13 @@ enum PublicEndpoints {
 
     /// A copy as old as this, and one more fetch, still fit into the time for which a key is published before it signs.
     private static let keySetSecondsMax = Member.keyAnnouncementSeconds / 2
+
+    private static let healthSchema: Schema = .component(
+        "Health", "The result of a successful health check.",
+        [
+            .required("status", .values(["ok", "ready"])),
+            .optional("warning", .string, "Present if the member is serving from stale state."),
+        ])
 
     /// A member that cannot write still verifies, and says here that it should be looked at.
     /// What is wrong with the member comes first: that its state then goes stale only follows from it.

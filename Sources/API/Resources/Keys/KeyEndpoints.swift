@@ -9,14 +9,18 @@ import TrustStore
 /// Signing keys, and the imported secrets beside them. Private parts are returned by none of these.
 enum KeyEndpoints {
     static let all: [Endpoint] = [
-        .get("/1.0/keys", EndpointDocument(summary: "List signing keys, oldest first, followed by imported keys")) {
+        .get("/1.0/keys", EndpointDocument(
+            id: "listKeys", tag: .keys, result: .array(schema),
+            summary: "List signing keys, oldest first, followed by imported keys")) {
             (exchange) throws(Problem) in
             let keys = exchange.state.signingKeys.values.sorted { ($0.createdAt, $0.kid) < ($1.createdAt, $1.kid) }
             let imported = exchange.state.importedKeys.values.sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
             let usual = TokenMinter.defaultKeyID(in: exchange.view.tokens, at: exchange.member.time.roughSeconds)
             return .sync(.array(keys.map { json($0, isDefault: $0.kid == usual) } + imported.map(json)))
         },
-        .get("/1.0/keys/{id}", EndpointDocument(summary: "Get a key. For a key pair, the response includes the public key as jwk and pem")) {
+        .get("/1.0/keys/{id}", EndpointDocument(
+            id: "getKey", tag: .keys, result: schema,
+            summary: "Get a key. For a key pair, the response includes the public key as jwk and pem")) {
             (exchange) throws(Problem) in
             let id = exchange.parameter("id")
             if let key = exchange.state.importedKeys[id] { return .sync(json(key)) }
@@ -56,8 +60,9 @@ enum KeyEndpoints {
     ]
 
     private static let removal = EndpointDocument(
+        id: "deleteKey", tag: .keys, result: .empty,
         summary: "Delete a retired key. With force=true, delete any key, including an imported one, and immediately reject all tokens that it signed",
-        query: [EndpointDocument.Parameter(name: "force", summary: "Set to true to delete a key that still signs or verifies tokens.")],
+        query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to delete a key that still signs or verifies tokens.")],
         statuses: [200, 409])
 
     private static func consequences(of key: SigningKeyRecord, in state: TrustState) -> String {
@@ -81,6 +86,7 @@ enum KeyEndpoints {
     }
 
     private static let creation = EndpointDocument(
+        id: "createKey", tag: .keys, result: schema,
         summary: "Create a signing key. It is published first, and starts signing once every member has it",
         body: [
             .required("algorithm", .string, "\(SigningKeyAlgorithm.namesText)."),
@@ -89,12 +95,30 @@ enum KeyEndpoints {
         statuses: [201])
 
     private static let retirement = EndpointDocument(
+        id: "retireKey", tag: .keys, result: schema,
         summary: "Retire a signing key. It stops signing, and its tokens are accepted until retire_in has passed",
         body: [
             .optional(
                 "retire_in", .integer,
                 "Seconds for which the key's tokens remain valid. 0 rejects them immediately. Default: the maximum token lifetime."
             )
+        ])
+
+    static let schema: Schema = .component(
+        "Key", "A signing key, or an imported secret that only verifies tokens.",
+        [
+            .required("id", .string), .required("algorithm", .string),
+            .required("state", .string, "The stage of a signing key, or imported for an imported secret."),
+            .required("created_at", .time),
+            .optional("public_key", .nullable(.string), "The public key in PEM, or null for a symmetric key."),
+            .optional("activate_after", .nullable(.time)), .optional("activated_at", .nullable(.time)),
+            .optional("retiring_at", .nullable(.time)), .optional("retire_after", .nullable(.time)),
+            .optional("retired_at", .nullable(.time)),
+            .optional("default", .boolean, "In a list: whether the key signs tokens that request no algorithm."),
+            .optional("jwk", PublicEndpoints.keySchema),
+            .optional("pem", .string),
+            .optional("origin", .string, "Present only for an imported secret, as are name and created_by."),
+            .optional("name", .nullable(.string)), .optional("created_by", .string),
         ])
 
     private static func withPublicHalf(_ key: SigningKeyRecord) -> JSON {

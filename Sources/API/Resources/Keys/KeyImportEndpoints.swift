@@ -21,6 +21,7 @@ enum KeyImportEndpoints {
     ]
 
     private static let document = EndpointDocument(
+        id: "importKey", tag: .keys, result: KeyEndpoints.schema,
         summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again has no effect",
         body: [
             .required("kind", .string, "Type of the key: \(KeyImportRequest.Kind.namesText)."),
