@@ -61,6 +61,7 @@ package struct TrustState: Sendable, Equatable {
     var requests = RequestWindow()
     /// Records of which no verification needs to know (`TableRow`).
     var others = OtherTables()
+    var indexes = TableIndexes()
 
     package init() {}
 
@@ -107,8 +108,8 @@ package struct TrustState: Sendable, Equatable {
     }
 
     package func broadRevocation(id: String) -> BroadRevocationRecord? {
-        guard let index = UInt64(id) else { return nil }
-        return broadRevocations.values.first { $0.index.rawValue == index && $0.id == id }
+        guard let place = RevocationPlace(id) else { return nil }
+        return records(BroadRevocationRecord.byPlace, at: IndexRank(place)).first
     }
 
     /// The one in force.

@@ -95,9 +95,9 @@ struct RevocationTableTests {
         }
         for record in records.shuffled(using: &random) { table.insert(record) }
         var seen: [RevocationRecord] = []
-        while case let page = table.oldest(7, after: seen.last?.place), !page.isEmpty { seen += page }
+        while case let page = Array(table.records(past: seen.last?.place, newestFirst: false).prefix(7)), !page.isEmpty { seen += page }
         #expect(seen == records)
-        #expect(table.oldest(1_000, after: nil) == records && table.oldest(3, after: records[499].place).isEmpty)
+        #expect(Array(table.records(past: nil, newestFirst: true)) == records.reversed())
         #expect(RevocationPlace("17.2") == RevocationPlace(index: LogIndex(17), ordinal: 2) && RevocationPlace("17")?.id == "17")
         for wrong in ["", "x", "17.", ".1", "17.0", "017", "+17", "17.1.1", "17.65536", "-1", "99999999999999999999"] { #expect(RevocationPlace(wrong) == nil, "\(wrong)") }
     }

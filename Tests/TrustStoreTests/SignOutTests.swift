@@ -86,7 +86,7 @@ struct SignOutTests {
         var state = Self.log().state
         for number in 0..<ForgetBroadRevocations.countMax + 3 {
             let record = BroadRevocationRecord(target: .session(String(number), issuer: Self.issuer, until: 1))
-            state.broadRevocations[record.key] = record
+            record.put(into: &state)
         }
         let proposal = TrustStore.Proposal(
             requestID: RequestID(high: 9, low: 9), proposedAfter: LogIndex(9), actor: Fixtures.actor,

@@ -26,11 +26,18 @@ struct Page: Sendable {
     /// From the first element behind `after` on.
     func of<Element>(_ list: [Element], id: (Element) -> String) throws(Problem) -> ArraySlice<Element> {
         guard let after else { return list.prefix(limit) }
-        guard let position = list.firstIndex(where: { id($0) == after }) else {
-            throw .conflict("the item named by after no longer exists; restart the listing without after")
-        }
+        guard let position = list.firstIndex(where: { id($0) == after }) else { throw Self.cursorGone }
         return list[(position + 1)...].prefix(limit)
     }
+
+    /// The last item of the previous page, for a list that continues from there in an index. Nil on the first page.
+    func previous<Element>(_ find: (String) -> Element?) throws(Problem) -> Element? {
+        guard let after else { return nil }
+        guard let element: Element = find(after) else { throw Self.cursorGone }
+        return element
+    }
+
+    private static var cursorGone: Problem { .conflict("the item named by after no longer exists; restart the listing without after") }
 }
 
 extension EndpointDocument.Parameter {

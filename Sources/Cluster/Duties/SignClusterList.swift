@@ -70,7 +70,7 @@ enum ClusterList {
     static func entries(of state: TrustState) -> [RevocationListDraft.Entry] {
         var entries: [RevocationListDraft.Entry] = []
         var members: [String: [UInt8]]?
-        for record in state.broadRevocations.values {
+        for record in state.certificateRevocations {
             guard case .certificate(let fingerprint) = record.target else { continue }
             if let issued = state.issuedCertificates[fingerprint] {
                 entries.append(RevocationListDraft.Entry(serial: issued.serial, revokedAt: record.createdAt))

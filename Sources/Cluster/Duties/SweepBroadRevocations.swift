@@ -1,7 +1,7 @@
 import EventLoop
 import TrustStore
 
-/// Removes obsolete entries from the table of subject, session, key and certificate revocations. The search scans the table, so it is rare.
+/// Removes obsolete entries from the table of subject, session, key and certificate revocations.
 struct SweepBroadRevocations: Duty {
     private var sweeps = Throttle(.seconds(600))
 

@@ -40,7 +40,7 @@ struct SweepIssuedCertificates: Duty {
     mutating func perform(_ round: inout Round) {
         guard round.mayForget, sweeps.admits(round.now) else { return }
         let time = round.logTime
-        if round.state.issuedCertificates.values.contains(where: { $0.isForgettable(at: time) }) {
+        if round.state.forgettableCertificates(at: time).makeIterator().next() != nil {
             round.propose(ForgetIssuedCertificates())
         }
     }

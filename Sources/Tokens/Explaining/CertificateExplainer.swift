@@ -128,9 +128,7 @@ private struct CertificateWalk {
     /// A renewed certificate that nobody told the cluster of is what this mostly is.
     private var namesake: String? {
         guard looksForNamesakes, let name = certificate.subjectCommonName,
-            let record = view.state.certificates.values.filter({ $0.name == name }).min(by: {
-                $0.fingerprint < $1.fingerprint
-            })
+            let record = view.state.certificates(named: name).first
         else { return nil }
         return
             "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run: credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE"

@@ -61,8 +61,6 @@ package struct IssuedCertificateRecord: Sendable, Equatable {
 
     /// A revoked certificate stands in one list more after its end (RFC 5280 §3.3); this is longer than any list holds.
     package static let keptSeconds: Int64 = 8 * 86_400
-
-    package func isForgettable(at now: Int64) -> Bool { expiresAt + Self.keptSeconds < now }
 }
 
 extension IssuedCertificateRecord: TableRow {
@@ -97,8 +95,7 @@ package struct ForgetIssuedCertificates: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let now = step.now
-        // Sorted, because the order of a hash map differs from process to process.
-        let gone = step.state.issuedCertificates.values.filter { $0.isForgettable(at: now) }.map(\.fingerprint).sorted()
+        let gone = step.state.forgettableCertificates(at: now).map(\.fingerprint).sorted()
         for fingerprint in gone.prefix(Self.countMax) { step.remove(IssuedCertificateRecord.self, fingerprint) }
         step.forgetRemovedMembers(leavingRoom: false)
         return step.done("")

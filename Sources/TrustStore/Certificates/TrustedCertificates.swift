@@ -303,9 +303,7 @@ extension Step {
         let now = now
         guard let until, until >= now else { return }
         if state.broadRevocations.count >= StateLimits.broadRevocationsMax {
-            removeAll(BroadRevocationRecord.self) { record in
-                if case .formerCertificate(_, let until) = record.target { until < now } else { false }
-            }
+            removeAll(in: BroadRevocationRecord.formerCertificatesByEnd, below: now)
         }
         try putRevocation(of: .formerCertificate(fingerprint: fingerprint, until: until))
     }

@@ -42,10 +42,14 @@ package struct ClaimPath: Sendable, Hashable {
     ///
     /// The meaning of `value(in:)` comes first. Otherwise each step takes the shortest name that leads to an object, and never goes back.
     package static func find(_ text: String, in claims: JSONObject) -> JSON? {
-        guard let path = ClaimPath(text) else { return nil }
-        if let value = path.value(in: claims) { return value }
+        ClaimPath(text)?.find(text, in: claims)
+    }
+
+    /// - Parameter text: the string that this path was parsed from.
+    func find(_ text: String, in claims: JSONObject) -> JSON? {
+        if let value = value(in: claims) { return value }
         var (object, rest) = (claims, Array(text.utf8)[...])
-        for _ in 0..<depthMax {
+        for _ in 0..<Self.depthMax {
             let inner = rest.indices.lazy.filter { [rest] in rest[$0] == UInt8(ascii: "/") }.compactMap {
                 [rest, object] slash -> (JSONObject, Int)? in
                 guard case .object(let inner)? = object[String(decoding: rest[..<slash], as: UTF8.self)] else {

@@ -11,6 +11,9 @@ package struct ClaimPattern: Sendable, Hashable {
     }
 
     private let pieces: [Piece]
+    /// The bytes before the first wildcard and after the last one. They rule out most strings without any allocation.
+    private let head: [UInt8]
+    private let tail: [UInt8]
 
     package init(_ text: String) {
         var pieces: [Piece] = []
@@ -22,6 +25,8 @@ package struct ClaimPattern: Sendable, Hashable {
             }
         }
         self.pieces = pieces
+        head = Array(text.utf8.prefix { $0 != UInt8(ascii: "*") })
+        tail = text.utf8.reversed().prefix { $0 != UInt8(ascii: "*") }.reversed()
     }
 
     /// All of it, byte for byte: texts that only look alike are two.
@@ -29,11 +34,13 @@ package struct ClaimPattern: Sendable, Hashable {
     /// Every place in the pattern that the text can have come to is followed at once, so the time is at most their lengths' product,
     /// whatever stands in them.
     package func matches(_ text: String) -> Bool {
+        guard text.utf8.starts(with: head), text.utf8.suffix(tail.count).elementsEqual(tail) else { return false }
         var places = [Bool](repeating: false, count: pieces.count + 1)
+        var next = places
         places[0] = true
         skipStars(&places)
         for byte in text.utf8 {
-            var next = [Bool](repeating: false, count: places.count)
+            for place in next.indices { next[place] = false }
             var isAnywhere = false
             for place in pieces.indices where places[place] {
                 switch pieces[place] {
@@ -45,7 +52,7 @@ package struct ClaimPattern: Sendable, Hashable {
             }
             guard isAnywhere else { return false }
             skipStars(&next)
-            places = next
+            swap(&places, &next)
         }
         return places[pieces.count]
     }

@@ -22,13 +22,18 @@ package struct ClaimMatch: Sendable, Equatable {
         return value.map(ClaimPattern.texts) ?? []
     }
 
+    /// Nil if the claim is not compared word by word.
+    func words(of values: [String], in claims: JSONObject, version: Int64) -> [String]? {
+        guard version > 1, Self.claimsOfWords.contains(claim), claims[claim]?.stringValue != nil else { return nil }
+        return values.flatMap { $0.utf8.split(separator: UInt8(ascii: " ")) }.map {
+            String(decoding: $0, as: UTF8.self)
+        }
+    }
+
     package func matches(_ claims: JSONObject, version: Int64 = 1) -> Bool {
         let values = values(in: claims, version: version)
         let space = UInt8(ascii: " ")
-        let hasWords = version > 1 && Self.claimsOfWords.contains(claim) && claims[claim]?.stringValue != nil
-        let words =
-            hasWords
-            ? values.flatMap { $0.utf8.split(separator: space) }.map { String(decoding: $0, as: UTF8.self) } : values
+        let words = words(of: values, in: claims, version: version) ?? values
         // A pattern with a space can only mean the whole claim.
         return patterns.contains {
             ($0.utf8.contains(space) ? values : words).contains(where: ClaimPattern($0).matches)
@@ -107,13 +112,13 @@ extension IssuerRecord {
     /// Each scope is one that some rule gives for all of `projects`, which are those of the first rule that is met. So two rules together
     /// never permit what neither does.
     package func grant(for claims: JSONObject) -> IssuerGrant? {
-        let met = rules.filter { $0.matches(claims) }
+        let met = ruleIndex.rules(matching: claims)
         guard let first = met.first else { return nil }
         let adding = met.filter {
             $0.projects.isEmpty || !first.projects.isEmpty && Set(first.projects).isSubset(of: $0.projects)
         }
-        var scopes: [String] = []
-        for scope in adding.flatMap(\.scopes) where !scopes.contains(scope) { scopes.append(scope) }
+        var seen: Set<String> = []
+        let scopes: [String] = adding.flatMap(\.scopes).filter { seen.insert($0).inserted }
         return IssuerGrant(rules: adding.map(\.name), scopes: scopes, projects: first.projects)
     }
 }

@@ -114,8 +114,12 @@ package struct NewIssuer: AppliedChange {
 
 package struct IssuerRecord: Sendable, Equatable {
     var settings = NewIssuer()
+    var ruleIndex = IssuerRuleIndex([])
     /// Who meets none of them gets nothing.
-    package var rules: [IssuerRule] = []
+    package var rules: [IssuerRule] {
+        get { ruleIndex.rules }
+        set { ruleIndex = IssuerRuleIndex(newValue) }
+    }
     /// When the keys were last seen to be these, give or take `fetchedAtSeconds`; nil before the first time.
     package var fetchedAt: Int64?
     package var fetch = IssuerFetch()

@@ -20,6 +20,7 @@ protocol TableRow: Row {
     associatedtype Key: RowKey
     var key: Key { get }
     static var table: WritableKeyPath<TrustState, TreeDictionary<Key, Self>>? { get }
+    static var indexes: [TableIndex<Self>] { get }
 }
 
 protocol RowKey: Hashable, Sendable {
@@ -36,6 +37,7 @@ extension MemberID: RowKey {
 
 extension TableRow {
     static var table: WritableKeyPath<TrustState, TreeDictionary<Key, Self>>? { nil }
+    static var indexes: [TableIndex<Self>] { [] }
     var rowKey: String { key.rowKey }
     func put(into state: inout TrustState) { state.set(self, for: key) }
 }
@@ -48,7 +50,15 @@ extension TrustState {
 
     /// Nil removes. Compiled once for all tables: a copy of the tree's code for each record takes the optimiser seconds.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-    mutating func set<Record: TableRow>(_ record: Record?, for key: Record.Key) { self[Record.self][key] = record }
+    mutating func set<Record: TableRow>(_ record: Record?, for key: Record.Key) {
+        if !Record.indexes.isEmpty {
+            let old: Record? = self[Record.self][key]
+            for index in Record.indexes {
+                indexes.replace(old.flatMap(index.entry), with: record.flatMap(index.entry), in: index.name)
+            }
+        }
+        self[Record.self][key] = record
+    }
 }
 
 /// The tables that the state has no property for.

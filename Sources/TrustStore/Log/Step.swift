@@ -52,6 +52,13 @@ struct Step {
         }
     }
 
+    /// Removes the records whose rank is below `limit`. They are removed in the order of their keys, which the state's digest covers.
+    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
+    mutating func removeAll<Record: TableRow>(in index: TableIndex<Record>, below limit: Int64)
+    where Record.Key == String {
+        for key in state.records(index, below: limit).map(\.key).sorted() { remove(Record.self, key) }
+    }
+
     mutating func remove(_ revocation: RevocationRecord) {
         state.revokedTokens.remove(revocation.tokenID)
         note(RevocationRecord.collection, revocation.tokenID, nil, RowOrigin(index: revocation.index, isNew: false))

@@ -134,7 +134,7 @@ package struct Revoke: AppliedChange {
         case .issuer(let name, _), .session(_, let name): _ = try step.issuer(name)
         case .subject, .certificate, .key, .everything: break
         }
-        // At later levels the leader removes them, so that a logout does not scan the table.
+        // At later levels the leader removes them.
         if case .session = target, step.state.featureLevel < SignOuts.featureLevel { step.forgetEndedSessions() }
         // Each time: what an earlier revocation says must be so.
         if case .key(let kid) = target,
@@ -188,10 +188,7 @@ package struct WithdrawRevocation: AppliedChange {
 extension Step {
     /// There is one for each time that somebody has signed out.
     fileprivate mutating func forgetEndedSessions() {
-        let now = now
-        removeAll(BroadRevocationRecord.self) { record in
-            if case .session(_, _, let until) = record.target { until < now } else { false }
-        }
+        removeAll(in: BroadRevocationRecord.sessionsByEnd, below: now)
     }
 
     mutating func putRevocation(of target: RevocationTarget, reason: String? = nil) throws(CommandRefusal) {

@@ -37,6 +37,7 @@ struct CompactRevocation: Sendable {
         self.ordinal = ordinal
     }
 
+    var place: RevocationPlace { RevocationPlace(index: LogIndex(index), ordinal: ordinal) }
     var createdAt: Int64 { Int64(createdHigh) << 32 | Int64(createdLow) }
     var expiresAt: Int64? { expiresHigh == Self.noEnd ? nil : Int64(expiresHigh) << 32 | Int64(expiresLow) }
 }

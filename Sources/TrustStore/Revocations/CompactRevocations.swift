@@ -59,6 +59,12 @@ struct CompactRevocations: Sendable, Sequence {
         count -= 1
     }
 
+    /// There is at most one, unless several revocations have the same place.
+    func elements(at position: CompactPosition) -> [Element] {
+        stride(from: position.listBits & (listsCount - 1), to: listsCount, by: 1 << CompactPosition.listBitsCount)
+            .flatMap { lists[$0]?.filter(position.isOf) ?? [] }
+    }
+
     func makeIterator() -> FlattenSequence<[[Element]]>.Iterator { Array(lists.values).joined().makeIterator() }
 
     private func place(_ hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (listsCount - 1) }

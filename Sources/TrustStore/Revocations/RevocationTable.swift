@@ -19,9 +19,19 @@ package struct RevocationTable: Sendable {
     private var parts: [RevocationPart] = []
     /// Of ids that no part has.
     private var recent = RecentRevocations()
+    /// The order of the records in `parts`. After loading, `compactOrder` may have positions without a record, which lists skip.
+    private var compactOrder = SortedTree<CompactPosition>()
+    private var wholeOrder = SortedTree<WholePosition>()
     private var causes = RevocationCauses()
     package private(set) var count = 0
     private var wholeCount = 0
+
+    private struct WholePosition: Sendable, Comparable {
+        let place: RevocationPlace
+        let tokenID: String
+
+        static func < (first: Self, second: Self) -> Bool { (first.place, first.tokenID) < (second.place, second.tokenID) }
+    }
 
     package init() {}
 
@@ -57,54 +67,21 @@ package struct RevocationTable: Sendable {
             .sorted { ($0.index, $0.ordinal) < ($1.index, $1.ordinal) }
     }
 
-    /// The `max` oldest that come after a place, oldest first; from the beginning when that is nil. Takes time in proportion to
-    /// all, and memory in proportion to `max`.
-    package func oldest(_ max: Int, after place: RevocationPlace?) -> [RevocationRecord] {
-        var found: [(place: RevocationPlace, compact: (id: CompactTokenID, entry: CompactRevocation)?, record: RevocationRecord?)] = []
-        func trim() {
-            found.sort { $0.place < $1.place }
-            found.removeLast(Swift.max(0, found.count - max))
+    /// The revocations that follow `place` in the given direction, or all of them if it is nil. The sequence is lazy.
+    package func records(past place: RevocationPlace?, newestFirst: Bool) -> AnySequence<RevocationRecord> {
+        let precedes: (RevocationPlace, RevocationPlace) -> Bool = { newestFirst ? $1 < $0 : $0 < $1 }
+        func isPast(_ other: RevocationPlace) -> Bool { place.map { precedes($0, other) } ?? true }
+        let positions = newestFirst ? compactOrder.descending { isPast($0.place) } : compactOrder.ascending { isPast($0.place) }
+        let entries = newestFirst ? wholeOrder.descending { isPast($0.place) } : wholeOrder.ascending { isPast($0.place) }
+        let unsettled = recent.elements.filter { isPast($0.value.place) }.sorted { precedes($0.value.place, $1.value.place) }
+        return AnySequence { () -> MergedSequence<RevocationRecord> in
+            let sources: [AnySequence<RevocationRecord>] = [
+                AnySequence(positions.lazy.flatMap { parts[$0.part].compact.elements(at: $0).map { record($0.key, $0.value) } }),
+                AnySequence(entries.lazy.compactMap { self[$0.tokenID] }),
+                AnySequence(unsettled.lazy.map { record($0.key, $0.value) }),
+            ]
+            return MergedSequence(sources) { precedes($0.place, $1.place) }
         }
-        func note(_ new: RevocationPlace, _ compact: (id: CompactTokenID, entry: CompactRevocation)?, _ record: RevocationRecord?) {
-            guard place.map({ $0 < new }) ?? true else { return }
-            found.append((new, compact, record))
-            if found.count >= 2 * max { trim() }
-        }
-        for part in settledParts {
-            for (id, entry) in part.compact { note(RevocationPlace(index: LogIndex(entry.index), ordinal: entry.ordinal), (id, entry), nil) }
-            for record in part.whole.values { note(record.place, nil, record) }
-        }
-        trim()
-        return found.compactMap { $0.record ?? $0.compact.map { record($0.id, $0.entry) } }
-    }
-
-    /// The `max` that come next to a place and are meant, nearest first: older ones, or younger ones. From that end on when the place
-    /// is nil. Takes time in proportion to all.
-    package func nearest(
-        _ max: Int, to place: RevocationPlace?, newestFirst: Bool, where isMeant: (RevocationRecord) -> Bool
-    ) -> [RevocationRecord] {
-        var found: [RevocationRecord] = []
-        func isBefore(_ one: RevocationPlace, _ other: RevocationPlace) -> Bool { newestFirst ? other < one : one < other }
-        func trim() {
-            found.sort { isBefore($0.place, $1.place) }
-            found.removeLast(Swift.max(0, found.count - max))
-        }
-        var edge: RevocationPlace?
-        func note(_ new: RevocationPlace, _ record: () -> RevocationRecord) {
-            guard place.map({ isBefore($0, new) }) ?? true, edge.map({ isBefore(new, $0) }) ?? true else { return }
-            let record = record()
-            guard isMeant(record) else { return }
-            found.append(record)
-            guard found.count >= 2 * max else { return }
-            trim()
-            edge = found.last?.place
-        }
-        for part in settledParts {
-            for (id, entry) in part.compact { note(RevocationPlace(index: LogIndex(entry.index), ordinal: entry.ordinal)) { record(id, entry) } }
-            for record in part.whole.values { note(record.place) { record } }
-        }
-        trim()
-        return found
     }
 
     /// Up to `max` ids of tokens that ended before `time`, in the order of their revocation. Takes time in proportion to all.
@@ -120,20 +97,30 @@ package struct RevocationTable: Sendable {
     mutating func insert(_ record: RevocationRecord) {
         let key = RevocationKey(record.tokenID)
         if recent.isFull || recent[key] != nil { settle() }
-        guard let id = key.compact, let entry = compact(record) else { return change(Self.place(key.hash)) { $0.insert(record, key) } }
-        guard !isEmpty, !contains(key) else { return change(Self.place(key.hash)) { $0.insert(id, entry, hash: key.hash) } }
+        let isReplaced = contains(key)
+        if isReplaced { remove(record.tokenID) }
+        guard let id = key.compact, let entry = compact(record) else {
+            wholeOrder.insert(WholePosition(place: record.place, tokenID: record.tokenID))
+            return change(Self.place(key.hash)) { $0.insert(record, key) }
+        }
+        guard !isEmpty, !isReplaced else { return store(id, entry, hash: key.hash) }
         recent.append(id, entry, hash: key.hash)
         count += 1
     }
+
+    private mutating func store(_ id: CompactTokenID, _ entry: CompactRevocation, hash: UInt64) {
+        addPosition(of: entry, hash: hash)
+        change(Self.place(hash)) { $0.insert(id, entry, hash: hash) }
+    }
+
+    /// The loader calls this for each record that it later passes to `fill`, because rows mostly arrive in order and parts do not.
+    mutating func addPosition(of entry: CompactRevocation, hash: UInt64) { compactOrder.insert(CompactPosition(entry, hash: hash)) }
 
     /// Brings the recent ones to their parts.
     private mutating func settle() {
         let settling = exchange(&recent, with: RecentRevocations())
         count -= settling.count
-        for (id, entry) in settling.elements {
-            let hash = RevocationKey.hash(id)
-            change(Self.place(hash)) { $0.insert(id, entry, hash: hash) }
-        }
+        for (id, entry) in settling.elements { store(id, entry, hash: RevocationKey.hash(id)) }
     }
 
     /// With all records in them.
@@ -166,7 +153,11 @@ package struct RevocationTable: Sendable {
         guard !isEmpty else { return }
         let key = RevocationKey(tokenID)
         if recent[key] != nil { settle() }
-        change(Self.place(key.hash)) { $0.remove(key) }
+        let part = Self.place(key.hash)
+        let position = key.compact.flatMap { parts[part].compact[$0] }.map { CompactPosition($0, hash: key.hash) }
+        if let whole = parts[part].whole[tokenID] { wholeOrder.remove(WholePosition(place: whole.place, tokenID: tokenID)) }
+        change(part) { $0.remove(key) }
+        if let position, parts[part].compact.elements(at: position).isEmpty { compactOrder.remove(position) }
     }
 
     /// By bits that the filter does not use.

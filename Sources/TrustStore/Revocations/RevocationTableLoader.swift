@@ -53,7 +53,9 @@ struct RevocationTableLoader {
     private mutating func keep(_ entry: CompactRevocation, for id: CompactTokenID) {
         // The last row of an id counts.
         if !table.isEmpty { table.remove(id.text) }
-        let place = RevocationTable.place(RevocationKey.hash(id))
+        let hash = RevocationKey.hash(id)
+        table.addPosition(of: entry, hash: hash)
+        let place = RevocationTable.place(hash)
         newest[place].append((id, entry))
         guard newest[place].count == Self.blockLength else { return }
         waiting[place].append(exchange(&newest[place], with: []))

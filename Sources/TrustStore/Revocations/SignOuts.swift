@@ -54,13 +54,11 @@ package struct ForgetBroadRevocations: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
     package static func isDue(in state: TrustState, at now: Int64) -> Bool {
-        let cutoff = logoutCutoff(in: state, at: now)
-        return state.broadRevocations.values.contains { hasExpired($0, at: now) || isLogout($0, before: cutoff) }
+        (expired(in: state, at: now) + [oldLogouts(in: state, at: now)]).contains { $0.makeIterator().next() != nil }
     }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let now = step.now
-        for record in Self.oldest(in: step.state, where: { Self.hasExpired($0, at: now) }) {
+        for record in Self.oldest(of: Self.expired(in: step.state, at: step.now).joined()) {
             step.remove(BroadRevocationRecord.self, record.key)
         }
         try replaceOldLogouts(&step)
@@ -69,8 +67,7 @@ package struct ForgetBroadRevocations: AppliedChange {
 
     /// Handles one issuer only, because a revocation's ID is the index of its log entry.
     private func replaceOldLogouts(_ step: inout Step) throws(CommandRefusal) {
-        let cutoff = Self.logoutCutoff(in: step.state, at: step.now)
-        let old = Self.oldest(in: step.state) { Self.isLogout($0, before: cutoff) }
+        let old = Self.oldest(of: Self.oldLogouts(in: step.state, at: step.now))
         guard let issuer = old.first.flatMap(SignOuts.issuer) else { return }
         let logouts = old.filter { SignOuts.issuer(of: $0) == issuer }
         for record in logouts { step.remove(BroadRevocationRecord.self, record.key) }
@@ -79,27 +76,19 @@ package struct ForgetBroadRevocations: AppliedChange {
         try step.putRevocation(of: .issuer(issuer, before: latest), reason: "replaces old logouts")
     }
 
-    private static func oldest(in state: TrustState, where isIncluded: (BroadRevocationRecord) -> Bool) -> ArraySlice<
-        BroadRevocationRecord
-    > {
-        state.broadRevocations.values.filter(isIncluded).sorted {
-            $0.index == $1.index ? $0.key < $1.key : $0.index < $1.index
-        }.prefix(countMax)
+    private static func oldest(of records: some Sequence<BroadRevocationRecord>) -> ArraySlice<BroadRevocationRecord> {
+        records.sorted { $0.index == $1.index ? $0.key < $1.key : $0.index < $1.index }.prefix(countMax)
     }
 
     /// The margin covers the last token of a session, whose `iat` may be ahead of the time of the logout.
-    private static func hasExpired(_ record: BroadRevocationRecord, at now: Int64) -> Bool {
-        switch record.target {
-        case .session(_, _, let until), .formerCertificate(_, let until): until < now - Revoke.aheadSecondsMax
-        case .subject, .certificate, .key, .everything, .issuer, .formerAuthority: false
+    private static func expired(in state: TrustState, at now: Int64) -> [AnySequence<BroadRevocationRecord>] {
+        [BroadRevocationRecord.sessionsByEnd, BroadRevocationRecord.formerCertificatesByEnd].map {
+            state.records($0, below: now - Revoke.aheadSecondsMax)
         }
     }
 
-    private static func logoutCutoff(in state: TrustState, at now: Int64) -> Int64 {
-        now - SignOuts.retentionSeconds(in: state) - TrustState.endedSecondsMin
-    }
-
-    private static func isLogout(_ record: BroadRevocationRecord, before cutoff: Int64) -> Bool {
-        record.target.before ?? .max < cutoff && SignOuts.issuer(of: record) != nil
+    private static func oldLogouts(in state: TrustState, at now: Int64) -> AnySequence<BroadRevocationRecord> {
+        let cutoff: Int64 = now - SignOuts.retentionSeconds(in: state) - TrustState.endedSecondsMin
+        return state.records(BroadRevocationRecord.logoutsByCutoff, below: cutoff)
     }
 }

@@ -62,7 +62,7 @@ package struct RecordToken: AppliedChange {
         }
         let now = step.now
         if step.state.namedTokens.count >= StateLimits.namedTokensMax {
-            step.removeAll(NamedTokenRecord.self) { $0.expiresAt <= now }
+            step.removeAll(in: NamedTokenRecord.byExpiry, below: now + 1)
         }
         try step.checkRoom(step.state.namedTokens.count, below: StateLimits.namedTokensMax, "named tokens")
         // A place in a status list that no other token ever had.

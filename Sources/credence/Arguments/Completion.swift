@@ -28,7 +28,7 @@ struct NamesCommand: Verb {
             switch kind {
             case .members: ("/1.0/cluster/members?recursion=1", "server_name")
             case .tokens: ("/1.0/tokens?limit=1000", "name")
-            case .certificates: ("/1.0/certificates?recursion=1&filter=type%20eq%20client", "name")
+            case .certificates: ("/1.0/certificates?recursion=1&limit=1000&filter=type%20eq%20client", "name")
             case .authorities: ("/1.0/authorities?recursion=1", "name")
             case .issuers: (IssuerCommand.path, "name")
             case .keys: ("/1.0/keys", "id")

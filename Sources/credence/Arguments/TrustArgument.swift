@@ -7,10 +7,7 @@ enum TrustArgument {
     /// A fingerprint, or the beginning of one.
     static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
         if let whole = FingerprintText.whole(text) { return whole }
-        // In a filter that word would begin another clause.
-        let clause = "name eq \(text)"
-        let filter = clause.contains(" and ") ? "" : "&filter=\(PercentEncoding.encode(clause))"
-        let listed = try await remote.get("/1.0/certificates?recursion=1\(filter)").arrayValue ?? []
+        let listed = try await candidates(named: text, remote)
         let fingerprints = listed.filter { $0["type"] != "server" && $0["name"]?.stringValue == text }
             .compactMap { $0["fingerprint"]?.stringValue }
         guard fingerprints.count <= 1 else {
@@ -38,6 +35,14 @@ enum TrustArgument {
             }
         }
         return digits
+    }
+
+    /// A list that includes all certificates with this name.
+    static func candidates(named name: String, _ remote: Remote) async throws(CommandFailure) -> [JSON] {
+        // In a filter that word would begin another clause.
+        let clause = "name eq \(name)"
+        let filter = clause.contains(" and ") ? "" : "&filter=\(PercentEncoding.encode(clause))"
+        return try await remote.list("/1.0/certificates?recursion=1\(filter)", id: "fingerprint").arrayValue ?? []
     }
 
     /// All of the fingerprint, also from the beginning that lists show.

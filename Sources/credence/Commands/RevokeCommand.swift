@@ -121,14 +121,15 @@ struct TokenRevocation: ParsableArguments {
 
     /// By its id, or by its name.
     static func known(_ text: String, _ remote: Remote) async throws(CommandFailure) -> JSON? {
-        let tokens = try await remote.list("/1.0/tokens").arrayValue ?? []
+        let tokens = try await ExistingResources(remote: remote).tokens(withNameOrID: text)
         if let token = tokens.first(where: { $0["id"]?.stringValue == text }) { return token }
         let named = tokens.filter { $0["name"]?.stringValue == text }
         guard named.count <= 1 else {
             throw .refused("\(named.count) tokens have this name; pass one of these IDs: \(named.compactMap { $0["id"]?.stringValue }.joined(separator: ", "))")
         }
         let id = TokenIDText.unwrapped(text)
-        return named.first ?? tokens.first { $0["id"]?.stringValue == id }
+        guard named.isEmpty, id != text else { return named.first }
+        return try await ExistingResources(remote: remote).tokens(withNameOrID: id).first { $0["id"]?.stringValue == id }
     }
 }
 

@@ -55,7 +55,7 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             connection.format.show(
-                try await connection.remote().get("/1.0/certificates?recursion=1"),
+                try await connection.remote().list("/1.0/certificates?recursion=1", id: "fingerprint"),
                 columns: [
                     .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } },
                     .init("TYPE", "type"), .init("NAME", "name"), .init("RESTRICTED", "restricted"),

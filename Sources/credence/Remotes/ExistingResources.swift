@@ -3,6 +3,7 @@ import EventLoop
 import HTTP
 import JOSE
 import Notation
+import TrustStore
 
 /// Finds the resource that a command with `--if-not-exists` would create again.
 struct ExistingResources {
@@ -28,12 +29,15 @@ struct ExistingResources {
     /// - Parameter collection: `certificates` or `authorities`.
     func entry(in collection: String, pem: String?) async throws(CommandFailure) -> JSON? {
         guard let fingerprint = pem.flatMap({ try? Certificate(pem: $0) })?.fingerprint else { return nil }
-        return try await all("/1.0/\(collection)?recursion=1").first { $0["fingerprint"]?.stringValue == fingerprint }
+        let filter = collection == "certificates" ? "&filter=fingerprint%20eq%20\(fingerprint)" : ""
+        return try await all("/1.0/\(collection)?recursion=1\(filter)").first {
+            $0["fingerprint"]?.stringValue == fingerprint
+        }
     }
 
     /// Expired and revoked certificates do not count, so that the command replaces them.
     func certificate(named name: String) async throws(CommandFailure) -> JSON? {
-        try await all("/1.0/certificates?recursion=1").first { entry in
+        try await TrustArgument.candidates(named: name, remote).first { entry in
             guard entry["name"]?.stringValue == name, entry["type"] != "server", entry["revoked"] != true else {
                 return false
             }
@@ -42,9 +46,15 @@ struct ExistingResources {
         }
     }
 
+    /// Members before 0.3.0 ignore the filter and return all tokens, so the caller must check the result.
+    func tokens(withNameOrID text: String) async throws(CommandFailure) -> [JSON] {
+        guard (1...StateLimits.textBytesMax).contains(text.utf8.count) else { return [] }
+        return try await remote.list("/1.0/tokens?name_or_id=\(PercentEncoding.encode(text))").arrayValue ?? []
+    }
+
     /// Expired and revoked tokens do not count, so that the command replaces them.
     func token(named name: String) async throws(CommandFailure) -> JSON? {
-        try await remote.list("/1.0/tokens").arrayValue?.first { token in
+        try await tokens(withNameOrID: name).first { token in
             let expiresAt = token["expires_at"]?.stringValue.flatMap { RFC3339.seconds($0) } ?? 0
             return token["name"]?.stringValue == name && token["revoked"] != true && expiresAt > WallClock.nowSeconds()
         }

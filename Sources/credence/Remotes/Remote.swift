@@ -30,7 +30,8 @@ struct Remote {
     /// All of a list that comes in pages.
     func list(_ target: String, id: String = "id") async throws(CommandFailure) -> JSON {
         var all: [JSON] = []
-        var query = "?limit=\(Self.pageLimit)"
+        let firstQuery = "\(target.contains("?") ? "&" : "?")limit=\(Self.pageLimit)"
+        var query = firstQuery
         var beginningsLeft = Self.beginningsMax
         while true {
             let page: [JSON]
@@ -40,12 +41,14 @@ struct Remote {
                 // The last one that was shown may be gone by now.
                 guard !all.isEmpty, beginningsLeft > 0 else { throw error }
                 beginningsLeft -= 1
-                (all, query) = ([], "?limit=\(Self.pageLimit)")
+                (all, query) = ([], firstQuery)
                 continue
             }
+            // Before 0.3.0, members ignored the cursor of the certificate list and sent the whole list again.
+            if let first = all.first?[id], page.first?[id] == first { return .array(page) }
             all += page
             guard page.count == Self.pageLimit, let last = page.last?[id]?.stringValue else { return .array(all) }
-            query = "?limit=\(Self.pageLimit)&after=\(PercentEncoding.encode(last))"
+            query = "\(firstQuery)&after=\(PercentEncoding.encode(last))"
         }
     }
 

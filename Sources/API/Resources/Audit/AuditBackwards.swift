@@ -21,7 +21,13 @@ struct AuditBackwards {
     }
 
     consuming func answer() async throws(Problem) -> Answer {
-        while items.count < query.limit, !isAtBeginning, scanned < AuditQuery.scannedMax { try await readWindow() }
+        var search = AuditTimeSearch(query, in: exchange.state)
+        while items.count < query.limit, !isAtBeginning, scanned < AuditQuery.scannedMax {
+            if end > LogIndex(1) {
+                end = try await search.skip(from: end.previous, to: LogIndex(1), on: exchange.member).next
+            }
+            try await readWindow()
+        }
         let shown = items.prefix(query.limit)
         // What did not fit is for the next page.
         let next = items.count > query.limit ? shown.last?.index : isAtBeginning ? nil : end

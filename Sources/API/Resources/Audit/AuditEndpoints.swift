@@ -81,7 +81,9 @@ struct AuditPage {
         try await waitForMore()
         // What this member has applied by now; behind it there may be entries that are not committed.
         let view = exchange.member.view
+        var search = AuditTimeSearch(query, in: view.state)
         repeat {
+            if after < view.index { after = try await search.skip(from: after.next, to: view.index, on: exchange.member).previous }
             try await read(through: view.index, view.state)
         } while !isAtEnd && items.isEmpty && scanned < AuditQuery.scannedMax
         return .sync(

@@ -91,10 +91,13 @@ struct CertificateDescription: Sendable {
 struct CertificateLookup {
     let exchange: Exchange
 
-    /// Everything shown as a certificate, by fingerprint.
-    var certificates: [CertificateDescription] {
-        (exchange.state.certificates.values.map { CertificateDescription($0, in: exchange.view.tokens) } + exchange.state.members.values.map(CertificateDescription.init))
-            .sorted { $0.fingerprint < $1.fingerprint }
+    /// The entries and member certificates that pass the filter, sorted by fingerprint. The sequence is lazy.
+    func certificates(_ filter: CertificateFilter, after last: String?) -> AnySequence<CertificateDescription> {
+        let view = exchange.view.tokens, start = last ?? ""
+        let entries = filter.candidates(in: view.state, from: start).lazy.map { CertificateDescription($0, in: view) }
+        let members = view.state.members.values.map(CertificateDescription.init).sorted { $0.fingerprint < $1.fingerprint }
+        let all = MergedSequence([AnySequence(entries), AnySequence(members)]) { $0.fingerprint < $1.fingerprint }
+        return AnySequence(all.lazy.filter { $0.fingerprint > start && filter.admits($0) })
     }
 
     /// The one certificate whose fingerprint begins with what the path names. Nothing in it is a wildcard.
@@ -102,13 +105,13 @@ struct CertificateLookup {
         let text = exchange.parameter("fingerprint")
         guard let prefix = FingerprintText.digits(text) else { throw .notFound("Certificate", FingerprintText.hint(for: text)) }
         if let record = exchange.state.certificates[prefix] { return CertificateDescription(record, in: exchange.view.tokens) }
-        // A hundred thousand entries are looked through for the beginning of a fingerprint.
+        // The fingerprints of up to 1,024 members are computed for this.
         let view = exchange.view.tokens
         return try await exchange.offLoop { try Self.certificate(beginningWith: prefix, in: view) }
     }
 
     private static func certificate(beginningWith prefix: String, in view: TokenView) throws(Problem) -> CertificateDescription {
-        let found = view.state.certificates.values.lazy.filter { $0.fingerprint.hasPrefix(prefix) }.prefix(2).map { CertificateDescription($0, in: view) }
+        let found = view.state.certificatesByFingerprint(from: prefix).prefix(2).filter { $0.fingerprint.hasPrefix(prefix) }.map { CertificateDescription($0, in: view) }
             + view.state.members.values.map(CertificateDescription.init).filter { $0.fingerprint.hasPrefix(prefix) }
         guard let first = found.first else { throw .notFound("Certificate", FingerprintText.hint(for: prefix)) }
         guard found.count == 1 else { throw .badRequest("More than one certificate matches") }

@@ -10,8 +10,12 @@ enum CertificateEndpoints {
         .getWaiting("/1.0/certificates", listing) { (exchange) async throws(Problem) in
             let filter = try CertificateFilter(try exchange.query.value("filter"))
             let isRecursive = try exchange.isRecursive
+            let page = try Page(exchange.query)
+            // Incus clients expect the whole list.
+            let limit = exchange.query.isGiven("limit") ? page.limit : .max
             return try await exchange.list {
-                .array(CertificateLookup(exchange: exchange).certificates.filter(filter.admits).map { isRecursive ? $0.json : .string($0.url) })
+                let certificates = CertificateLookup(exchange: exchange).certificates(filter, after: page.after)
+                return .array(certificates.prefix(limit).map { isRecursive ? $0.json : .string($0.url) })
             }
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(
@@ -48,7 +52,11 @@ enum CertificateEndpoints {
     private static let listing = EndpointDocument(
         id: "listCertificates", tag: .certificates, result: .array(.either([CertificateDescription.schema, .string])),
         summary: "List trusted certificates, including those of members",
-        query: [.recursion, EndpointDocument.Parameter(name: "filter", summary: "Filter expression, such as \"type eq client and name eq ci\".")])
+        query: [
+            .recursion, EndpointDocument.Parameter(name: "filter", summary: "Filter expression, such as \"type eq client and name eq ci\"."),
+            .init(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: all."),
+            .init(name: "after", summary: "Fingerprint of the last item of the previous page."),
+        ])
 
     private static let members: [EndpointDocument.Field] = [
         .optional("name", .string, "Display name. Default: the certificate's common name."),

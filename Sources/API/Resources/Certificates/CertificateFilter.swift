@@ -1,4 +1,5 @@
 import Intake
+import TrustStore
 
 /// `filter=name eq x and type eq client`: the part of Incus's filters that names of certificates need.
 struct CertificateFilter {
@@ -19,6 +20,15 @@ struct CertificateFilter {
         }
         guard clauses.count <= Self.clausesMax else { throw .badRequest("invalid filter: at most \(Self.clausesMax) clauses are allowed") }
         self.clauses = clauses
+    }
+
+    /// The entries that can pass this filter, sorted by fingerprint. Entries before `start` may be left out.
+    func candidates(in state: TrustState, from start: String) -> AnySequence<TrustedCertificateRecord> {
+        if let clause = clauses.first(where: { $0.field == "fingerprint" }) {
+            return AnySequence(state.certificatesByFingerprint(from: FingerprintText.whole(String(clause.value)) ?? "").prefix(1))
+        }
+        if let clause = clauses.first(where: { $0.field == "name" }) { return AnySequence(state.certificates(named: String(clause.value))) }
+        return state.certificatesByFingerprint(from: start)
     }
 
     func admits(_ certificate: CertificateDescription) -> Bool {

@@ -20,10 +20,10 @@ enum ClientEndpoints {
         ) {
             (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
-            let clients = exchange.state.oauthClients
+            let state = exchange.state
+            let previous = try page.previous { state.oauthClients[$0] }
             return try await exchange.list {
-                let sorted = clients.values.sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
-                return .array(try page.of(sorted, id: \.id).map(json))
+                .array(state.clientsByCreation(after: previous).prefix(page.limit).map(json))
             }
         },
         .get(

@@ -27,7 +27,7 @@ enum ExpiryEndpoint {
             let now = exchange.member.time.roughSeconds
             let view = exchange.view
             let cache = exchange.settings.expiries
-            return try await exchange.list { try answer(cache.items(in: view, at: now), page, kind, about, now) }
+            return try await exchange.list { try answer(cache.selection(kind, about, in: view, at: now), page) }
         }
     ]
 
@@ -45,9 +45,6 @@ enum ExpiryEndpoint {
                 name: "about", summary: "Return only items whose name or ID contains this string."),
         ] + EndpointDocument.Parameter.page)
 
-    private static let weekSeconds: Int64 = 7 * 86_400
-    private static let weeksCount = 53
-
     private static let schema: Schema = .component(
         "ExpiryPage", "One page of trusted items, by expiry time.",
         [
@@ -60,18 +57,8 @@ enum ExpiryEndpoint {
                 "next_after", .nullable(.string), "The value of after for the next page, or null on the last page."),
         ])
 
-    private static func answer(
-        _ all: [ExpiringItem], _ page: Page, _ kind: ExpiringItem.Kind?, _ about: String?, _ now: Int64
-    ) throws(Problem) -> JSON {
-        let found =
-            kind == nil && about == nil
-            ? all : all.filter { item in (kind.map { $0 == item.kind } ?? true) && (about.map(item.isAbout) ?? true) }
-        var weeks = Array(repeating: (renewed: Int64(0), other: Int64(0)), count: weeksCount)
-        for item in found {
-            guard let end = item.endsAt, case let week = Int((end - now) / weekSeconds), (0..<weeksCount).contains(week)
-            else { continue }
-            if item.isRenewed { weeks[week].renewed += 1 } else { weeks[week].other += 1 }
-        }
+    private static func answer(_ selection: ExpirySelection, _ page: Page) throws(Problem) -> JSON {
+        let (found, weeks) = (selection.items, selection.weeks)
         let place = try page.after.map { (text) throws(Problem) in
             guard let place = ExpiringItem.Place(text) else {
                 throw .badRequest("query parameter after must be the next_after value of the previous page")
@@ -168,22 +155,31 @@ final class ExpiryCache: Sendable {
         let items: [ExpiringItem]
         let certificates: [ExpiringItem]
         let state: TrustState
+        /// The last one that was requested.
+        var selection: ExpirySelection?
     }
 
     private let kept = Mutex<Entry?>(nil)
 
-    func items(in view: MemberView, at now: Int64) -> [ExpiringItem] {
+    func selection(_ kind: ExpiringItem.Kind?, _ about: String?, in view: MemberView, at now: Int64) -> ExpirySelection
+    {
+        var entry = self.entry(for: view, at: now)
+        if let selection = entry.selection, selection.kind == kind, selection.about == about { return selection }
+        let selection = ExpirySelection(of: entry.items, kind: kind, about: about, at: now)
+        entry.selection = selection
+        kept.withLock { [entry] in $0 = entry }
+        return selection
+    }
+
+    private func entry(for view: MemberView, at now: Int64) -> Entry {
         let last = kept.withLock { $0 }
-        if let last, last.index == view.index, (0..<Self.secondsMax).contains(now - last.madeAt) { return last.items }
+        if let last, last.index == view.index, (0..<Self.secondsMax).contains(now - last.madeAt) { return last }
         let state = view.state
         let known = last.flatMap { Self.haveSameCertificates($0.state, state) ? $0.certificates : nil }
         let certificates = known ?? Self.sorted(Self.certificates(view.tokens))
-        let others = Self.sorted(Self.others(view.tokens, at: now))
+        let others = Self.merged(Self.tokens(view.tokens, at: now), Self.sorted(Self.others(view.tokens)))
         let items = Self.merged(certificates, others).filter { ($0.endsAt ?? .max) > now }
-        kept.withLock {
-            $0 = Entry(index: view.index, madeAt: now, items: items, certificates: certificates, state: state)
-        }
-        return items
+        return Entry(index: view.index, madeAt: now, items: items, certificates: certificates, state: state)
     }
 
     /// Quick, since a state shares with the one before all that has not changed.
@@ -217,18 +213,22 @@ final class ExpiryCache: Sendable {
         }
     }
 
-    private static func others(_ view: TokenView, at now: Int64) -> [ExpiringItem] {
+    /// The index has them in the order of the list already.
+    private static func tokens(_ view: TokenView, at now: Int64) -> [ExpiringItem] {
+        view.state.tokensByExpiry(after: now).filter { StatusList.isGood($0, in: view, at: now) }.map { record in
+            ExpiringItem(
+                kind: .token, id: record.id, name: record.name, may: record.scopes.joined(separator: " "),
+                endsAt: record.expiresAt)
+        }
+    }
+
+    private static func others(_ view: TokenView) -> [ExpiringItem] {
         let state = view.state
         let authorities = state.authorities.values.map { record in
             ExpiringItem(
                 kind: .authority, id: record.fingerprint, name: record.name,
                 may: "admit " + may(record.type, isRestricted: record.isRestricted),
                 endsAt: CertificateEnd.seconds(ofDER: record.certificate))
-        }
-        let tokens = state.namedTokens.values.filter { StatusList.isGood($0, in: view, at: now) }.map { record in
-            ExpiringItem(
-                kind: .token, id: record.id, name: record.name, may: record.scopes.joined(separator: " "),
-                endsAt: record.expiresAt)
         }
         let clients = state.oauthClients.values.map { record in
             ExpiringItem(
@@ -243,7 +243,7 @@ final class ExpiryCache: Sendable {
                 kind: .joinToken, id: record.id, name: record.memberName, may: "join as a member",
                 endsAt: record.expiresAt)
         }
-        return authorities + tokens + clients + invitations + joins + keys(state) + own(state)
+        return authorities + clients + invitations + joins + keys(state) + own(state)
     }
 
     private static func may(_ type: TrustedCertificateType, isRestricted: Bool) -> String {

@@ -20,9 +20,7 @@ enum RevocationEndpoints {
             return try await exchange.list {
                 guard page.after == nil || page.after.flatMap({ RevocationPlace($0) }) != nil else { return .array([]) }
                 let place = page.after.flatMap { RevocationPlace($0) }
-                let tokens = state.revokedTokens.oldest(page.limit, after: place).map(RevocationDescription.token)
-                let others = RevocationDescription.others(in: state).filter { other in place.map { $0 < other.place } ?? true }
-                return .array((tokens + others).sorted { $0.place < $1.place }.prefix(page.limit).map(\.json))
+                return .array(RevocationDescription.all(in: state, past: place).prefix(page.limit).map(\.json))
             }
         },
         Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting {
@@ -100,9 +98,14 @@ enum RevocationDescription: Sendable {
     case broad(BroadRevocationRecord)
     case descendants(DescendantRevocationRecord)
 
-    /// All revocations that are not of a single token.
-    static func others(in state: TrustState) -> [RevocationDescription] {
-        state.broadRevocations.values.map(Self.broad) + state.descendantRevocations.values.map(Self.descendants)
+    /// The revocations of all kinds that follow `place` in the given direction. The sequence is lazy.
+    static func all(in state: TrustState, past place: RevocationPlace?, newestFirst: Bool = false) -> MergedSequence<RevocationDescription> {
+        let kinds: [AnySequence<RevocationDescription>] = [
+            AnySequence(state.revokedTokens.records(past: place, newestFirst: newestFirst).lazy.map(Self.token)),
+            AnySequence(state.broadRevocations(past: place, newestFirst: newestFirst).lazy.map(Self.broad)),
+            AnySequence(state.descendantRevocations(past: place, newestFirst: newestFirst).lazy.map(Self.descendants)),
+        ]
+        return MergedSequence(kinds) { newestFirst ? $1.place < $0.place : $0.place < $1.place }
     }
 
     var place: RevocationPlace {

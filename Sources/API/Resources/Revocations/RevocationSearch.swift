@@ -1,5 +1,4 @@
 import Cluster
-import EventLoop
 import HashTreeCollections
 import JOSE
 import Raft
@@ -31,18 +30,8 @@ extension RevocationEndpoints {
         let state = exchange.state
         return try await exchange.list {
             let matcher = about.map { RevocationMatcher($0, in: state) }
-            func isMeant(_ description: RevocationDescription) -> Bool {
-                let isBehind = place.map { isNewestFirst ? description.place < $0 : $0 < description.place } ?? true
-                return isBehind && matcher?.takes(description) ?? true
-            }
-            let tokens = state.revokedTokens.nearest(limit, to: place, newestFirst: isNewestFirst) {
-                matcher?.takes(.token($0)) ?? true
-            }
-            let others = RevocationDescription.others(in: state).filter(isMeant)
-            let sorted = (tokens.map(RevocationDescription.token) + others).sorted {
-                isNewestFirst ? $1.place < $0.place : $0.place < $1.place
-            }
-            return .array(sorted.prefix(limit).map(\.json))
+            let all = RevocationDescription.all(in: state, past: place, newestFirst: isNewestFirst)
+            return .array(Array(all.lazy.filter { matcher?.takes($0) ?? true }.prefix(limit)).map(\.json))
         }
     }
 
@@ -51,14 +40,8 @@ extension RevocationEndpoints {
         guard let place = RevocationPlace(exchange.parameter("id")), place.index <= exchange.view.index else {
             throw .notFound("no such revocation")
         }
-        let state = exchange.state
-        var found = RevocationDescription.others(in: state).first { $0.place == place }
-        if found == nil {
-            found = try await exchange.offLoop {
-                state.revokedTokens.nearest(1, to: place.previous, newestFirst: false) { _ in true }.first
-            }
-            .flatMap { $0.place == place ? .token($0) : nil }
-        }
+        var following = RevocationDescription.all(in: exchange.state, past: place.previous)
+        let found = following.next().flatMap { $0.place == place ? $0 : nil }
         guard case .object(var object)? = found?.json else { throw .notFound("no such revocation") }
         let effects = await exchange.member.effectsByNow(of: place.index)
         object["effective_everywhere"] = .bool(effects.allSatisfy(\.isCertain))
@@ -76,17 +59,19 @@ extension RevocationEndpoints {
 /// What is about somebody or something: a part of its id, of whom or what it names, of who revoked it, or of the reason.
 struct RevocationMatcher: Sendable {
     private let text: String
-    /// The certificates whose names have the text in them, and the tokens of such subjects and names.
-    private let ids: Set<String>
+    private let state: TrustState
 
     init(_ text: String, in state: TrustState) {
-        let text = text.lowercased()
-        self.text = text
-        let certificates = state.certificates.values.filter { $0.name.lowercased().contains(text) }.map(\.fingerprint)
-        let tokens = state.namedTokens.values.filter {
-            $0.name.lowercased().contains(text) || $0.subject.lowercased().contains(text)
-        }.map(\.id)
-        ids = Set(certificates + tokens)
+        self.text = text.lowercased()
+        self.state = state
+    }
+
+    /// Also searches the name of the certificate, or the name and subject of the token, that has this ID.
+    private func isFound(in id: String) -> Bool {
+        let token = state.namedTokens[id]
+        return [id, state.certificates[id]?.name, token?.name, token?.subject].contains {
+            $0?.lowercased().contains(text) ?? false
+        }
     }
 
     func takes(_ revocation: RevocationDescription) -> Bool {
@@ -96,7 +81,7 @@ struct RevocationMatcher: Sendable {
             case .descendants(let record): [record.name, record.reason, record.createdBy]
             case .broad(let record): [record.target.what, record.reason, record.createdBy]
             }
-        return names.contains { name in name.map { ids.contains($0) || $0.lowercased().contains(text) } ?? false }
+        return names.contains { name in name.map(isFound) ?? false }
     }
 }
 

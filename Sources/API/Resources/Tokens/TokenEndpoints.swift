@@ -16,9 +16,11 @@ enum TokenEndpoints {
         .getWaiting("/1.0/tokens", listing) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let view = exchange.view.tokens, now = exchange.member.time.roughSeconds
+            let previous = try page.previous { view.state.namedTokens[$0] }
+            let wanted = try exchange.query.value("name_or_id")
             return try await exchange.list {
-                let sorted = view.state.namedTokens.values.sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
-                return .array(try page.of(sorted, id: \.id).map { json($0, in: view, at: now) })
+                let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous)
+                return .array(tokens.prefix(page.limit).map { json($0, in: view, at: now) })
             }
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, result: schema, summary: "Get a stored token's record")) {
@@ -95,7 +97,8 @@ enum TokenEndpoints {
 
     private static let listing = EndpointDocument(
         id: "listTokens", tag: .tokens, result: .array(schema),
-        summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope", query: EndpointDocument.Parameter.page)
+        summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope",
+        query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")])
 
     private static let creation = EndpointDocument(
         id: "createToken", tag: .tokens, result: issuedSchema,

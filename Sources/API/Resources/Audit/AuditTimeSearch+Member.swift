@@ -1,0 +1,26 @@
+import Cluster
+import HashTreeCollections
+import Raft
+import TrustStore
+
+extension AuditTimeSearch {
+    /// Setting the time back also revokes all tokens, and only a later revocation of all tokens can replace that record.
+    init(_ query: AuditQuery, in state: TrustState) {
+        let revocation: BroadRevocationRecord? = state.broadRevocations[RevocationTarget.nameOfEverything]
+        self.init(since: query.since, until: query.until, orderedAfter: revocation?.index ?? .zero)
+    }
+
+    mutating func skip(from first: LogIndex, to last: LogIndex, on member: Member) async throws(Problem) -> LogIndex {
+        try await skip(from: first, to: last) { (index) async throws(Problem) -> Probe? in
+            let run: AuditRun?
+            do throws(AuditError) {
+                run = try await member.auditRun(
+                    after: index.previous, through: index, countMax: 1, bytesMax: AuditQuery.bytesMax)
+            } catch {
+                throw Problem(error)
+            }
+            guard let record: AuditRecord = run?.records.first, record.entry.index == index else { return nil }
+            return Probe(term: record.entry.term, seconds: AuditItem(record).seconds)
+        }
+    }
+}

@@ -1,0 +1,58 @@
+import Raft
+
+// The indexes of revocations other than those of single tokens, which `RevocationTable` orders itself.
+
+extension BroadRevocationRecord {
+    static let indexes: [TableIndex<Self>] = [
+        byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates,
+    ]
+    static let byPlace = TableIndex<Self>("revocations by place") { IndexRank(RevocationPlace(index: $0.index)) }
+    static let sessionsByEnd = TableIndex<Self>("sessions by end") { record in
+        if case .session(_, _, let until) = record.target { IndexRank(until) } else { nil }
+    }
+    static let formerCertificatesByEnd = TableIndex<Self>("former certificates by end") { record in
+        if case .formerCertificate(_, let until) = record.target { IndexRank(until) } else { nil }
+    }
+    static let logoutsByCutoff = TableIndex<Self>("logouts by cutoff") { record in
+        SignOuts.issuer(of: record) == nil ? nil : record.target.before.map { IndexRank($0) }
+    }
+    static let ofCertificates = TableIndex<Self>("revoked certificates") { record in
+        if case .certificate = record.target { IndexRank(0) } else { nil }
+    }
+}
+
+extension DescendantRevocationRecord {
+    static let indexes: [TableIndex<Self>] = [byPlace]
+    static let byPlace = TableIndex<Self>("descendant revocations by place") { IndexRank($0.place) }
+}
+
+extension IndexRank {
+    init(_ place: RevocationPlace) { self.init(Int64(clamping: place.index.rawValue), place.ordinal) }
+}
+
+extension TrustState {
+    /// The revocations that follow `place` in the given direction, or all of them if it is nil. The sequence is lazy.
+    package func broadRevocations(past place: RevocationPlace?, newestFirst: Bool) -> AnySequence<BroadRevocationRecord>
+    {
+        records(BroadRevocationRecord.byPlace, past: place, newestFirst: newestFirst)
+    }
+
+    /// The revocations that follow `place` in the given direction, or all of them if it is nil. The sequence is lazy.
+    package func descendantRevocations(past place: RevocationPlace?, newestFirst: Bool) -> AnySequence<
+        DescendantRevocationRecord
+    > {
+        records(DescendantRevocationRecord.byPlace, past: place, newestFirst: newestFirst)
+    }
+
+    package var certificateRevocations: AnySequence<BroadRevocationRecord> {
+        records(BroadRevocationRecord.ofCertificates)
+    }
+
+    private func records<Record: TableRow>(
+        _ index: TableIndex<Record>, past place: RevocationPlace?, newestFirst: Bool
+    ) -> AnySequence<Record> where Record.Key == String {
+        guard let place else { return records(index, isDescending: newestFirst) }
+        let edge = IndexRank(place)
+        return records(index, isDescending: newestFirst) { newestFirst ? $0.rank < edge : edge < $0.rank }
+    }
+}

@@ -1,0 +1,38 @@
+import Raft
+
+/// The entry of a compact revocation in the order of `RevocationTable`.
+///
+/// It takes 12 bytes, because it stores 16 bits of the ID's hash instead of the ID. Those bits narrow the search to a few lists of one
+/// part, where the place identifies the revocation.
+struct CompactPosition: Sendable, Comparable {
+    /// The remaining six bits name the part.
+    static let listBitsCount: Int = 10
+
+    // Two halves, because a 64-bit field would pad the entry to 16 bytes.
+    private let indexHigh: UInt32
+    private let indexLow: UInt32
+    private let ordinal: UInt16
+    private let hashBits: UInt16
+
+    init(_ entry: CompactRevocation, hash: UInt64) {
+        indexHigh = UInt32(truncatingIfNeeded: entry.index >> 32)
+        indexLow = UInt32(truncatingIfNeeded: entry.index)
+        ordinal = entry.ordinal
+        let listBits: Int = Int(truncatingIfNeeded: hash) & (1 << Self.listBitsCount - 1)
+        hashBits = UInt16(RevocationTable.place(hash) << Self.listBitsCount | listBits)
+    }
+
+    var index: UInt64 { UInt64(indexHigh) << 32 | UInt64(indexLow) }
+    var place: RevocationPlace { RevocationPlace(index: LogIndex(index), ordinal: ordinal) }
+    var part: Int { Int(hashBits) >> Self.listBitsCount }
+    var listBits: Int { Int(hashBits) & (1 << Self.listBitsCount - 1) }
+
+    func isOf(_ element: CompactRevocations.Element) -> Bool {
+        element.value.index == index && element.value.ordinal == ordinal
+            && CompactPosition(element.value, hash: RevocationKey.hash(element.key)) == self
+    }
+
+    static func < (first: CompactPosition, second: CompactPosition) -> Bool {
+        (first.index, first.ordinal, first.hashBits) < (second.index, second.ordinal, second.hashBits)
+    }
+}
