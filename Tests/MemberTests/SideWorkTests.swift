@@ -105,32 +105,8 @@ struct SideWorkTests {
         }
     }
 
-    @Test("the state is not stored before the log's backlog, for which the reserve is spent")
-    func backlogFirst() async throws {
-        try await withWorker(reserveBytes: LogStore.backlogReserveBytes) { worker, applier, statePath in
-            let (log, couldOwe) = (worker.log, worker.canOweSpace)
-            let entry = Entry(index: log.lastIndex.next, term: log.lastPosition.term, kind: .command, payload: [1])
-            log.featureLevel = TrustState.featureLevel
-            try? log.perform([StorageOperation(id: 1, entries: [entry])], allowsBacklog: true)
-            applier.apply([RevokeToken(tokenID: "one", expiresAt: nil, reason: nil)], telling: worker)
-            let wal = statePath.dropLast("state.db".count) + "log.db-wal"
-            guard let fault = DescriptorFault(DescriptorFault.full, under: String(wal)) else { return false }
-            let isStoredBefore = worker.isStateStored(through: applier.point.position.index)
-            fault.heal()
-            return couldOwe && !isStoredBefore && worker.reserve.isReleased && !worker.canOweSpace
-        }
-    }
-
-    @Test(
-        "without a reserve that would hold it, the log has no backlog",
-        arguments: [0, LogStore.backlogReserveBytes / 2])
-    func noReserve(bytes: UInt64) async throws {
-        try await withWorker(reserveBytes: bytes) { worker, _, _ in !worker.canOweSpace }
-    }
-
     /// Runs `body` in one turn of a worker's loop. It must say yes, and the file must then hold all that it has applied.
     private func withWorker(
-        reserveBytes: UInt64 = 0,
         _ body: @escaping @Sendable (StorageWorker, inout Applier, _ statePath: String) -> Bool
     )
         async throws
@@ -145,7 +121,7 @@ struct SideWorkTests {
         let storage = try StorageThread(
             clusterLoop: loop, statePath: statePath,
             settings: StorageSettings(
-                entriesPerSync: .max, reservePath: home.path + "/reserve", reserveBytesMax: reserveBytes,
+                entriesPerSync: .max, reservePath: home.path + "/reserve", reserveBytesMax: 0,
                 isReserveReleased: false,
                 archivePath: home.path + "/audit.db", auditRetention: .everything))
         let start = try await storage.open(snapshotDirectory: home.path + "/snapshots", clusterID: identity.clusterID) {

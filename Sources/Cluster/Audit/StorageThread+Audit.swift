@@ -13,7 +13,6 @@ extension StorageThread {
         after: LogIndex, through last: LogIndex, countMax: Int, bytesMax: Int
     ) async -> Result<AuditSource, StorageError>? {
         await ask { worker in
-            worker.writeBacklog()
             do throws(StorageError) {
                 return .success(try worker.audit.source(after: after, through: last, countMax: countMax, bytesMax: bytesMax))
             } catch {

@@ -38,8 +38,7 @@ extension StorageWorker {
 
     private func beginSaving() {
         stateTimer.cancel()
-        // Whoever checks the files of a member that was killed expects the log to have all that the state has.
-        guard writeBacklog(), let through = changesThrough.take() else { return }
+        guard !isDead, let through = changesThrough.take() else { return }
         let saved = exchange(&changes, with: PackedChanges())
         lastSavedCount = saved.count
         // The log cannot be cut before this is stored.

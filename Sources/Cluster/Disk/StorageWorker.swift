@@ -52,7 +52,7 @@ final class StorageWorker {
     /// In addition to the reserve, a sixteenth of its size is allocated in the log's WAL.
     static let reserveBytesPerHeadroomByte: UInt64 = 16
     static let stateDelay: Duration = .milliseconds(100)
-    /// After a write of `busyChangesMin` rows or more. Each also writes the log's backlog, and the newest bundles again.
+    /// After a write of `busyChangesMin` rows or more. Each also writes the newest bundles again.
     static let busyStateDelay: Duration = .milliseconds(500)
     static let busyChangesMin = 256
     /// Half as many are written as soon as the file is free.
@@ -74,7 +74,6 @@ final class StorageWorker {
 
     private var operations: [StorageOperation] = []
     private var isDrainScheduled = false
-    private var rhythm = BatchRhythm()
     var changes = PackedChanges()
     var lastSavedCount = 0
     var changesThrough: AppliedPoint?
@@ -185,8 +184,7 @@ final class StorageWorker {
             }
             let batch = Array(operations[..<first])
             let start = MonotonicInstant.now()
-            rhythm.noteBatch(at: start)
-            try log.perform(batch, allowsBacklog: rhythm.isStream(at: start) && canOweSpace)
+            try log.perform(batch)
             syncs?.addAlone(.now() - start)
             operations.removeFirst(first)
             left -= first
@@ -195,20 +193,6 @@ final class StorageWorker {
             if batch.contains(where: { $0.base != nil }) { scheduleHousekeeping() }
         }
         checkpoint()
-    }
-
-    var canOweSpace: Bool { !isTroubleReported && reserve.heldBytes >= LogStore.backlogReserveBytes }
-
-    /// It was acknowledged, so the reserve is for it too. False when it has to wait.
-    @discardableResult func writeBacklog() -> Bool {
-        guard !isDead else { return false }
-        do throws(StorageError) {
-            try withReserve(log.writeBacklog)
-            return true
-        } catch {
-            failed(error, isLogWaiting: true)
-            return false
-        }
     }
 
     /// File, log, file: after a crash between any two the next start sees from the log's base which came last
@@ -247,7 +231,6 @@ final class StorageWorker {
     }
 
     func load(_ request: LoadRequest) {
-        writeBacklog()
         guard !isDead else { return }
         do throws(StorageError) {
             let entries = try log.entries(from: request.first, through: request.last, bytesMax: request.bytesMax)

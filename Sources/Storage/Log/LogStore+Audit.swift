@@ -13,7 +13,7 @@ extension LogStore {
     ) throws(StorageError) -> AuditRun? {
         let path = file.path
         guard let base = try auditBase(at: after, archiveEnd: end) else { return nil }
-        let found: Result<[AuditRecord], StorageError> = try read { db in
+        let found: Result<[AuditRecord], StorageError> = try file.read { db in
             do {
                 return .success(
                     try AuditRows.read(
@@ -47,7 +47,7 @@ extension LogStore {
         guard let first = try firstStored() else { return base.tail }
         if first.position.index == LogIndex(1) { return LogTail() }
         if first.position.index == base.tail.position.index.next { return base.tail }
-        let purged = try read { try LogSchema.purged($0) }
+        let purged = try file.read { try LogSchema.purged($0) }
         return purged?.position.index == first.position.index.previous ? purged ?? first : first
     }
 
@@ -60,14 +60,14 @@ extension LogStore {
     func point(at index: LogIndex) throws(StorageError) -> LogTail? {
         if index == .zero { return LogTail() }
         if index == base.tail.position.index { return base.tail }
-        if let purged = try read({ try LogSchema.purged($0) }), purged.position.index == index { return purged }
+        if let purged = try file.read({ try LogSchema.purged($0) }), purged.position.index == index { return purged }
         return try stored(where: "idx = ?", [.counter(index.rawValue)])
     }
 
     private func firstStored() throws(StorageError) -> LogTail? { try stored(where: "idx = (SELECT min(idx) FROM entries)") }
 
     private func stored(where condition: String, _ values: [SQLValue] = []) throws(StorageError) -> LogTail? {
-        try read { db in
+        try file.read { db in
             guard let row = try db.firstRow("SELECT idx, term, chain FROM entries WHERE \(condition)", values),
                 let index = row.counter(0), let term = row.counter(1), let chain = row.blob(2), chain.count == LogChain.byteCount
             else { return nil }
@@ -80,7 +80,7 @@ extension LogStore {
         after tail: LogTail, through last: LogIndex, countMax: Int, bytesMax: Int
     ) throws(StorageError) -> [AuditRecord] {
         let path = file.path
-        return try read { db in
+        return try file.read { db in
             var walk = LogScan(file: path, after: tail)
             var records: [AuditRecord] = []
             var bytes = 0
@@ -102,7 +102,7 @@ extension LogStore {
 
     /// What is stored, as it is.
     func rawRows(after index: LogIndex, through last: LogIndex, countMax: Int) throws(StorageError) -> [RawRow] {
-        try read { db in
+        try file.read { db in
             let rows = try LogSchema.cursor(db, from: index.next, through: last)
             var found: [RawRow] = []
             while found.count < countMax, let row = try rows.next() {

@@ -10,15 +10,11 @@ package final class LogStore {
     package static let checkpointBytes = 4 << 20
     /// Entries below the base that are deleted at a time.
     package static let purgeMax = 10_000
-    /// Whoever allows a backlog has so much space to give when the disk is full.
-    package static let backlogReserveBytes = UInt64(16 * LogBacklog.bytesMax)
 
     let file: SQLiteFile
     private let acknowledged: Acknowledgements
     private(set) var base: StoredBase
     private var tail: LogTail
-    /// Ends at `tail`.
-    private var backlog = LogBacklog()
     /// What opening learnt; dropped at the first change.
     private var scan: LogScan?
     package private(set) var hardState: HardState
@@ -78,7 +74,7 @@ package final class LogStore {
 
     /// Reads and checks the whole log, one entry at a time.
     ///
-    /// What a power cut took, or a kill of the backlog, is put back from the journal.
+    /// What a power cut took, or what version 0.2.0 wrote only to the journal, is put back from the journal.
     /// With an ack mark beside it, damage after the marked entry is cut off, because nobody was ever told of what
     /// was there. Damage at or before it leaves a log that ends before it, which makes the member recover
     /// (docs/consensus.md §10), unless `applied`, the sound applied state, covers the damage: then the log begins
@@ -205,7 +201,7 @@ package final class LogStore {
         restored.base = base.tail.position
         restored.baseConfiguration = base.configuration
         restored.mark = mark.flatMap { $0.position == .zero ? nil : $0 }
-        try read { db in
+        try file.read { db in
             var whole = known ?? LogScan(file: path, after: base.tail)
             if known == nil { try whole.walk(db) }
             restored.termRuns = whole.termRuns
@@ -222,11 +218,9 @@ package final class LogStore {
     /// After `diskFull` they may be given again, in one call or in several, also with later ones; after any other error no call
     /// ever succeeds again on this object.
     ///
-    /// - Parameters:
-    ///   - installing: where the snapshot stands that an `install` among the operations puts in place.
-    ///   - allowsBacklog: entries that the journal takes may wait for `writeBacklog`, or for whatever needs them in the file.
+    /// - Parameter installing: where the snapshot stands that an `install` among the operations puts in place.
     package func perform(
-        _ operations: [StorageOperation], installing: AppliedPoint? = nil, allowsBacklog: Bool = false
+        _ operations: [StorageOperation], installing: AppliedPoint? = nil
     ) throws(StorageError) {
         try file.checkUsable()
         var news = operations
@@ -237,11 +231,7 @@ package final class LogStore {
         if let last = news.last {
             if !news.contains(where: \.isEssential) { try file.keepHeadroom(headroomBytes, writeBytes: estimatedBytes(of: news)) }
             let appended = entriesForJournal(news)
-            if allowsBacklog, let appended, let newTail = try file.failing({ () throws(StorageError) in try backlog.take(appended, after: tail) }) {
-                (tail, scan) = (newTail, nil)
-            } else {
-                try write(news, installing: installing)
-            }
+            try write(news, installing: installing)
             untoldThrough = last.id
             if try appended.map(acknowledgeByJournal) != true { try acknowledgeTail() }
         }
@@ -258,34 +248,22 @@ package final class LogStore {
 
     /// Twice the size of the rows, because pages are not filled completely.
     private func estimatedBytes(of operations: [StorageOperation]) -> UInt64 {
-        var bytes = backlog.byteCount + Self.pageBytes
+        var bytes = Self.pageBytes
         for operation in operations {
             for entry in operation.entries { bytes += entry.payload.count + LogSchema.rowBytes }
         }
         return UInt64(2 * bytes)
     }
 
-    /// Not synced. After `diskFull` it may be tried again.
-    package func writeBacklog() throws(StorageError) {
-        if !backlog.rows.isEmpty { try write([], installing: nil) }
-    }
-
-    /// Of a file that has all entries.
-    func read<Value>(_ work: (Database) throws -> Value) throws(StorageError) -> Value {
-        try writeBacklog()
-        return try file.read(work)
-    }
-
-    /// One transaction, with the backlog, and not synced.
+    /// One transaction, and not synced.
     private func write(_ operations: [StorageOperation], installing: AppliedPoint?) throws(StorageError) {
         var newTail = tail
         var newHardState = hardState
-        var bytes = backlog.byteCount
+        var bytes = 0
         let path = file.path
         var newBase = base
         let cuts = Self.laterCuts(operations)
         try file.write { db in
-            try backlog.insert(into: db)
             let insertion = try db.repeated(LogSchema.insertion)
             for (operation, cut) in zip(operations, cuts) {
                 if let snapshot = operation.install {
@@ -320,7 +298,6 @@ package final class LogStore {
         if newBase != base { hasGarbage = true }
         base = newBase
         tail = newTail
-        backlog = LogBacklog()
         hardState = newHardState
         scan = nil
         bytesSinceCheckpoint += bytes + Self.pageBytes
@@ -353,7 +330,6 @@ package final class LogStore {
     /// The log's sync and then the mark's, before anybody is told (docs/consensus.md §2). While this member recovers, the mark goes
     /// on saying what it owes.
     private func acknowledgeTail() throws(StorageError) {
-        try writeBacklog()
         if isRecovering, let mark {
             let isMet = mark.isMet(holdsPosition: try holds(mark.position), lastTerm: tail.position.term)
             isRecovering = !isMet
@@ -368,7 +344,7 @@ package final class LogStore {
         if position.index <= base.tail.position.index { return true }
         guard position.index <= lastIndex else { return false }
         let path = file.path
-        return try read { try LogSchema.tail($0, at: position.index, file: path).position == position }
+        return try file.read { try LogSchema.tail($0, at: position.index, file: path).position == position }
     }
 
     /// To be called when nothing waits: deletes a bounded number of entries below the base, and none that the audit archive
@@ -402,7 +378,7 @@ package final class LogStore {
         let path = file.path
         let end = min(last, lastIndex)
         guard first > base.tail.position.index, first <= end else { return [] }
-        return try read { try Self.entries($0, file: path, from: first, through: end, bytesMax: bytesMax) }
+        return try file.read { try Self.entries($0, file: path, from: first, through: end, bytesMax: bytesMax) }
     }
 
     /// The chain up to and including `index`; nil beyond the end.
@@ -410,7 +386,7 @@ package final class LogStore {
         if index == lastIndex { return lastChain }
         guard index < lastIndex, index >= base.tail.position.index else { return nil }
         let path = file.path
-        return try read { try LogSchema.tail($0, at: index, file: path).chain }
+        return try file.read { try LogSchema.tail($0, at: index, file: path).chain }
     }
 
     /// Leaves files that need no journal, if the disk lets it.
