@@ -18,6 +18,8 @@ package enum RejectionReason: String, Error, Sendable, CaseIterable {
     case crlOverdue = "crl_overdue"
     case tokenRevoked = "token_revoked"
     case subjectRevoked = "subject_revoked"
+    /// It was issued through a role that has been removed, or that no longer allows it.
+    case roleChanged = "role_changed"
     case issuerMismatch = "issuer_mismatch"
     case audienceMismatch = "audience_mismatch"
     case insufficientScope = "insufficient_scope"
@@ -39,7 +41,7 @@ extension RejectionReason {
         case .malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure, .secretRequired: true
         case .unknownKey, .keyRetired, .algorithmMismatch, .badSignature, .missingClaim, .unknownCertificate, .unknownClient,
             .certificateExpired, .certificateRevoked, .crlOverdue, .tokenRevoked, .subjectRevoked, .issuerMismatch,
-            .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch:
+            .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .roleChanged:
             false
         }
     }
@@ -50,7 +52,7 @@ extension RejectionReason {
     /// Whether another time could lead to another verdict.
     package var dependsOnTime: Bool {
         switch self {
-        case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired: false
+        case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired, .roleChanged: false
         case .unknownKey, .keyRetired, .expired, .notYetValid, .unknownCertificate, .unknownClient, .certificateExpired, .certificateRevoked, .crlOverdue,
             .subjectRevoked, .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .memberStale, .clockUnsure:
             true

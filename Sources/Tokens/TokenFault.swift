@@ -27,6 +27,8 @@ enum TokenFault: Equatable {
     /// A principal in its trace is revoked with its descendants.
     case ancestorRevoked
     case refusedByList(certificate: String, RejectionReason)
+    /// The role through which it was issued is removed or narrower now.
+    case roleChanged
 
     // What the one who asks needs.
     case bindingNotMet, audienceNotMeant, scopeNotPermitted
@@ -55,6 +57,7 @@ extension TokenFault {
         case .tokenRevoked, .issuerRevoked, .sessionEnded, .everythingRevoked: .tokenRevoked
         case .certificateRevoked: .certificateRevoked
         case .subjectRevoked: .subjectRevoked
+        case .roleChanged: .roleChanged
         case .bindingNotMet: .certificateBindingMismatch
         case .audienceNotMeant: .audienceMismatch
         case .scopeNotPermitted, .makerRestricted: .insufficientScope

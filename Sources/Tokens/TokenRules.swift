@@ -30,6 +30,7 @@ enum TokenRules {
         guard listener.hear(.issuer, origin(token, in: view, at: now)),
             listener.hear(.times, times(token, in: view, at: now)),
             listener.hear(.revocation, revocation(token, mayBeRevoked: mayBeRevoked, in: view, at: now)),
+            listener.hear(.role, role(token, in: view)),
             listener.hear(.binding, isBindingMet(token.binding, by: expectation) ? nil : .bindingNotMet),
             listener.hear(.audience, isMeant(token, for: expectation.audience, in: view) ? nil : .audienceNotMeant),
             listener.hear(.scope, scope(token, in: view, expecting: expectation))
@@ -95,6 +96,11 @@ enum TokenRules {
             if IssuerTimes.isWithinAllowance(token, of: record, in: view) { return .everythingRevoked }
         }
         return nil
+    }
+
+    private static func role(_ token: VerifiedToken, in view: TokenView) -> TokenFault? {
+        guard let id = token.roles?.issuedThrough else { return nil }
+        return view.refusal(of: token, byRole: id) == nil ? nil : .roleChanged
     }
 
     private static func scope(_ token: VerifiedToken, in view: TokenView, expecting expectation: Expectation) -> TokenFault? {

@@ -39,6 +39,8 @@ package final class VerifiedToken: Sendable {
     package let lineage: TokenLineage
     /// Empty for a token that the cluster did not sign, and for one from a version before 0.3.0.
     let trace: IssuanceTrace
+    /// Nil unless the cluster issued the token through a role or for the holder of one.
+    let roles: TokenRoles?
     /// Of a trusted issuer's token.
     package let foreign: ForeignOrigin?
     /// The client that got the token at the token endpoint: a certificate's fingerprint, or the id of one with a secret. Nil for most.
@@ -151,6 +153,7 @@ package final class VerifiedToken: Sendable {
         let trace = claimedTrace.map { IssuanceTrace(json: $0) } ?? IssuanceTrace()
         if trace == nil { faults.append(.unreadableTrace) }
         self.trace = trace ?? IssuanceTrace()
+        roles = method == .cluster ? TokenRoles(claims.object) : nil
         revocationKey = RevocationKey(tokenID)
         self.audiences = audiences
         expiresAt = claims.expiresAt

@@ -17,6 +17,7 @@ package struct TableUsage: Sendable, Equatable {
 
     package static func all(in state: TrustState) -> [TableUsage] {
         revocations(in: state) + credentials(in: state) + trust(in: state) + cluster(in: state)
+            + RoleQuota.usage(in: state)
     }
 
     private static func revocations(in state: TrustState) -> [TableUsage] {
@@ -64,6 +65,8 @@ package struct TableUsage: Sendable, Equatable {
             TableUsage(
                 "OAuth clients", state.oauthClients.count, of: StateLimits.oauthClientsMax,
                 remedy: "Delete clients that you no longer use."),
+            TableUsage(
+                "roles", state.roles.count, of: RoleRecord.countMax, remedy: "Remove roles that you no longer use."),
         ]
     }
 

@@ -39,6 +39,8 @@ package struct TrustState: Sendable, Equatable {
     package internal(set) var oauthClients: TreeDictionary<String, OAuthClientRecord> = .init()
     /// By id.
     package internal(set) var importedKeys: TreeDictionary<String, ImportedKeyRecord> = .init()
+    /// By id.
+    package internal(set) var roles: TreeDictionary<String, RoleRecord> = .init()
     /// By name.
     package internal(set) var issuers: TreeDictionary<String, IssuerRecord> = .init()
     /// By fingerprint.

@@ -270,6 +270,12 @@ enum Fixtures {
         RevokeDescendants([.init(name: "laptop", principal: "AAAAAAAAAAAAAAAA", since: 5)], reason: "lost"),
         ForgetBroadRevocations(),
         NoteIssuedToken(tokenID: "t1", subject: "ann", scopes: ["orders:read"], audiences: ["shop"], expiresAt: 9),
+        PutRole(
+            name: "shop", newID: "r1",
+            limits: RoleLimits(
+                allow: [.tokens, .revoke], subjects: ["shop/*"], scopes: ["shop:*"], audiences: ["shop"], projects: ["p1"],
+                secondsMax: 60)),
+        RemoveRole(name: "shop"),
         ChangeSettings(SettingsChange([.apiAudience: "required", .auditTokens: "all"])),
         signInChange,
     ]

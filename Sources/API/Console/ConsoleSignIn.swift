@@ -157,7 +157,7 @@ struct ConsoleSessions {
             mint = MintRequest(subject: record.fingerprint, scopes: [scope])
             mint.client = MintRequest.Client(id: record.fingerprint)
             mint.expiresAtMax = certificate.notAfterAt
-        case .operatingSystemUser, .client, .metrics, .untrusted:
+        case .operatingSystemUser, .client, .metrics, .untrusted, .roleHolder:
             throw .badRequest("sign in with a token or a client certificate")
         }
         mint.lifetimeSeconds = min(ConsoleSession.secondsMax, exchange.state.settings.tokenSecondsMax)

@@ -10,7 +10,7 @@ enum EventEndpoint {
     static let all: [Endpoint] = [
         Endpoint(
             method: .get, path: PathPattern("/1.0/events"), document: document,
-            work: .streaming { (exchange, later) async throws(Problem) in try await open(exchange, later.refusal) })
+            work: .streaming { (exchange, later) async throws(Problem) in try await open(exchange, later.eventAccess) })
     ]
 
     private static let document = EndpointDocument(
@@ -19,23 +19,23 @@ enum EventEndpoint {
             + "the client requests an upgrade. A client that reads too slowly receives a lagged event with the number of events it missed",
         query: EndpointDocument.Parameter.events, statuses: [101, 200, 409, 426], streamType: EventText.mediaType)
 
-    private static func open(_ exchange: Exchange, _ refusal: @escaping @Sendable (StandardScope) -> Problem?) async throws(Problem) -> Answer {
+    private static func open(_ exchange: Exchange, _ currentAccess: @escaping @Sendable () -> EventAccess) async throws(Problem) -> Answer {
         let query = try EventQuery(exchange.query, exchange.request.head)
-        let types = query.types ?? Set(EventType.allCases.filter { exchange.caller.holds($0.neededScope) })
-        let scope: StandardScope = types.contains { $0.neededScope == .admin } ? .admin : .read
-        try exchange.caller.require(scope)
+        let access = EventAccess(caller: exchange.caller, view: exchange.view.tokens)
+        let types = query.types ?? access.permittedTypes
+        if let problem = access.refusal(of: types) { throw problem }
         let accept = try handshake(exchange.request.head)
         if let after = query.after, types.contains(.lifecycle), after > exchange.member.view.index {
             try await requireReached(after, by: exchange)
             // What was waited for may have told this member that the caller may listen no longer.
-            if let problem = refusal(scope) { throw problem }
+            if let problem = currentAccess().refusal(of: types) { throw problem }
         }
         let hub = exchange.settings.events
         let place = try StreamAdmission(exchange: exchange).listeningPlace()
         let loop = exchange.workspace.loop
         let stream = EventStream(
             types, after: query.after, in: place, settings: hub.settings, member: exchange.member, loop: loop,
-            refusal: { refusal(scope) })
+            refusal: { currentAccess().refusal(of: types) })
         if let accept {
             let messages = LoopBound(confined: EventMessages(stream, exchange.member.name), on: loop)
             return Answer(

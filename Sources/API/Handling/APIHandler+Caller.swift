@@ -84,11 +84,20 @@ extension APIHandler {
 
     func authorise(_ exchange: Exchange, _ endpoint: Endpoint) throws(Problem) {
         do throws(Problem) {
-            try require(endpoint.access, of: exchange)
+            try require(endpoint.access, orRole: endpoint.rolePermission, of: exchange)
         } catch {
             // A member that cannot vouch refuses nobody.
             if error.status == .forbidden || error.status == .unauthorized { settings.counters.refusedCall() }
             throw error
+        }
+    }
+
+    private func require(_ access: Access, orRole permission: RolePermission?, of exchange: Exchange) throws(Problem) {
+        do throws(Problem) {
+            try require(access, of: exchange)
+        } catch {
+            guard let permission, let scope = access.scope else { throw error }
+            try exchange.caller.require(scope, orRole: permission, in: exchange.view.tokens)
         }
     }
 
@@ -128,7 +137,7 @@ extension Caller {
             throw Problem(.forbidden, "Certificate is restricted")
         case .token(let token) where !token.projects.isEmpty:
             throw Problem(.forbidden, "not authorized: this token is restricted to projects; managing the cluster requires an issuer rule without --project")
-        case .token, .operatingSystemUser, .certificate, .client, .metrics:
+        case .token, .operatingSystemUser, .certificate, .client, .metrics, .roleHolder:
             throw .notAuthorized(
                 .insufficientScope(needed: scope.rawValue),
                 message: "not authorized: this operation requires the \(scope.rawValue) scope")

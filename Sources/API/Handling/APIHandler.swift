@@ -217,7 +217,9 @@ extension APIHandler {
         case .plain(let work): try work(exchange)
         case .waiting(let work): try await work(exchange)
         case .streaming(let work):
-            try await work(exchange, Endpoint.Later(refusal: { self.refusal(of: call, needing: $0) }, exchange: { self.exchange(call, self.member.view) }))
+            try await work(exchange, Endpoint.Later(
+                refusal: { self.refusal(of: call, needing: $0) }, eventAccess: { self.eventAccess(of: call) },
+                exchange: { self.exchange(call, self.member.view) }))
         }
     }
 
@@ -229,6 +231,11 @@ extension APIHandler {
         } catch {
             return error
         }
+    }
+
+    private func eventAccess(of call: Call) -> EventAccess {
+        let view = member.view
+        return EventAccess(caller: caller(of: call, view, isCounted: false), view: view.tokens)
     }
 
     func wait(for conditions: Conditions) async throws(Problem) {

@@ -14,6 +14,8 @@ enum Caller: Sendable {
     case client(OAuthClientRecord)
     /// The holder of one of type metrics, on a route for that.
     case metrics(TrustedCertificateRecord)
+    /// One of the others, after `RoleAccess` has chosen the role for its request.
+    indirect case roleHolder(Caller, actingAs: RoleRecord)
 
     var isTrusted: Bool {
         if case .untrusted = self { false } else { true }
@@ -25,6 +27,7 @@ enum Caller: Sendable {
         case .untrusted: "anonymous"
         case .operatingSystemUser(let userID): "uid:\(userID)"
         case .token(let token): token.subject
+        case .roleHolder(let holder, _): holder.id
         case .client(let record): record.id
         case .certificate(let record, _), .metrics(let record): record.fingerprint
         }
@@ -36,6 +39,7 @@ enum Caller: Sendable {
         case .untrusted: "none"
         case .operatingSystemUser: "unix"
         case .token: "token"
+        case .roleHolder(let holder, _): holder.method
         case .client: "client"
         case .certificate, .metrics: "certificate"
         }
@@ -45,6 +49,7 @@ enum Caller: Sendable {
     func trace(in view: TokenView, at now: Int64) -> IssuanceTrace {
         switch self {
         case .untrusted: IssuanceTrace()
+        case .roleHolder(let holder, _): holder.trace(in: view, at: now)
         case .token(let token): view.trace(ofCaller: token, at: now)
         case .operatingSystemUser, .client, .certificate, .metrics: view.trace(ofCaller: id, at: now)
         }
@@ -63,7 +68,7 @@ enum Caller: Sendable {
 
     func holds(_ scope: StandardScope) -> Bool {
         switch self {
-        case .untrusted, .metrics: false
+        case .untrusted, .metrics, .roleHolder: false
         case .operatingSystemUser: true
         // The cluster is no project: scopes that were given for some are none here.
         case .token(let token), .certificate(_, let token?): token.projects.isEmpty && token.scopes.permits(scope.rawValue)

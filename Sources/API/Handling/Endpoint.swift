@@ -1,5 +1,6 @@
 import HTTPTypes
 import JOSE
+import TrustStore
 
 /// One route: what it reads, and the work that only it does. Who may use it says `PermissionTable`. Everything else
 /// (parsing, authentication, authorisation, waiting for an index, headers, errors) is `APIHandler`'s.
@@ -7,6 +8,8 @@ struct Endpoint: Sendable {
     let method: HTTPRequest.Method
     let path: PathPattern
     let access: Access
+    /// The permission with which a role opens the route too.
+    let rolePermission: RolePermission?
     let document: EndpointDocument
     /// Also served on the clear-text loopback listener: verification and health only.
     var isServedInClear = false
@@ -22,6 +25,7 @@ struct Endpoint: Sendable {
         self.method = method
         self.path = path
         access = document.access ?? PermissionTable.access(method, path)
+        rolePermission = PermissionTable.roles["\(method.rawValue) \(path.template)"]
         isAnsweredWhenStale = PermissionTable.answeredWhenStale.contains("\(method.rawValue) \(path.template)")
         self.document = document
         self.isServedInClear = isServedInClear
@@ -43,6 +47,8 @@ struct Endpoint: Sendable {
     struct Later: Sendable {
         /// Why its caller would be refused the scope now, if so.
         let refusal: @Sendable (StandardScope) -> Problem?
+        /// Which events its caller may receive now.
+        let eventAccess: @Sendable () -> EventAccess
         /// The same request, by what this member knows now.
         let exchange: @Sendable () -> Exchange
     }

@@ -107,13 +107,15 @@ struct Exchange: Sendable {
 
     /// Who asks, as the log records it.
     var actor: Actor {
-        Actor(id: caller.id, method: caller.method, address: request.connection.peerText,
+        var actor = Actor(id: caller.id, method: caller.method, address: request.connection.peerText,
             trace: caller.trace(in: view.tokens, at: member.time.roughSeconds))
+        actor.role = caller.actingRole.map(ActingRole.init)
+        return actor
     }
 
     /// Of the `Idempotency-Key`, when the caller sent one.
     var requestID: RequestID? {
-        get throws(Problem) { try IdempotencyKey.requestID(request, callerID: caller.id) }
+        get throws(Problem) { try IdempotencyKey.requestID(request, callerID: caller.id + (caller.actingRole.map { "\0" + $0.id } ?? "")) }
     }
 
     func propose(_ body: any Change) async throws(Problem) -> Committed {

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TrustStore
 
 /// Who may do what: one row for each operation, and one for each method of JSON-RPC. The guards go by it, `x-credence-scope`
 /// in the OpenAPI document and docs/reference/permissions.md are made from it, and a test asks for everything in it as every
@@ -13,6 +14,10 @@ enum PermissionTable {
         "GET /ui/sign-in", "POST /ui/sign-in", "DELETE /ui/sign-in",
         "POST \(ConsoleProviderSignIn.beginning)", "POST \(ConsoleProviderSignIn.answer)",
     ]
+
+    /// The operations that a role opens too, and the permission that the role needs. Each of them applies the role's limits
+    /// through `RoleAccess`.
+    static let roles: [String: RolePermission] = [:]
 
     private static let usual: [String: Access] = [
         "GET /": .open,

@@ -14,6 +14,7 @@ package struct IssuanceLog: Sendable {
             "expires_at": "\(RFC3339.text(token.expiresAt))", "issued_by": "\(actor.id)", "method": "\(actor.method)",
         ]
         metadata["address"] = actor.address.map { "\($0)" }
+        metadata["role"] = actor.role.map { "\($0.name)" }
         logger.info("issued a token", metadata: metadata)
     }
 }

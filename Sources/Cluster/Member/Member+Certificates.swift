@@ -114,7 +114,8 @@ extension Member {
         guard view.state.isKnown(hash, for: certificate) else {
             throw .refused(CommandRefusal(.addTokenUnknown, "No matching certificate add operation found"))
         }
-        let use = RedeemAddToken(secretHash: hash, fingerprint: certificate.fingerprint, certificate: certificate.der)
+        var use = RedeemAddToken(secretHash: hash, fingerprint: certificate.fingerprint, certificate: certificate.der)
+        if view.state.addTokens[AddSecret.tokenID(of: secret)]?.roleID != nil { use.expiresAt = certificate.notAfterAt }
         _ = try await propose(
             use, by: TrustStore.Actor(id: certificate.fingerprint, method: "add_token", address: address))
     }

@@ -30,6 +30,7 @@ extension Member {
     ) async throws(MintFailure) -> MintedToken {
         var request = request
         request.trace = actor.trace
+        request.roleID = actor.role?.id
         let (draft, view) = try await afterRevocation { [request] (view, now) throws(MintError) in
             (try TokenMinter.draft(request, in: view.tokens, now: now), view)
         }

@@ -60,7 +60,7 @@ package struct AccessGraph: Sendable {
         case .oauthClient:
             return item.id == holder || item.name == holder
                 || state.oauthClients[item.id]?.previousNames.contains(holder) == true
-        case .joinToken, .authority, .issuer, .importedKey, .member: return false
+        case .joinToken, .authority, .issuer, .importedKey, .member, .role: return false
         }
     }
 
@@ -128,7 +128,7 @@ package struct AccessGraph: Sendable {
         case .certificate: [item.id] + (state.certificates[item.id]?.renewal?.former ?? [])
         case .oauthClient: [item.id]
         case .token: ScopeSet(item.scopes ?? []).permits(ScopeSet.administration) ? [item.subject ?? ""] : []
-        case .addToken, .joinToken, .authority, .issuer, .importedKey, .member: []
+        case .addToken, .joinToken, .authority, .issuer, .importedKey, .member, .role: []
         }
     }
 }

@@ -12,10 +12,10 @@ package struct AccessItem: Sendable, Equatable {
         case joinToken = "join_token"
         case authority, issuer
         case importedKey = "imported_key"
-        case member
+        case member, role
 
         /// Other people's credentials depend on these, so a revocation reports them and does not remove them.
-        package var isShared: Bool { [.authority, .issuer, .importedKey, .member].contains(self) }
+        package var isShared: Bool { [.authority, .issuer, .importedKey, .member, .role].contains(self) }
     }
 
     package enum Standing: String, Sendable { case works, revoked, expired }
@@ -97,9 +97,14 @@ extension TokenView {
                 kind: .member, id: record.id.description, name: record.name, standing: .works,
                 createdAt: record.joinedAt, createdBy: "", trace: record.trace)
         }
+        let roles = state.roles.values.map { record in
+            AccessItem(
+                kind: .role, id: record.id, name: record.name, standing: .works, createdAt: record.createdAt,
+                createdBy: record.createdBy, trace: record.trace)
+        }
         return Array(
-            [certificates, tokens, clients, addTokens, joinTokens, authorities, issuers, importedKeys, members].joined()
-        )
+            [certificates, tokens, clients, addTokens, joinTokens, authorities, issuers, importedKeys, members, roles]
+                .joined())
     }
 
     /// A certificate that is not valid yet counts as working, because it must be revoked before its time comes.

@@ -96,7 +96,7 @@ package struct AccessRevocation: Sendable {
         case .oauthClient: Action(change: RemoveOAuthClient(id: item.id), items: [item])
         case .addToken: Action(change: RemoveAddToken(id: item.id), items: [item])
         case .joinToken: Action(change: RemoveJoinToken(id: item.id), items: [item])
-        case .certificate, .token, .authority, .issuer, .importedKey, .member: nil
+        case .certificate, .token, .authority, .issuer, .importedKey, .member, .role: nil
         }
     }
 

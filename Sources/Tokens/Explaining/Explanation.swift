@@ -4,7 +4,7 @@ package import JOSE
 /// the token's signature, so it may be shown and logged.
 package struct Explanation: Sendable, Equatable {
     package enum Check: String, Sendable, CaseIterable {
-        case size, form, header, algorithm, key, signature, claims, issuer, times, revocation, binding, audience, scope, freshness
+        case size, form, header, algorithm, key, signature, claims, issuer, times, revocation, role, binding, audience, scope, freshness
     }
 
     package enum Outcome: String, Sendable { case pass, fail, skipped }

@@ -15,6 +15,7 @@ struct RuleWords: CheckListener {
         case .issuer: tellOrigin(fault)
         case .times: tellTimes(fault)
         case .revocation: tellRevocation(fault)
+        case .role: RoleExplanation.addStep(for: token, to: &walk)
         case .binding: tellBinding(fault)
         case .audience: tellAudience(fault)
         case .scope: tellScope(fault)

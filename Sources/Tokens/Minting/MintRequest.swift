@@ -34,6 +34,8 @@ package struct MintRequest: Sendable, Equatable {
     package var expiresAtMax: Int64?
     /// The trace of the caller.
     package var trace = IssuanceTrace()
+    /// The role through which the caller issues the token.
+    package var roleID: String?
 
     /// The header's `typ`. There are programs that take only the one, and some that take only the other.
     package enum TokenType: String, Sendable, CaseIterable {
@@ -59,6 +61,10 @@ package struct MintRequest: Sendable, Equatable {
         package var certificates: JSON?
         /// The trace of the token that this one narrows.
         var parentTrace = IssuanceTrace()
+        /// The role through which the token that this one narrows was issued.
+        var parentRoleID: String?
+        /// The only roles that the new token can hold. Nil if its scopes alone decide.
+        var parentHeldRoleIDs: [String]?
 
         /// Exchanges in one line.
         package static let parentsMax = 8
@@ -76,6 +82,8 @@ package struct MintRequest: Sendable, Equatable {
             parentKeyIDs = token.lineage.keyIDs + [token.foreign?.key.text ?? token.keyID]
             parentClients = token.lineage.clients
             parentTrace = token.trace
+            parentRoleID = token.roles?.issuedThrough
+            parentHeldRoleIDs = token.holdableRoleIDs
             let own = token.method == .certificate ? token.keyID : token.client
             if let own, Fingerprint.isValid(own) || OAuthClientID.isValid(own), !parentClients.contains(own) { parentClients.append(own) }
             guard parentTokenIDs.count <= Self.parentsMax, parentClients.count <= Self.parentsMax else { return nil }
@@ -128,7 +136,7 @@ package struct MintRequest: Sendable, Equatable {
 
 extension MintRequest {
     /// The claims that only the minter writes.
-    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim]
+    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim]
 
     /// The rules that hold whoever made the request.
     func check(lifetimeSecondsMax: Int64) throws(JSONFieldError) {

@@ -70,6 +70,7 @@ package enum StatusList {
             isImported || state.signingKeys[record.keyID].map({ !$0.isRetired(at: now) }) ?? false
         else { return false }
         guard state.revocation(covering: record.trace) == nil, !StoredTokenRules.isOriginRejected(record, in: view, at: now) else { return false }
+        guard !view.isRejectedByRole(record) else { return false }
         // The subject of a token that was minted by hand may be a certificate, too.
         let certificates = [record.subject, record.certificateFingerprint].compactMap(\.self)
         guard certificates.allSatisfy({ view.listRefusal(ofCertificate: $0, at: now) == nil && view.revocation(ofCertificate: $0) == nil })

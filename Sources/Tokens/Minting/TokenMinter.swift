@@ -74,7 +74,9 @@ package enum TokenMinter {
         } catch {
             throw .invalid(error)
         }
-        let expiresAt = min(issuedAt + (request.lifetimeSeconds ?? cluster.settings.tokenSecondsDefault), request.expiresAtMax ?? .max)
+        let usualSeconds = cluster.settings.tokenSecondsDefault
+        let defaultSeconds = request.roleID.flatMap { view.state.roles[$0] }?.lifetime(default: usualSeconds) ?? usualSeconds
+        let expiresAt = min(issuedAt + (request.lifetimeSeconds ?? defaultSeconds), request.expiresAtMax ?? .max)
         let notBeforeAt = request.notBeforeAt ?? issuedAt
         guard notBeforeAt >= 0, notBeforeAt < expiresAt else {
             throw .invalid(JSONFieldError(field: "not_before", "must be a Unix time in seconds that is before the token expires"))
@@ -106,6 +108,7 @@ package enum TokenMinter {
         }
         if isAccessToken, request.client == nil { claims["client_id"] = .string(request.subject) }
         for member in request.claims.members { claims[member.name] = member.value }
+        try request.addRoleClaims(to: &claims, audiences: audiences, issuedAt: issuedAt, expiresAt: expiresAt, in: view)
         let trace = request.client?.parentTrace.merging(request.trace) ?? request.trace
         try view.checkCanIssue(with: trace)
         if !trace.isEmpty { claims[Principal.traceClaim] = trace.json }

@@ -57,7 +57,8 @@ extension TokenView {
 
     private static func allowance(renewing record: TrustedCertificateRecord) -> Renewal.Allowance? {
         guard let certificate = try? Certificate(der: record.certificate) else { return nil }
-        return certificate.isSelfSigned
+        // A role limits the lifetime, so renewing must not extend it.
+        return certificate.isSelfSigned && record.roleID == nil
             ? .spanning(seconds: certificate.notAfterAt - certificate.notBeforeAt) : .until(certificate.notAfterAt)
     }
 

@@ -72,7 +72,7 @@ package struct NewAddToken: AppliedChange {
         step.put(
             AddTokenRecord(
                 token: isSealed(in: step) ? self : withoutSecret, createdAt: now, createdBy: step.author,
-                trace: step.trace))
+                trace: step.trace, roleID: step.roleID))
         return step.done(id)
     }
 }
@@ -82,6 +82,8 @@ package struct AddTokenRecord: Sendable, Equatable {
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
+    /// The role through which it was issued.
+    package var roleID: String?
 
     package var id: String { token.id }
     package var secretHash: [UInt8] { token.secretHash }
@@ -115,6 +117,7 @@ extension AddTokenRecord: TableRow {
         visit("created_by", &createdBy)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("sealed_secret", &token.sealedSecret)
+        visit("role_id", &roleID)
     }
 }
 
@@ -150,6 +153,8 @@ package struct RedeemAddToken: AppliedChange {
     package var fingerprint = ""
     /// DER.
     package var certificate: [UInt8] = []
+    /// When the certificate expires. Set for a token of a role, which limits the lifetime.
+    package var expiresAt: Int64?
 
     init() {}
 
@@ -163,6 +168,7 @@ package struct RedeemAddToken: AppliedChange {
         visit("secret_hash", &secretHash, .hash)
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("certificate", &certificate, .blob)
+        visit("expires_at", &expiresAt, .time, since: 3)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
@@ -182,9 +188,10 @@ package struct RedeemAddToken: AppliedChange {
         let entry = NewCertificate(
             fingerprint: fingerprint, certificate: certificate, type: .client, name: token.name,
             isRestricted: token.isRestricted, projects: token.projects)
+        try token.checkRole(adding: entry, expiresAt: expiresAt, in: step.state, at: step.now)
         let result = try entry.trust(
             in: &step, tokenHash: token.secretHash, invitedBy: step.state.featureLevel >= 2 ? token.createdBy : nil,
-            trace: token.trace)
+            trace: token.trace, roleID: token.roleID)
         step.remove(AddTokenRecord.self, token.id)
         return result
     }

@@ -59,7 +59,8 @@ package struct NewCertificate: AppliedChange {
     /// - Parameter inviter: who made the add token that brings it.
     /// - Parameter trace: the trace of that add token.
     func trust(
-        in step: inout Step, tokenHash: [UInt8]? = nil, invitedBy inviter: String? = nil, trace: IssuanceTrace? = nil
+        in step: inout Step, tokenHash: [UInt8]? = nil, invitedBy inviter: String? = nil, trace: IssuanceTrace? = nil,
+        roleID: String? = nil
     ) throws(CommandRefusal) -> CommandResult {
         try step.checkMayBeTrusted(fingerprint)
         try step.checkRoom(step.state.certificates.count, below: StateLimits.certificatesMax, "trusted certificates")
@@ -67,6 +68,7 @@ package struct NewCertificate: AppliedChange {
         var record = TrustedCertificateRecord(
             entry: self, tokenHash: tokenHash, createdAt: step.now, createdBy: inviter ?? step.author)
         record.trace = trace ?? step.trace
+        record.roleID = roleID ?? step.roleID
         step.put(record)
         return step.done(fingerprint)
     }
@@ -88,6 +90,8 @@ package struct TrustedCertificateRecord: Sendable, Equatable {
     package var version = LogIndex.zero
     /// Nil for a certificate that somebody entitled put here.
     package var renewal: Renewal?
+    /// The role through which it was issued or enrolled. The entry outlives that role.
+    package var roleID: String?
 
     package var fingerprint: String { entry.fingerprint }
     package var certificate: [UInt8] { entry.certificate }
@@ -130,6 +134,7 @@ extension TrustedCertificateRecord: TableRow {
         visit("previous_names", &previousNames, absent: [], max: PreviousNames.countMax)
         visit("version", &version)
         visit("renewal", &renewal)
+        visit("role_id", &roleID)
     }
 }
 
@@ -217,7 +222,7 @@ package struct ChangeCertificate: AppliedChange {
             former.previousNames, renaming: former.name, to: record.name, in: step.state)
         if let replacement, replacement.fingerprint != former.fingerprint {
             // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
-            if replacement.allowance == nil { record.trace = step.trace }
+            if replacement.allowance == nil { (record.trace, record.roleID) = (step.trace, nil) }
             try step.checkMayBeTrusted(replacement.fingerprint)
             record.entry.fingerprint = replacement.fingerprint
             record.entry.certificate = replacement.certificate

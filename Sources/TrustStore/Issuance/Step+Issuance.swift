@@ -5,7 +5,9 @@ extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
     package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
         guard !trace.isEmpty, level < IssuanceTrace.featureLevel || !change.applied.recordsTrace else { return self }
-        return Actor(id: id, method: method, address: address)
+        var actor = self
+        actor.trace = IssuanceTrace()
+        return actor
     }
 }
 

@@ -8,6 +8,8 @@ package struct Actor: Sendable, Equatable {
     package var address: String?
     /// The trace of anything that this caller issues. See `recorded(for:atFeatureLevel:)`.
     package var trace = IssuanceTrace()
+    /// Set if the caller is not an administrator and acts through a role.
+    package var role: ActingRole?
 
     package init(id: String, method: String, address: String?, trace: IssuanceTrace = IssuanceTrace()) {
         self.trace = trace
@@ -25,5 +27,6 @@ extension Actor: Record {
         visit("method", &method, .text)
         visit("address", &address, .text)
         visit("trace", &trace, absent: IssuanceTrace())
+        visit("role", &role)
     }
 }

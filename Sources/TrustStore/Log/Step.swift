@@ -135,6 +135,7 @@ struct Step {
         try change.checkFields()
         if state.cluster == nil, !(change is FoundCluster) { _ = try cluster() }
         if change.recordsTrace { try checkTrace() }
+        if let role = command.actor.role { try check(change, against: role) }
         return try change.apply(to: &self)
     }
 

@@ -47,6 +47,8 @@ package struct RevokeToken: AppliedChange {
     /// The token's own expiry, if known.
     package var expiresAt: Int64?
     package var reason: String?
+    /// The subject of a token whose signature the proposer has verified. A role needs it to revoke a token that is not stored.
+    package var verifiedSubject: String?
 
     init() {}
 
@@ -60,6 +62,7 @@ package struct RevokeToken: AppliedChange {
         visit("token_id", &tokenID, .key, shown: true)
         visit("expires_at", &expiresAt)
         visit("reason", &reason, .text, shown: true)
+        visit("subject", &verifiedSubject, .text, shown: true, since: 3)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }

@@ -19,6 +19,8 @@ package struct RecordToken: AppliedChange {
     package var certificateFingerprint: String?
     /// A JSON object of the claims that tie the token to a client or to other tokens. Nil if it has none.
     package var originClaims: [UInt8]?
+    /// Stored only for a token that is issued through a role, which limits its audiences.
+    package var audiences: [String]?
 
     fileprivate static let originClaimsBytesMax = 16_384
 
@@ -48,6 +50,7 @@ package struct RecordToken: AppliedChange {
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("certificate_fingerprint", &certificateFingerprint, .fingerprint)
         visit("origin_claims", &originClaims, max: Self.originClaimsBytesMax, since: 3)
+        visit("audiences", &audiences, shown: "audience", max: StateLimits.audiencesMax, since: 3)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
@@ -69,7 +72,7 @@ package struct RecordToken: AppliedChange {
         step.put(
             NamedTokenRecord(
                 token: self, createdAt: now, createdBy: step.author, trace: step.trace,
-                statusIndex: step.state.statusIndexesUsed))
+                statusIndex: step.state.statusIndexesUsed, roleID: step.roleID))
         step.putMeta { $0.statusIndexesUsed += 1 }
         return step.done(id)
     }
@@ -84,6 +87,8 @@ package struct NamedTokenRecord: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// Its place in the cluster's status lists.
     package var statusIndex: Int64 = 0
+    /// The role through which it was issued.
+    package var roleID: String?
 
     package var id: String { token.id }
     package var name: String { token.name }
@@ -94,6 +99,7 @@ package struct NamedTokenRecord: Sendable, Equatable {
     package var expiresAt: Int64 { token.expiresAt }
     package var certificateFingerprint: String? { token.certificateFingerprint }
     package var originClaims: [UInt8]? { token.originClaims }
+    package var audiences: [String]? { token.audiences }
 }
 
 extension NamedTokenRecord: TableRow {
@@ -115,6 +121,8 @@ extension NamedTokenRecord: TableRow {
         visit("status_index", &statusIndex)
         visit("certificate_fingerprint", &token.certificateFingerprint)
         visit("origin_claims", &token.originClaims, max: RecordToken.originClaimsBytesMax)
+        visit("audiences", &token.audiences, max: StateLimits.audiencesMax)
+        visit("role_id", &roleID)
     }
 }
 

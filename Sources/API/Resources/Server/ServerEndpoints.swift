@@ -153,6 +153,7 @@ extension Caller {
         case .untrusted: ""
         case .operatingSystemUser: "unix"
         case .token: "token"
+        case .roleHolder(let holder, _): holder.authenticationMethod
         case .client: "client"
         case .certificate, .metrics: "tls"
         }

@@ -1,0 +1,132 @@
+import Cluster
+import HashTreeCollections
+import Tokens
+import TrustStore
+
+/// Limits a request that a role admitted to what that role allows.
+///
+/// `PermissionTable.roles` only opens a route to the holders of a permission. The route must then pass its exchange
+/// through `acting`, or filter what it returns with `visibleRoles`.
+struct RoleAccess {
+    let exchange: Exchange
+
+    private static let catchUpTimeout: Duration = .seconds(1)
+
+    var isAdministrator: Bool { exchange.caller.holds(.admin) }
+
+    /// Returns the exchange with which to make these changes.
+    func acting(_ permission: RolePermission, making changes: [any Change]) async throws(Problem) -> Exchange {
+        let (now, author): (Int64, String) = (exchange.member.time.roughSeconds, exchange.caller.id)
+        return try await acting(permission) { (role, state) throws(CommandRefusal) in
+            for change in changes { try role.check(change, in: state, at: now, by: author) }
+            for change in changes { try RoleQuota.check(change, in: state, at: now) }
+        }
+    }
+
+    /// Returns the exchange unchanged for an administrator. For any other caller, the result acts through the first of
+    /// the caller's roles that passes `check`, and the log checks its changes against that role again.
+    func acting(
+        _ permission: RolePermission, check: (RoleRecord, TrustState) throws(CommandRefusal) -> Void
+    ) async throws(Problem) -> Exchange {
+        guard !isAdministrator else { return exchange }
+        try exchange.caller.require(.admin, orRole: permission, in: exchange.view.tokens)
+        var choice: Result<RoleRecord, Problem> = choose(permission, in: exchange.view.tokens, check: check)
+        if case .failure = choice {
+            // Another member may just have widened the role, or stored the credential that the request names.
+            _ = try? await exchange.member.readBarrier(timeout: Self.catchUpTimeout)
+            choice = choose(permission, in: exchange.member.view.tokens, check: check)
+        }
+        var acting: Exchange = exchange
+        acting.caller = .roleHolder(exchange.caller, actingAs: try choice.get())
+        return acting
+    }
+
+    /// Which records the caller may see on a route that `scope` opens completely.
+    func visibleRoles(_ permission: RolePermission, unless scope: StandardScope) -> VisibleRoles {
+        guard !exchange.caller.holds(scope), !exchange.caller.isRestricted else { return VisibleRoles(ids: nil) }
+        return VisibleRoles(ids: Set(exchange.caller.roles(allowing: permission, in: exchange.view.tokens).map(\.id)))
+    }
+
+    /// A token holds only the roles that exist when it is issued. This waits for one that another member has just created.
+    func learnRoles(namedIn scopes: [String]) async {
+        guard exchange.state.featureLevel >= RoleRecord.featureLevel,
+            scopes.compactMap(RoleScope.name(in:)).contains(where: { exchange.state.role(named: $0) == nil })
+        else { return }
+        _ = try? await exchange.member.readBarrier(timeout: Self.catchUpTimeout)
+    }
+
+    private func choose(
+        _ permission: RolePermission, in view: TokenView, check: (RoleRecord, TrustState) throws(CommandRefusal) -> Void
+    ) -> Result<RoleRecord, Problem> {
+        var reasons: [String] = []
+        for role in exchange.caller.roles(allowing: permission, in: view) {
+            do throws(CommandRefusal) {
+                try check(role, view.state)
+                return .success(role)
+            } catch {
+                guard error.code == .roleForbids else { return .failure(Problem(error)) }
+                reasons.append(error.message)
+            }
+        }
+        let message: String =
+            reasons.isEmpty
+            ? "the caller's role no longer allows \(permission.rawValue)" : reasons.joined(separator: "; ")
+        return .failure(Problem(roleRefusal: message))
+    }
+}
+
+/// The roles whose records a caller may see.
+struct VisibleRoles: Sendable {
+    /// Nil if the caller may see every record.
+    fileprivate let ids: Set<String>?
+
+    /// - Parameter roleID: the role through which a record was issued, if any.
+    func includes(_ roleID: String?) -> Bool {
+        guard let ids else { return true }
+        return roleID.map(ids.contains) ?? false
+    }
+}
+
+extension Caller {
+    /// The role through which this caller makes the current request.
+    var actingRole: RoleRecord? {
+        if case .roleHolder(_, let role) = self { role } else { nil }
+    }
+
+    func roles(allowing permission: RolePermission, in view: TokenView) -> [RoleRecord] {
+        let held: [RoleRecord] =
+            switch self {
+            case .token(let token): view.roles(heldBy: token)
+            case .client(let record): view.roles(namedIn: record.scopes)
+            case .roleHolder(_, let role): [view.state.roles[role.id]].compactMap(\.self)
+            case .untrusted, .operatingSystemUser, .certificate, .metrics: []
+            }
+        return held.filter { $0.allows(permission) }
+    }
+
+    /// Returns for a caller that has the scope, or a role with the permission.
+    func require(_ scope: StandardScope, orRole permission: RolePermission, in view: TokenView) throws(Problem) {
+        guard !holds(scope), roles(allowing: permission, in: view).isEmpty else { return }
+        do throws(Problem) {
+            try require(scope)
+        } catch {
+            guard case .token(let token) = self else { throw error }
+            let held: [String] = view.roles(heldBy: token).map(\.name)
+            let reasons: [String] = token.scopes.names.compactMap(RoleScope.name(in:)).map { name in
+                held.contains(name)
+                    ? "role \(name): the permission \(permission.rawValue) is not allowed"
+                    : view.reason(why: token, lacksRole: name)
+            }
+            var problem: Problem = error
+            problem.message = ([error.message] + reasons).joined(separator: "; ")
+            throw problem
+        }
+    }
+}
+
+extension Problem {
+    /// The challenge tells clients that the credential itself is valid.
+    init(roleRefusal message: String) {
+        self = .notAuthorized(.forbidden(why: "the request exceeds the limits of the role"), message: message)
+    }
+}

@@ -1,0 +1,108 @@
+import HashTreeCollections
+
+/// Roles can add to a table only until it is half full. The other half is reserved, so that an administrator can always
+/// revoke and issue credentials.
+package enum RoleQuota {
+    enum Table: String, CaseIterable {
+        case storedTokens = "stored tokens"
+        case certificates = "trusted certificates"
+        case issuedCertificates = "issued certificates"
+        case addTokens = "enrollment tokens"
+        case revokedTokens = "revoked tokens"
+        case broadRevocations = "subject and certificate revocations"
+        case clusterList = "bytes in the cluster's CRL"
+    }
+
+    /// Throws unless there is room for everything that a role would add with this change.
+    package static func check(_ change: any Change, in state: TrustState, at now: Int64) throws(CommandRefusal) {
+        for (table, count) in additions(of: change, in: state) where count > 0 {
+            try table.checkRoom(for: count, in: state, at: now)
+        }
+    }
+
+    /// Removes the records that `check` does not count.
+    static func makeRoom(for change: any Change, in step: inout Step) {
+        guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.share else { return }
+        let (roles, now) = (step.state.roles, step.now)
+        step.removeAll(NamedTokenRecord.self) { isObsolete($0, roles: roles, at: now) }
+    }
+
+    /// For the doctor and the metrics. Empty while there are no roles.
+    static func usage(in state: TrustState) -> [TableUsage] {
+        guard !state.roles.isEmpty else { return [] }
+        return Table.allCases.map { table in
+            TableUsage(
+                "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.share,
+                remedy: "Remove entries that are no longer needed. At this limit, only administrators can add entries.")
+        }
+    }
+
+    /// Such a token can never be accepted again, because the ID of a role is never reused.
+    fileprivate static func isObsolete(
+        _ token: NamedTokenRecord, roles: TreeDictionary<String, RoleRecord>, at now: Int64
+    ) -> Bool {
+        token.expiresAt <= now || token.roleID.map { !roles.keys.contains($0) } ?? false
+    }
+
+    private static func additions(of change: any Change, in state: TrustState) -> [(Table, Int)] {
+        func revoking(_ ids: [String]) -> [(Table, Int)] {
+            [(.revokedTokens, ids.count { !state.revokedTokens.contains($0) })]
+        }
+        switch change {
+        case is RecordToken: return [(.storedTokens, 1)]
+        case is IssueCertificate: return [(.certificates, 1), (.issuedCertificates, 1)]
+        case is NewAddToken: return [(.addTokens, 1)]
+        case let removal as RemoveCertificate: return removal.until == nil ? [] : [(.broadRevocations, 1)]
+        case let revocation as RevokeToken: return revoking([revocation.tokenID])
+        case let revocation as RevokeTokens: return revoking(revocation.tokens.map(\.id))
+        case let removal as RemoveNamedToken: return revoking([removal.id])
+        case let revocation as Revoke:
+            guard state.broadRevocations[revocation.target(at: 0).name] == nil else { return [] }
+            if case .certificate(let fingerprint) = revocation.target, state.issuedCertificates[fingerprint] != nil {
+                return [(.broadRevocations, 1), (.clusterList, 1)]
+            }
+            return [(.broadRevocations, 1)]
+        default: return []
+        }
+    }
+}
+
+extension RoleQuota.Table {
+    /// Half of the table's limit.
+    var share: Int {
+        switch self {
+        case .storedTokens: StateLimits.namedTokensMax / 2
+        case .certificates: StateLimits.certificatesMax / 2
+        case .issuedCertificates: StateLimits.issuedCertificatesMax / 2
+        case .addTokens: StateLimits.addTokensMax / 2
+        case .revokedTokens: StateLimits.revocationsMax / 2
+        case .broadRevocations: StateLimits.broadRevocationsMax / 2
+        case .clusterList: StateLimits.clusterListBytesMax / 2
+        }
+    }
+
+    func count(in state: TrustState) -> Int {
+        switch self {
+        case .storedTokens: state.namedTokens.count
+        case .certificates: state.certificates.count
+        case .issuedCertificates: state.issuedCertificates.count
+        case .addTokens: state.addTokens.count
+        case .revokedTokens: state.revokedTokens.count
+        case .broadRevocations: state.broadRevocations.count
+        case .clusterList: state.clusterList?.byteCount ?? 0
+        }
+    }
+
+    func checkRoom(for added: Int = 1, in state: TrustState, at now: Int64) throws(CommandRefusal) {
+        guard count(in: state) + added > share else { return }
+        let roles: TreeDictionary<String, RoleRecord> = state.roles
+        if self == .storedTokens,
+            state.namedTokens.values.count(where: { !RoleQuota.isObsolete($0, roles: roles, at: now) }) + added <= share
+        {
+            return
+        }
+        throw CommandRefusal(
+            .limitReached,
+            "roles cannot raise the number of \(rawValue) above \(share); the rest is reserved for administrators")
+    }
+}
