@@ -1,0 +1,97 @@
+package import Raft
+import TrustStore
+
+/// Whom a member knows, as it tells one that finds no leader.
+package struct PeerRoster: Equatable, Sendable {
+    /// What the sender has applied.
+    package let index: LogIndex
+    /// The sender's state was proved current as it told this.
+    package let isCurrent: Bool
+    /// The sender and the reader among them.
+    package let members: [Peer]
+
+    static let addressesMax = 4
+    static let nameBytesMax = MemberName.lengthMax
+    static let keyBytesMax = 4_096
+    /// Of all members together: with usual keys 1,024 of them take a tenth of it.
+    static let membersBytesMax = 2 << 20
+
+    /// As many as have room; the first ones are the most useful to know.
+    package init(index: LogIndex, isCurrent: Bool, members: [Peer]) {
+        self.index = index
+        self.isCurrent = isCurrent
+        var left = Self.membersBytesMax
+        self.members = Array(
+            members.prefix(Peer.countMax).map(Self.shortened).prefix { member in
+                left -=
+                    64 + member.name.utf8.count + member.publicKey.count
+                    + member.addresses.reduce(0) { $0 + $1.utf8.count + 2 }
+                return left >= 0
+            })
+    }
+
+    private static func shortened(_ member: Peer) -> Peer {
+        Peer(
+            id: member.id, name: member.name, addresses: Array(member.addresses.prefix(addressesMax)),
+            publicKey: member.publicKey)
+    }
+
+    func names(_ member: MemberID, withKey key: [UInt8]) -> Bool {
+        members.contains { $0.id == member && $0.publicKey == key }
+    }
+}
+
+extension PeerRoster {
+    func encode(into bytes: inout [UInt8]) {
+        bytes.appendInteger(index.rawValue)
+        bytes.append(isCurrent ? 1 : 0)
+        bytes.appendInteger(UInt64(members.count))
+        for member in members {
+            bytes.appendMember(member.id)
+            bytes.appendText(member.name, bytesMax: Self.nameBytesMax)
+            bytes.appendInteger(UInt64(member.publicKey.count))
+            bytes.append(contentsOf: member.publicKey)
+            bytes.appendAddresses(member.addresses)
+        }
+    }
+
+    init?(from reader: inout FrameFieldReader) {
+        guard let index = reader.integer(), index <= LogIndex.max.rawValue, let isCurrent = reader.flag(),
+            let count = reader.integer(),
+            count <= UInt64(Peer.countMax)
+        else { return nil }
+        var members: [Peer] = []
+        for _ in 0..<count {
+            guard let id = reader.member(), let name = reader.line(bytesMax: Self.nameBytesMax),
+                let keyBytes = reader.integer(), keyBytes <= UInt64(Self.keyBytesMax),
+                let key = reader.bytes(Int(keyBytes)),
+                let addresses = reader.addresses()
+            else { return nil }
+            members.append(Peer(id: id, name: name, addresses: addresses, publicKey: key))
+        }
+        self.init(index: LogIndex(index), isCurrent: isCurrent, members: members)
+    }
+}
+
+extension FrameFieldReader {
+    /// Each of the form that the cluster takes.
+    mutating func addresses() -> [String]? {
+        guard let count = byte(), Int(count) <= StateLimits.addressesMax else { return nil }
+        var addresses: [String] = []
+        for _ in 0..<count {
+            guard let address = text(bytesMax: MemberAddress.lengthMax), MemberAddress.isValid(address) else {
+                return nil
+            }
+            addresses.append(address)
+        }
+        return addresses
+    }
+}
+
+extension [UInt8] {
+    mutating func appendAddresses(_ addresses: [String]) {
+        let addresses = addresses.prefix(StateLimits.addressesMax)
+        append(UInt8(addresses.count))
+        for address in addresses { appendText(address, bytesMax: MemberAddress.lengthMax) }
+    }
+}

@@ -1,0 +1,201 @@
+import HashTreeCollections
+import Instants
+import Raft
+import TrustStore
+
+/// Transfers leadership (docs/consensus.md §6). On the leader, it also paces the duties and moves the set of voters
+/// towards what the operators have requested.
+struct Leadership {
+    /// The next change of the membership.
+    enum MembershipStep: Equatable {
+        case setVoters([MemberID])
+        case transferLeadership(to: MemberID)
+        /// The member no longer votes, so its record can be removed.
+        case remove(MemberID)
+    }
+
+    private struct Transfer {
+        let id: UInt64
+        let target: MemberID?
+        let previousLeader: MemberID
+    }
+
+    /// What this member remembers during one term as leader.
+    private struct Tenure {
+        let term: Term
+        let since: MonotonicInstant
+        var rounds = Throttle(Leadership.dutyPeriod)
+        var steps = Throttle(.seconds(1))
+        /// A leader accepts no changes during a transfer, and only a timeout reveals that a target cannot take over.
+        var transfers = Throttle(.seconds(30))
+        /// The target of the last transfer, which has evidently failed.
+        var lastTarget: MemberID?
+    }
+
+    static let dutyPeriod: Duration = .milliseconds(200)
+    static let transfersMax = 256
+
+    private let electionTimeout: Duration
+    private var transfers = WaitList<Transfer>(limit: transfersMax)
+    /// Transfers without a caller use the ID zero.
+    private var lastTransferID: UInt64 = 0
+    private var tenure: Tenure?
+
+    init(electionTimeout: Duration) { self.electionTimeout = electionTimeout }
+
+    // MARK: - Transfers
+
+    /// Starts a transfer. A follower forwards the request, and the leader returns the input for its own Raft core.
+    mutating func beginTransfer(
+        _ call: CallID, to name: String?, timeout: Duration, _ context: MemberContext, _ effects: inout Effects
+    ) -> RaftInput? {
+        do throws(TransferError) {
+            let transfer = try makeTransfer(to: name, context)
+            guard transfers.add(call, transfer, deadline: context.now + timeout) else { throw .notTakenOver }
+            if transfer.previousLeader == context.id {
+                return .transferLeadership(id: transfer.id, to: transfer.target)
+            }
+            effects.send(.transfer(to: transfer.target), to: transfer.previousLeader)
+            effects.append(.flush)
+        } catch {
+            effects.answer(call, .transferFailed(error))
+        }
+        return nil
+    }
+
+    private mutating func makeTransfer(to name: String?, _ context: MemberContext) throws(TransferError) -> Transfer {
+        if context.lifecycle.isStopped { throw .stopping }
+        if let reason = context.lifecycle.haltReason { throw .halted(reason) }
+        var target: MemberID?
+        if let name {
+            guard let record = context.state.member(named: name) else { throw .unknownMember(name) }
+            guard context.isVoter(record.id) else { throw .notVoter(name) }
+            target = record.id
+        }
+        guard let leader = context.raft.leader else { throw .noLeader }
+        guard target != leader else { throw .alreadyLeader(context.name(of: leader)) }
+        lastTransferID += 1
+        return Transfer(id: lastTransferID, target: target, previousLeader: leader)
+    }
+
+    mutating func received(_ result: TransferResult, _ context: MemberContext, _ effects: inout Effects) {
+        let error: TransferError
+        switch result.outcome {
+        case .started(let target): return effects.logNotice("transferring leadership", ["to": context.name(of: target)])
+        // The next change of leader answers the caller.
+        case .leadershipLost: return
+        case .aborted, .rejected(.targetIsLeader): error = .notTakenOver
+        case .rejected(.notLeader): error = .noLeader
+        case .rejected(.targetIsNoVoter(let member)): error = .notVoter(context.name(of: member))
+        case .rejected(.targetIsSilent(let member)): error = .silent(context.name(of: member))
+        case .rejected(.nobodyToTakeOver): error = .nobodyToTakeOver
+        }
+        for wait in transfers.remove(where: { $0.value.id == result.id }) {
+            effects.answer(wait.call, .transferFailed(error))
+        }
+    }
+
+    mutating func leaderChanged(to leader: MemberID?, _ context: MemberContext, _ effects: inout Effects) {
+        guard let leader else { return }
+        let done = transfers.remove {
+            $0.value.target == leader || ($0.value.target == nil && $0.value.previousLeader != leader)
+        }
+        for wait in done { effects.answer(wait.call, .transferred(context.name(of: leader))) }
+    }
+
+    mutating func expire(now: MonotonicInstant, _ effects: inout Effects) {
+        for wait in transfers.removeExpired(at: now) { effects.answer(wait.call, .transferFailed(.notTakenOver)) }
+    }
+
+    mutating func failAll(with error: ProposeError, _ effects: inout Effects) {
+        for wait in transfers.removeAll() { effects.answer(wait.call, .transferFailed(TransferError(error))) }
+    }
+
+    // MARK: - Duties
+
+    /// Call this at each tick. Returns true if this member is the leader and a round of duties is due.
+    mutating func isRoundDue(appliedTerm: Term, _ context: MemberContext, _ effects: inout Effects) -> Bool {
+        guard context.raft.isLeader else {
+            if tenure.take() != nil { effects.append(.stopDuties) }
+            return false
+        }
+        if tenure?.term != context.raft.term { tenure = Tenure(term: context.raft.term, since: context.now) }
+        // Until it has applied an entry of its own term, a leader does not know what its predecessor has started.
+        return tenure?.rounds.admits(context.now) == true && appliedTerm == context.raft.term
+    }
+
+    /// Returns at most one step per second, and only steps that Raft would accept.
+    mutating func nextMembershipStep(
+        _ status: RaftStatus, _ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects
+    ) -> MembershipStep? {
+        // A new leader does not know which members are reachable until all have had time to respond.
+        guard let current = tenure, status.transferTarget == nil, context.now - current.since >= electionTimeout,
+            let step = Self.plan(current, status, reports, context).next(), tenure?.steps.admits(context.now) == true
+        else { return nil }
+        let voters = context.raft.configuration.voters
+        switch step {
+        case .promote(let member):
+            effects.logNotice("promoting a member to voter", ["member": context.name(of: member)])
+            return .setVoters(voters + [member])
+        case .demote(let member):
+            effects.logNotice("demoting a member to replica", ["member": context.name(of: member)])
+            return .setVoters(voters.filter { $0 != member })
+        case .handOver(let target):
+            guard tenure?.transfers.admits(context.now) == true else { return nil }
+            tenure?.lastTarget = target
+            effects.logNotice(
+                "transferring leadership because this member is being demoted", ["to": context.name(of: target)])
+            return .transferLeadership(to: target)
+        case .remove(let member): return .remove(member)
+        }
+    }
+
+    private static func plan(_ tenure: Tenure, _ status: RaftStatus, _ reports: ReportTable, _ context: MemberContext)
+        -> VoterPlan
+    {
+        let peers = Dictionary(status.peers.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+        let members = context.state.members.values.map { record in
+            let (peer, isSelf) = (peers[record.id], record.id == context.id)
+            // A leader counts silence from the start of its term at the earliest.
+            let lastContact = max(reports.direct[record.id]?.at ?? tenure.since, tenure.since)
+            return VoterPlan.Candidate(
+                id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: context.isVoter(record.id),
+                isLeader: isSelf, isCaughtUp: peer?.isCaughtUp ?? false, isActive: isSelf || peer?.isActive ?? false,
+                isInStep: isSelf || (peer?.match ?? .zero) >= context.raft.commitIndex,
+                silence: isSelf ? .zero : context.now - lastContact)
+        }
+        let seconds = context.settings.replaceAfterSeconds
+        return VoterPlan(
+            members: members.sorted { $0.id < $1.id },
+            strays: context.raft.configuration.voters.filter { context.state.members[$0] == nil },
+            votersMax: Int(context.settings.votersMax), replaceAfter: seconds > 0 ? .seconds(seconds) : nil,
+            lastHeir: tenure.lastTarget)
+    }
+
+    // MARK: - Removal
+
+    /// Returns an explanation if removing a voter would leave no quorum, as far as this member knows. Raft checks the
+    /// change again on the leader.
+    static func obstacle(toRemoving member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> String? {
+        func isOnline(_ id: MemberID) -> Bool { id == context.id || reports.recent(of: id, now: context.now) != nil }
+        guard context.isVoter(member) else { return nil }
+        let voters = context.raft.configuration.voters
+        let offline = voters.filter { !isOnline($0) }
+        guard offline.count * 2 < voters.count else {
+            return
+                "\(offline.count) of \(voters.count) voters are unreachable, so the cluster has no quorum and cannot remove a member; start \(context.names(of: offline)). "
+                + "If they are permanently lost, stop this member and run `credence member recover` on it. That loses any changes that only they had, including revocations"
+        }
+        let remaining = voters.filter { $0 != member && context.state.members[$0]?.isLeaving != true }
+        // The state machine rejects the removal of the last voter with its own message.
+        guard !remaining.isEmpty else { return nil }
+        let reachable = remaining.filter(isOnline)
+        let hasReplacement = context.state.members.values.contains {
+            $0.id != member && !context.isVoter($0.id) && $0.role != .replica && !$0.isLeaving && isOnline($0.id)
+        }
+        if hasReplacement || reachable.count > remaining.count / 2 { return nil }
+        return
+            "removing \(context.name(of: member)) would leave only \(reachable.count) of \(remaining.count) voters reachable, which is not "
+            + "a quorum; first restart or remove \(context.names(of: remaining.filter { !isOnline($0) }))"
+    }
+}

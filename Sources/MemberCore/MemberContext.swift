@@ -1,0 +1,105 @@
+import HashTreeCollections
+import Instants
+import Raft
+import TrustStore
+
+/// The facts that all owners read: the time, the position in Raft, the published state and the open connections.
+///
+/// Only `MemberCore` updates it. It is a class so that passing it to an owner does not copy the state.
+final class MemberContext {
+    /// Below this feature level, there may be members of a version that expects a connection to every other member.
+    private static let sparseSince: Int64 = 2
+
+    let setup: MemberSetup
+    let id: MemberID
+    var clocks: ClockReading
+    var raft: RaftSummary
+    var lifecycle = Lifecycle()
+    /// The reason why the log cannot be written at the moment.
+    var storageTrouble: String?
+    /// The peers to which a frame can be sent, and the protocol of each connection.
+    var connections: [MemberID: PeerProtocol] = [:]
+    /// The peers that this member knows only from other members' rosters.
+    var introducedPeers: [Peer] = []
+    /// The state of the latest published view.
+    private(set) var state: TrustState
+    private(set) var settings: ClusterSettings
+    private(set) var appliedIndex: LogIndex
+
+    init(_ setup: MemberSetup, raft: RaftSummary, state: TrustState, appliedIndex: LogIndex, at clocks: ClockReading) {
+        self.setup = setup
+        id = setup.own.id
+        self.clocks = clocks
+        self.raft = raft
+        self.state = state
+        settings = state.settings
+        self.appliedIndex = appliedIndex
+    }
+
+    func published(_ state: TrustState, at index: LogIndex) {
+        self.state = state
+        settings = state.settings
+        appliedIndex = index
+    }
+
+    var now: MonotonicInstant { clocks.monotonic }
+
+    // MARK: - Roles
+
+    /// True if replicas connect only to voters, so that the cost of a replica does not grow with their number
+    /// (docs/consensus.md §7).
+    var isSparse: Bool { state.featureLevel >= Self.sparseSince }
+
+    /// True if this member connects only to voters.
+    var isReplica: Bool { isSparse && !isVoter(id) }
+
+    var otherVoters: [MemberID] { raft.configuration.voters.filter { $0 != id } }
+
+    func isVoter(_ member: MemberID) -> Bool { raft.configuration.isVoter(member) }
+
+    func isVerifier(_ member: MemberID) -> Bool { state.members[member]?.isVerifier ?? false }
+
+    /// The feature level that this member reports. A member that holds the level reports the cluster's current one, so
+    /// that a leader of any version leaves the level unchanged.
+    var announcedFeatureLevel: Int64 { setup.holdsFeatureLevel ? state.featureLevel : TrustState.featureLevel }
+
+    // MARK: - Connections
+
+    var connectedPeers: [MemberID] { connections.keys.sorted() }
+
+    func canSend(_ frame: PeerFrame, to peer: MemberID) -> Bool {
+        connections[peer].map { $0 == .bothWays || !frame.needsBothWays } ?? false
+    }
+
+    // MARK: - Names
+
+    func name(of member: MemberID) -> String {
+        state.members[member]?.name ?? (setup.bootstrapPeers + introducedPeers).first { $0.id == member }?.name
+            ?? member.description
+    }
+
+    func names(of members: [MemberID]) -> String { members.map(name(of:)).sorted().joined(separator: ",") }
+}
+
+/// The values of `RaftCore` that the owners read, as of its latest step.
+struct RaftSummary {
+    var leader: MemberID?
+    var term = Term.zero
+    var isLeader = false
+    var configuration = Configuration.empty
+    var commitIndex = LogIndex.zero
+    /// True while the log has entries that are not durable on this member.
+    var hasUnwrittenEntries = false
+    var incomingSnapshot: SnapshotProgress?
+}
+
+extension RaftSummary {
+    /// - Parameter raft: The value is only read. If it were passed in another way, each getter would copy it.
+    @inline(never)
+    init(_ raft: inout RaftCore) {
+        self.init(
+            leader: raft.leader, term: raft.term, isLeader: raft.isLeader, configuration: raft.configuration,
+            commitIndex: raft.commitIndex, hasUnwrittenEntries: raft.durableIndex < raft.lastIndex,
+            incomingSnapshot: raft.incomingSnapshot)
+    }
+}

@@ -1,0 +1,115 @@
+import HashTreeCollections
+import Instants
+import Raft
+import TrustStore
+
+/// A peer's status report, with this member's clocks at the time of its arrival.
+struct ReceivedReport {
+    /// A member counts as offline if it has sent no report for this long.
+    private static let offlineAfter: Duration = .seconds(2)
+
+    let report: PeerReport
+    let at: MonotonicInstant
+    let wallClock: Int64
+
+    func isRecent(now: MonotonicInstant) -> Bool { now - at < Self.offlineAfter }
+}
+
+/// The latest report of each other member. `PeerReports` maintains the table, and other owners receive it as a value.
+struct ReportTable {
+    /// The reports that arrived from the members themselves.
+    private(set) var direct: [MemberID: ReceivedReport] = [:]
+    private var directConnectivity: [MemberID: PeerConnectivity] = [:]
+    /// The reports that a voter relayed to this replica.
+    private var relayed: [MemberID: (report: ReceivedReport, connectivity: PeerConnectivity?)] = [:]
+
+    mutating func record(_ report: ReceivedReport, from peer: MemberID) { direct[peer] = report }
+
+    mutating func record(_ connectivity: PeerConnectivity, from peer: MemberID) {
+        directConnectivity[peer] = connectivity
+    }
+
+    /// Records a relayed report, unless a newer relayed report of the same member is known.
+    mutating func record(_ report: RelayedReport, at clocks: ClockReading) {
+        let age = Int64(clamping: report.ageMilliseconds)
+        let at = clocks.monotonic - .milliseconds(age)
+        if let known = relayed[report.member], known.report.at >= at { return }
+        let received = ReceivedReport(report: report.report, at: at, wallClock: clocks.wallMilliseconds - age)
+        relayed[report.member] = (received, report.connectivity)
+    }
+
+    /// Forgets all other peers.
+    mutating func retain(_ peers: Set<MemberID>) {
+        direct = direct.filter { peers.contains($0.key) }
+        directConnectivity = directConnectivity.filter { peers.contains($0.key) }
+        relayed = relayed.filter { peers.contains($0.key) }
+    }
+
+    /// Returns true if a report has recently arrived from the peer itself.
+    func isReachable(_ peer: MemberID, now: MonotonicInstant) -> Bool { direct[peer]?.isRecent(now: now) ?? false }
+
+    /// Returns the members from which a report has recently arrived, sorted by ID.
+    func reachableMembers(_ context: MemberContext) -> [MemberID] {
+        direct.compactMap { $1.isRecent(now: context.now) && context.state.members.keys.contains($0) ? $0 : nil }
+            .sorted()
+    }
+
+    /// Returns the member's newest report, whether it is direct or relayed.
+    func latest(of member: MemberID) -> ReceivedReport? {
+        guard let relayed = relayed[member]?.report else { return direct[member] }
+        guard let direct = direct[member] else { return relayed }
+        return direct.at >= relayed.at ? direct : relayed
+    }
+
+    /// Returns the member's newest report, or nil if the member counts as offline.
+    func recent(of member: MemberID, now: MonotonicInstant) -> PeerReport? {
+        latest(of: member).flatMap { $0.isRecent(now: now) ? $0.report : nil }
+    }
+
+    func connectivity(of member: MemberID) -> PeerConnectivity? {
+        directConnectivity[member] ?? relayed[member]?.connectivity
+    }
+
+    /// Returns the direct reports in the form in which they are relayed to a replica.
+    func reportsToRelay(now: MonotonicInstant) -> [RelayedReport] {
+        direct.sorted { $0.key < $1.key }.map { member, received in
+            RelayedReport(
+                member: member, age: now - received.at, report: received.report,
+                connectivity: directConnectivity[member])
+        }
+    }
+
+    /// Returns the applied index of each replica that currently accepts tokens, in no particular order.
+    func appliedByFreshReplicas(_ context: MemberContext) -> [LogIndex] {
+        let bound = UInt64(clamping: context.settings.maxStalenessMilliseconds)
+        return context.state.members.keys.compactMap { member in
+            guard !context.isVoter(member), let report = recent(of: member, now: context.now),
+                report.ageMilliseconds ?? .max < bound
+            else { return nil }
+            return report.appliedIndex
+        }
+    }
+
+    // MARK: - Feature levels
+
+    /// Returns the highest feature level that every member has recently reported.
+    func commonFeatureLevel(_ context: MemberContext) -> Int64 {
+        context.state.members.keys.map { featureLevel(of: $0, context) }.min() ?? 0
+    }
+
+    /// Returns the error for a change that needs a higher feature level than the cluster has, and otherwise nil.
+    func featureLevelError(for change: any Change, _ context: MemberContext) -> ProposeError? {
+        guard !change.isKnown(at: context.state.featureLevel) else { return nil }
+        let needed = change.featureLevel
+        let behind = context.state.members.values.filter { featureLevel(of: $0.id, context) < needed }.map(\.name)
+            .sorted()
+        return .featureLevel(
+            needed: needed, behind: behind.isEmpty ? ["the cluster is about to raise its level"] : behind)
+    }
+
+    /// An offline member has level zero.
+    private func featureLevel(of member: MemberID, _ context: MemberContext) -> Int64 {
+        if member == context.id { return context.announcedFeatureLevel }
+        return Int64(recent(of: member, now: context.now)?.featureLevel ?? 0)
+    }
+}

@@ -1,0 +1,87 @@
+import Instants
+import Raft
+
+/// When each member was first known to have applied an entry, for the newest of them.
+struct AppliedTimes {
+    private struct Mark {
+        let index: LogIndex
+        let at: MonotonicInstant
+        /// The same in the cluster's time, in milliseconds; nil when that was not known.
+        let time: Int64?
+    }
+
+    /// Of each member in a small cluster, and of all together in a large one; up to twice as many are held.
+    static let keptMax = 4_096
+    static let keptOfAllMax = 65_536
+
+    var count: Int { marks.values.reduce(0) { $0 + $1.count } }
+
+    private var marks: [MemberID: [Mark]] = [:]
+    /// Of each batch that this member applied: its last entry, and the time that the leader gave it.
+    private var stamps: [(index: LogIndex, milliseconds: Int64)] = []
+    private let own: MemberID
+
+    /// - Parameter index: what the member has applied when it starts.
+    init(of own: MemberID, applied index: LogIndex, at start: MonotonicInstant) {
+        self.own = own
+        marks[own] = [Mark(index: index, at: start, time: nil)]
+    }
+
+    /// No earlier than this member applied the entry. Of one that is not kept, the oldest that is says so.
+    func latestApplying(of index: LogIndex) -> MonotonicInstant? {
+        guard let marks = marks[own] else { return nil }
+        return Self.place(of: index, in: marks, by: \.index).map { marks[$0].at }
+    }
+
+    mutating func applied(_ index: LogIndex, by member: MemberID, at instant: MonotonicInstant, time: Int64?) {
+        guard marks[member]?.last.map({ $0.index < index }) ?? true else { return }
+        marks[member, default: []].append(Mark(index: index, at: instant, time: time))
+        let kept = member == own ? Self.keptMax : min(Self.keptMax, Self.keptOfAllMax / marks.count)
+        if let all = marks[member], all.count >= 2 * kept { marks[member] = Array(all.suffix(kept)) }
+    }
+
+    mutating func keep(where isKnown: (MemberID) -> Bool) { marks = marks.filter { isKnown($0.key) } }
+
+    mutating func stamped(_ index: LogIndex, _ milliseconds: Int64) {
+        stamps.append((index, milliseconds))
+        if stamps.count >= 2 * Self.keptMax { stamps.removeFirst(Self.keptMax) }
+    }
+
+    /// Nil where it was before the oldest that is kept, which may be any time, and where it was not yet.
+    func first(_ index: LogIndex, by member: MemberID) -> (at: MonotonicInstant, time: Int64?)? {
+        guard let marks = marks[member], let place = Self.place(of: index, in: marks, by: \.index), place > 0 else {
+            return nil
+        }
+        return (marks[place].at, marks[place].time)
+    }
+
+    func stamp(of index: LogIndex) -> Int64? {
+        Self.place(of: index, in: stamps, by: \.index).flatMap { $0 > 0 ? stamps[$0].milliseconds : nil }
+    }
+
+    /// The first that is as far as `index`.
+    private static func place<Element>(of index: LogIndex, in list: [Element], by key: (Element) -> LogIndex) -> Int? {
+        var (low, high) = (0, list.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if key(list[middle]) < index { low = middle + 1 } else { high = middle }
+        }
+        return low < list.count ? low : nil
+    }
+}
+
+/// Whether a change holds on one member by now.
+package struct EffectByNow: Equatable, Sendable {
+    package enum Standing: String, Sendable {
+        case applied, stale, unknown
+        /// It has not applied the change, and may still accept tokens without it.
+        case waiting
+    }
+
+    package let member: String
+    package let standing: Standing
+    /// How long after the leader took the change it was known to have applied it.
+    package let afterMilliseconds: Int64?
+
+    package var isCertain: Bool { standing == .applied || standing == .stale }
+}

@@ -1,0 +1,156 @@
+import Instants
+import Raft
+import TrustStore
+
+/// Confirms that this member's state is up to date, and holds the callers that wait for a newer state.
+///
+/// Both use Raft's ReadIndex (thesis §6.4). All read barriers that arrive while a request is in flight share the next
+/// request. Freshness has its own requests, which barriers cannot crowd out.
+struct Reads {
+    private enum BarrierStage: Equatable {
+        case queued
+        case requested
+        case confirmed(LogIndex)
+    }
+
+    static let indexWaitsMax = 16_384
+    static let barriersMax = 8_192
+    /// A barrier request without a response is repeated after this time.
+    static let requestTimeout: Duration = .milliseconds(500)
+
+    private var indexWaits = WaitList<LogIndex>(limit: indexWaitsMax)
+    private var barriers = WaitList<BarrierStage>(limit: barriersMax)
+    private var barrierRequest: (id: UInt64, sentAt: MonotonicInstant)?
+    private var tracker = FreshnessTracker()
+    /// The latest instant at which the published state is known to have been up to date.
+    private var confirmedAt: MonotonicInstant?
+    private var lastRequestID: UInt64 = 0
+
+    // MARK: - Callers
+
+    mutating func wait(
+        _ call: CallID, for index: LogIndex, timeout: Duration, _ context: MemberContext, _ effects: inout Effects
+    ) {
+        guard context.appliedIndex < index else { return effects.answer(call, .applied(context.appliedIndex)) }
+        if !indexWaits.add(call, index, deadline: context.now + timeout) { effects.fail(call, .busy) }
+    }
+
+    mutating func addBarrier(_ call: CallID, timeout: Duration, _ context: MemberContext, _ effects: inout Effects) {
+        if !barriers.add(call, .queued, deadline: context.now + timeout) { effects.fail(call, .busy) }
+    }
+
+    mutating func cancel(_ call: CallID, _ effects: inout Effects) {
+        indexWaits.cancel(call, &effects)
+        barriers.cancel(call, &effects)
+    }
+
+    mutating func expire(_ context: MemberContext, _ effects: inout Effects) {
+        for wait in indexWaits.removeExpired(at: context.now) {
+            effects.fail(wait.call, .notApplied(waitedFor: wait.value, applied: context.appliedIndex))
+        }
+        tracker.expire(at: context.now.nanoseconds)
+        for wait in barriers.removeExpired(at: context.now) { effects.fail(wait.call, .noLeader) }
+    }
+
+    mutating func failAll(with error: ProposeError, _ effects: inout Effects) {
+        indexWaits.failAll(with: error, &effects)
+        barriers.failAll(with: error, &effects)
+    }
+
+    // MARK: - ReadIndex requests
+
+    /// Returns the ID of the ReadIndex request to send for the queued barriers, if one is due.
+    mutating func takeBarrierRequest(_ context: MemberContext) -> UInt64? {
+        guard context.raft.leader != nil else { return nil }
+        if let request = barrierRequest, context.now - request.sentAt >= Self.requestTimeout {
+            endBarrierRequest(as: .queued)
+        }
+        guard barrierRequest == nil, barriers.waits.contains(where: { $0.value == .queued }) else { return nil }
+        barriers.updateValues { if $0 == .queued { $0 = .requested } }
+        lastRequestID += 1
+        barrierRequest = (lastRequestID, context.now)
+        return lastRequestID
+    }
+
+    /// Returns the ID of the ReadIndex request to send for freshness and the current request interval, if one is due.
+    /// The response will confirm the state as of now.
+    mutating func takeFreshnessRequest(_ context: MemberContext) -> (id: UInt64, period: Duration)? {
+        let period = Self.freshnessPeriod(
+            bound: context.settings.maxStalenessMilliseconds, age: freshness(context).ageMilliseconds,
+            isReplica: context.isReplica)
+        if let last = tracker.lastAskedAt, context.now - MonotonicInstant(nanoseconds: last) < period { return nil }
+        guard context.raft.leader != nil, !context.lifecycle.isQuarantined else { return nil }
+        lastRequestID += 1
+        tracker.asked(lastRequestID, at: context.now.nanoseconds)
+        return (lastRequestID, period)
+    }
+
+    /// Returns the interval between two freshness requests.
+    ///
+    /// A voter uses a tenth of the bound, so that a lost request has no effect. A replica asks less often, because there
+    /// may be hundreds of them. After two missed responses, it asks at every turn in order to recover quickly.
+    ///
+    /// - Parameters:
+    ///   - bound: The staleness bound in milliseconds.
+    ///   - age: The age of the state in milliseconds, or nil if it was never confirmed.
+    static func freshnessPeriod(bound: Int64, age: Int64?, isReplica: Bool) -> Duration {
+        guard isReplica else { return .milliseconds(bound / 10) }
+        let usual = min(.milliseconds(bound / 6), ReportSchedule.replicaPeriod)
+        guard let age, .milliseconds(age) * 2 <= usual * 5 else { return usual / 5 }
+        return usual
+    }
+
+    mutating func confirmed(_ read: ConfirmedRead, _ context: MemberContext, _ effects: inout Effects) {
+        if !tracker.confirmed(read.id, at: read.index), barrierRequest?.id == read.id {
+            endBarrierRequest(as: .confirmed(read.index))
+        }
+        settleConfirmedReads(context, &effects)
+    }
+
+    mutating func failed(_ id: UInt64) {
+        tracker.failed(id)
+        if barrierRequest?.id == id { endBarrierRequest(as: .queued) }
+    }
+
+    mutating func leaderChanged() { tracker.askSoon() }
+
+    private mutating func endBarrierRequest(as stage: BarrierStage) {
+        barrierRequest = nil
+        barriers.updateValues { if $0 == .requested { $0 = stage } }
+    }
+
+    // MARK: - Progress
+
+    /// Call this after a new view is published.
+    mutating func published(_ context: MemberContext, _ effects: inout Effects) {
+        let applied = context.appliedIndex
+        for wait in indexWaits.remove(where: { $0.value <= applied }) { effects.answer(wait.call, .applied(applied)) }
+        settleConfirmedReads(context, &effects)
+    }
+
+    private mutating func settleConfirmedReads(_ context: MemberContext, _ effects: inout Effects) {
+        let applied = context.appliedIndex
+        if let proof = tracker.takeProof(applied: applied), !context.lifecycle.isQuarantined {
+            let instant = MonotonicInstant(nanoseconds: proof)
+            confirmedAt = max(confirmedAt ?? instant, instant)
+            effects.append(.confirmFreshness(instant))
+        }
+        let ready = barriers.remove { if case .confirmed(let index) = $0.value { index <= applied } else { false } }
+        for wait in ready { effects.answer(wait.call, .applied(applied)) }
+    }
+
+    // MARK: - Freshness
+
+    func freshness(_ context: MemberContext) -> Freshness {
+        FreshnessRule(context.settings).judge(point: confirmedAt, now: context.now)
+    }
+
+    /// Makes this member stale until the next confirmation.
+    mutating func withdrawFreshness(_ effects: inout Effects) {
+        confirmedAt = nil
+        effects.append(.withdrawFreshness)
+    }
+
+    /// Ignores the responses to all freshness requests that were sent so far.
+    mutating func discardFreshnessRequests() { tracker.distrustClock() }
+}

@@ -1,0 +1,176 @@
+import HashTreeCollections
+import Instants
+package import Raft
+import TrustStore
+
+/// Routes the handshakes and frames of peers, and the changes of the membership.
+extension MemberCore {
+    // MARK: - Handshake
+
+    /// Returns the peer that has opened a connection with this public key.
+    package func identify(publicKey: [UInt8]) -> Result<Peer, PeerObjection> {
+        if let peer = discovery.peer(withKey: publicKey, context) { return .success(peer) }
+        let removed = context.state.removedMember(publicKey: publicKey)
+        if let removed, !removed.isLeftBehind { propagation.notified(removedMember: removed.id) }
+        return .failure(Discovery.objection(toFormerMember: removed))
+    }
+
+    /// The transport asks this once for each connection, so that a verifier gains nothing when its record is removed.
+    package func isVerifier(_ member: MemberID) -> Bool { context.isVerifier(member) }
+
+    /// Returns the frames that this member sends first on a connection.
+    package func greeting(for peer: MemberID, speaking peerProtocol: PeerProtocol) -> [PeerFrame] {
+        let hello = PeerHello(
+            clusterID: context.setup.clusterID, member: context.id,
+            featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineage: integrity.ownLineage,
+            known: integrity.knownLineage(of: peer))
+        guard peerProtocol == .bothWays, !context.setup.isVerifier else { return [.hello(hello)] }
+        return [.hello(hello), .reached(at: context.setup.own.addresses)]
+    }
+
+    /// Checks a peer's hello, and returns nil if the peer may use the connection. This may produce effects. If the hello
+    /// shows that this member runs from a copied data directory, it halts before it handles any frame.
+    package func objection(to hello: PeerHello, fromVerifier isVerifier: Bool, at clocks: ClockReading)
+        -> PeerObjection?
+    {
+        context.clocks = clocks
+        switch integrity.check(hello, fromVerifier: isVerifier, context, &effects) {
+        case .accepted: break
+        case .rejected(let objection): return objection
+        case .ownCopyDetected(let reason): fence(reason)
+        }
+        return nil
+    }
+
+    /// The peer may have restarted, in which case it knows neither the leader nor this member's status.
+    func greeted(_ peer: MemberID) {
+        step(.connected(peer))
+        sendReport(to: [peer])
+        effects.append(.later(.retry))
+    }
+
+    func saw(_ publicKey: [UInt8], at address: String) {
+        guard context.lifecycle.isRunning, let peer = discovery.peer(withKey: publicKey, context) else { return }
+        if discovery.sawKey(of: peer.id, context) { peersChanged() }
+        effects.append(.tryAddress(address, of: peer))
+    }
+
+    // MARK: - Frames
+
+    func received(_ frame: PeerFrame, fromVerifier peer: MemberID) {
+        guard context.isVerifier(peer) else { return }
+        switch VerifierFrame(frame, term: context.raft.term) {
+        case .heard: received(frame, from: peer)
+        case .wantsKeys(let issuer): effects.append(.refreshIssuerKeys(issuer: issuer))
+        case .ignored: effects.logDebug("ignored a frame from a verifier", ["member": context.name(of: peer)])
+        }
+    }
+
+    func received(_ frame: PeerFrame, from peer: MemberID) {
+        guard context.lifecycle.isRunning else { return }
+        switch frame {
+        case .raft(let message) where message.from == peer && message.to == context.id: step(.received(message))
+        case .raft:
+            effects.logWarning(
+                "a member sent a message that names a different sender", ["member": context.name(of: peer)])
+        case .proposal(let encoded): proposals.accept(encoded, from: .member(peer), ledger, context, &effects)
+        case .proposalRejected(let id, let obstacle): proposals.rejected(id, obstacle, by: peer, &effects)
+        case .transfer(let target):
+            effects.logNotice("transferring leadership", ["asked_by": context.name(of: peer)])
+            step(.transferLeadership(id: 0, to: target))
+        case .reached(let addresses): discovery.received(addresses: addresses, from: peer, &effects)
+        case .rosterAsked:
+            effects.send(
+                .roster(discovery.roster(for: peer, isFresh: reads.freshness(context).isFresh, context)), to: peer)
+        case .roster(let roster): discovery.received(roster, from: peer)
+        case .status(let report): received(report, from: peer)
+        case .connectivity(let connectivity): reports.received(connectivity, from: peer)
+        case .relayAsked: relayReports(to: peer)
+        case .relayed(let relayed): received(relayed, from: peer)
+        case .reportWanted(let index):
+            propagation.oweReport(of: index, to: peer)
+            sendReport(to: propagation.takeOwedReports(applied: context.appliedIndex))
+        case .relayWanted(let index):
+            if propagation.begin(forReplica: peer, index: index, context) { updatePropagation() }
+        // Only a response to this member's own hello can fence it, and that arrives as `Input.fenced`.
+        case .fenced(let reason):
+            effects.logWarning(
+                "ignored an unsolicited request from a member to shut this member out",
+                ["member": context.name(of: peer), "reason": reason])
+        case .goodbye, .hello: break
+        }
+    }
+
+    // MARK: - Reports
+
+    private func received(_ report: PeerReport, from peer: MemberID) {
+        let received = ReceivedReport(report: report, at: context.now, wallClock: context.clocks.wallMilliseconds)
+        // The first report reveals the peer's version. The peer may be waiting for the cluster's time, which this
+        // member can send only now.
+        if reports.received(received, from: peer) { sendReport(to: [peer]) }
+        timekeeper.received(received, from: peer, context, &effects)
+        integrity.received(lineageCounter: report.lineageCounter, from: peer, context, &effects)
+        let isLast = propagation.reported(
+            report.appliedIndex, by: peer, at: context.now, time: clusterTime(at: context.now))
+        // Each update iterates over all members, so the reports of hundreds of replicas share one.
+        if isLast || !context.isSparse || context.isVoter(peer) { updatePropagation() }
+        if let difference = integrity.compare(with: report, of: peer, context) { quarantine(difference) }
+    }
+
+    /// Only voters receive the reports of all members, so only they may relay them.
+    private func received(_ relayed: [RelayedReport], from peer: MemberID) {
+        guard context.isVoter(peer) else { return }
+        resume(afterRelay: reports.received(relayed, context))
+        propagation.received(relayed)
+        updatePropagation()
+    }
+
+    func relayReports(to replica: MemberID) {
+        let all = reports.table.reportsToRelay(now: context.now) + propagation.reportsOfRemovedMembers(now: context.now)
+        effects.send(.relayed(all), to: replica)
+    }
+
+    func sendDueReports() { sendReport(to: reports.takeDuePeers(context, &effects)) }
+
+    func sendReport(to peers: [MemberID]) {
+        guard !peers.isEmpty, context.lifecycle.isRunning else { return }
+        let report = PeerReport(
+            appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,
+            isLeader: context.raft.isLeader,
+            ageMilliseconds: reads.freshness(context).ageMilliseconds.map { UInt64(clamping: $0) },
+            wallClockMilliseconds: context.clocks.wallMilliseconds, version: context.setup.version,
+            featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineageCounter: integrity.ownLineage.counter,
+            digest: context.lifecycle.isQuarantined ? nil : machine.applied.digest,
+            clusterTimeMilliseconds: clusterTime(at: context.now))
+        reports.send(report, to: peers, &effects)
+    }
+
+    // MARK: - Membership
+
+    /// The members that a joining member receives as its bootstrap peers. It starts as a replica.
+    package var peersForJoiner: Set<MemberID> {
+        Set(context.state.members.keys.filter { !context.isSparse || context.isVoter($0) })
+    }
+
+    func membershipChanged() {
+        propagation.membershipChanged(reports.table, context)
+        peersChanged()
+        // Raft leaves the voters out of the learners.
+        step(.setLearners(context.state.members.keys.sorted()))
+    }
+
+    func peersChanged() {
+        let peers = discovery.updatePeers(context)
+        context.introducedPeers = discovery.introduced
+        ticks.followRole(time: clusterTime(at: context.now), context, &effects)
+        monitor.membershipChanged(context)
+        integrity.membershipChanged(context)
+        reports.retain(peers.allowed)
+        propagation.retain(peers.allowed, context)
+        timekeeper.retain(peers.allowed)
+        effects.append(.setPeers(peers))
+    }
+
+    /// Voters are preferred, so that they never wait behind hundreds of replicas, which usually dial in anyway.
+    func dial() { effects.append(.dial(preferred: context.isSparse ? context.otherVoters : nil)) }
+}

@@ -1,0 +1,78 @@
+import Instants
+import Raft
+import TrustStore
+
+/// Routes the periodic tick.
+extension MemberCore {
+    func tick(_ judged: JudgedTotals) {
+        guard !context.lifecycle.isStopped else { return }
+        needsFlush = true
+        reports.update(judged)
+        keepTime()
+        for _ in 0..<ticks.ticksPerTurn { step(.tick) }
+        expireCalls()
+        if slowChecks.admits(context.now) {
+            monitor.observe(
+                reads.freshness(context), isTimeKnown: timekeeper.clock.isKnown, reports.table, context, &effects)
+            effects.append(.checkConnections(lastReports: reports.table.direct.mapValues(\.at)))
+        }
+        guard context.lifecycle.isRunning else { return }
+        retry()
+        sendDueReports()
+        requestRelay()
+        performDuties()
+        announceAddresses()
+        let isFresh = reads.freshness(context).isFresh
+        if discovery.search(isFresh: isFresh, reports.table, context, &effects) { peersChanged() }
+        integrity.tick(now: context.now, &effects)
+        if let input = integrity.nextRepairStep(reports.table, context) { step(input) }
+        monitor.logProgress(isFresh: isFresh, reports.table, context, &effects)
+        dial()
+    }
+
+    private func keepTime() {
+        if timekeeper.tick(isStarting: monitor.isCatchingUp, context, &effects) {
+            reads.withdrawFreshness(&effects)
+            reads.discardFreshnessRequests()
+        }
+        effects.append(.setClusterTime(offset: timekeeper.clock.carriedOffset, isKnown: timekeeper.clock.isKnown))
+        // A replica realigns its timer at every turn.
+        if context.isReplica { ticks.schedule(time: clusterTime(at: context.now), context, &effects) }
+    }
+
+    private func expireCalls() {
+        proposals.expire(isTimeKnown: timekeeper.clock.isKnown, context, &effects)
+        reads.expire(context, &effects)
+        leadership.expire(now: context.now, &effects)
+        updatePropagation()
+    }
+
+    private func performDuties() {
+        guard leadership.isRoundDue(appliedTerm: machine.applied.position.term, context, &effects) else { return }
+        var memberToRemove: MemberID?
+        switch leadership.nextMembershipStep(raft.status, reports.table, context, &effects) {
+        case .setVoters(let voters): step(proposals.proposeVoters(voters))
+        case .transferLeadership(let target): step(.transferLeadership(id: 0, to: target))
+        case .remove(let member): memberToRemove = member
+        case nil: break
+        }
+        let (table, level) = (reports.table, context.state.featureLevel)
+        let inputs = DutyInputs(
+            term: context.raft.term, now: context.now, mayForget: timekeeper.mayForget(context),
+            applied: table.direct.mapValues(\.report.appliedIndex), reportedAt: table.direct.mapValues(\.at),
+            commonFeatureLevel: level < TrustState.featureLevel ? table.commonFeatureLevel(context) : level,
+            memberToRemove: memberToRemove)
+        effects.append(.performDuties(inputs))
+    }
+
+    /// A member that no peer can reach may not know the leader. It then sends its proposal to every connected peer.
+    private func announceAddresses() {
+        guard let encoded = discovery.takeAnnouncement(context, &effects) else { return }
+        guard context.raft.leader != context.id else {
+            return proposals.accept(encoded, from: .configuration, ledger, context, &effects)
+        }
+        for peer in context.raft.leader.map({ [$0] }) ?? context.connectedPeers where !context.isVerifier(peer) {
+            effects.send(.proposal(encoded), to: peer)
+        }
+    }
+}

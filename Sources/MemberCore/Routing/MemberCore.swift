@@ -1,0 +1,147 @@
+package import Instants
+package import Raft
+package import TrustStore
+
+/// One member of a cluster as a deterministic state machine. It takes inputs and clock readings, and returns effects.
+///
+/// The rules are in the owners below, each of which keeps its state private and never calls another owner. This class
+/// only routes each input to the owners and passes their results on. The same seed and inputs produce the same effects.
+package final class MemberCore {
+    let context: MemberContext
+    var raft: RaftCore
+    var machine: StateMachine
+    var proposals = Proposals()
+    var reads = Reads()
+    var propagation: Propagation
+    var reports: PeerReports
+    var discovery: Discovery
+    var integrity: Integrity
+    var leadership: Leadership
+    var timekeeper: Timekeeper
+    var ticks = TickSchedule()
+    var monitor = StatusMonitor()
+
+    var effects = Effects()
+    /// The entries that Raft has committed and that are not applied yet.
+    var committed: [Entry] = []
+    /// True if the frames of the current input should leave without waiting for the end of the event loop's turn.
+    var needsFlush = false
+    /// Paces the checks whose cost grows with the number of members. The period is slightly shorter than one turn of a
+    /// replica's timer, because a timer may fire early.
+    var slowChecks = Throttle(.milliseconds(180))
+
+    /// - Parameters:
+    ///   - lineage: The record must already be on disk, with the counter of this run.
+    ///   - seed: The source of all random choices outside Raft. It must differ between runs.
+    package init(
+        _ setup: MemberSetup, raft: RaftCore, state: TrustState, applied: AppliedPosition, lineage: LineageRecord,
+        digests: any DigestFunction, seed: UInt64, at clocks: ClockReading
+    ) {
+        var (raft, random) = (raft, SplitMix64(seed: seed))
+        context = MemberContext(
+            setup, raft: RaftSummary(&raft), state: state.forReaders, appliedIndex: applied.index, at: clocks)
+        self.raft = raft
+        machine = StateMachine(state: state, applied: applied, digests: digests)
+        propagation = Propagation(context)
+        reports = PeerReports(seed: random.next())
+        discovery = Discovery(setup, seed: random.next())
+        integrity = Integrity(applied: applied, lineage: lineage, nonce: random.next(), scrubPeriod: setup.scrubPeriod)
+        leadership = Leadership(electionTimeout: setup.tick * raft.settings.electionTicks)
+        timekeeper = Timekeeper(of: setup.own.id, at: clocks.monotonic)
+    }
+
+    /// Handles one input. The driver may call this while it performs earlier effects.
+    package func handle(_ input: Input, at clocks: ClockReading) {
+        context.clocks = clocks
+        route(input)
+        // If a local caller waits for the committed entries, applying them is more urgent than the frames.
+        if needsFlush, committed.isEmpty || !proposals.hasCallers {
+            needsFlush = false
+            effects.append(.flush)
+        }
+    }
+
+    /// Replaces the contents of `buffer` with the effects that have accumulated since the last call.
+    package func takeEffects(into buffer: inout [Effect]) { effects.move(into: &buffer) }
+
+    /// True if the driver must send `Input.applyCommitted` after it has performed all effects.
+    package var hasCommittedEntries: Bool { !committed.isEmpty }
+
+    private func route(_ input: Input) {
+        switch input {
+        case .start: start()
+        case .stop: stop()
+        case .tick(let judged): tick(judged)
+        case .deferred(.proposeBatch): proposeBatch()
+        case .deferred(.retry): retry()
+        case .deferred(.dial): dial()
+        case .applyCommitted: applyCommitted()
+        case .call(let id, let call): begin(call, id)
+        case .cancel(let id): cancel(id)
+        case .proposeAsLeader(let change, let id): proposeAsLeader(change, id)
+        case .importPartCommitted(let index): proposals.importPartCommitted(at: index)
+        case .connectionChanged(let peer, let peerProtocol): context.connections[peer] = peerProtocol
+        case .peerGreeted(let peer): greeted(peer)
+        case .received(let frame, let peer, asVerifier: true): received(frame, fromVerifier: peer)
+        case .received(let frame, let peer, asVerifier: false): received(frame, from: peer)
+        case .fenced(let reason, let byVerifier): if !byVerifier { fence(reason) }
+        // A frame that never left is equivalent to an offer that the leader did not take.
+        case .forwardFailed(let id, let leader): proposals.rejected(id, .notLeader, by: leader, &effects)
+        case .keySeen(let key, let address): saw(key, at: address)
+        case .storage(let input): step(input)
+        case .snapshotInstalled(let state, let applied): install(state, at: applied)
+        case .diskFull(let reason): diskFull(reason)
+        case .diskRecovered: diskRecovered()
+        case .diskFailed(let reason): diskFailed(reason)
+        case .stateDamaged(let reason): stateDamaged(reason)
+        case .lineageSaved(let counter): integrity.lineageSaved(counter: counter)
+        }
+    }
+
+    // MARK: - Queries
+
+    package var lifecycle: Lifecycle { context.lifecycle }
+    package var leader: MemberID? { context.raft.leader }
+    package var term: Term { context.raft.term }
+    package var isLeader: Bool { context.raft.isLeader }
+    package var voters: [MemberID] { context.raft.configuration.voters }
+    package var raftStatus: RaftStatus { raft.status }
+    /// The state of the latest published view.
+    package var state: TrustState { context.state }
+    package var applied: AppliedPosition { machine.applied }
+
+    package func name(of member: MemberID) -> String { context.name(of: member) }
+
+    package func freshness(at clocks: ClockReading) -> Freshness {
+        context.clocks = clocks
+        return reads.freshness(context)
+    }
+
+    /// Returns the cluster's time in Unix milliseconds, or nil if this member does not know it.
+    package func clusterTime(at instant: MonotonicInstant) -> Int64? { timekeeper.clock.now(at: instant) }
+
+    package func status(judged: JudgedTotals, at clocks: ClockReading) -> ClusterStatus {
+        StatusBuilder(
+            context: context, raft: raft.status, reports: reports.table, clock: timekeeper.clock,
+            freshness: freshness(at: clocks), judged: judged
+        ).build()
+    }
+
+    /// Returns the state of an applied entry on each member, without waiting.
+    package func effectsByNow(of index: LogIndex, at clocks: ClockReading) -> [EffectByNow] {
+        context.clocks = clocks
+        return propagation.effectsByNow(of: index, reports.table, context)
+    }
+
+    /// Returns an explanation if removing or demoting the member would leave no quorum.
+    package func obstacle(toRemoving member: MemberID, at clocks: ClockReading) -> String? {
+        context.clocks = clocks
+        return Leadership.obstacle(toRemoving: member, reports.table, context)
+    }
+
+    /// Returns true if the replicas have kept up, so that the next part of a long import may be proposed.
+    package func hasRoomForImportPart(at clocks: ClockReading) -> Bool {
+        context.clocks = clocks
+        return proposals.hasRoomForImportPart(replicas: reports.table.appliedByFreshReplicas(context), now: context.now)
+    }
+}

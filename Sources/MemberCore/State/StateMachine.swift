@@ -1,0 +1,110 @@
+package import Raft
+package import TrustStore
+
+/// Owns the replicated state, and applies committed entries to it.
+struct StateMachine {
+    /// The result of applying a run of entries.
+    struct Batch {
+        /// The digest after each applied entry, in order.
+        var digests: [AppliedDigest] = []
+        var commands: [AppliedCommand] = []
+        var changes: [StateChange] = []
+        /// The collections that changed, except those that every command changes.
+        var collections: Set<StateCollection> = []
+        /// The number of `SetTime` commands that took effect.
+        var timeResets = 0
+        /// The reason why the next entry could not be applied.
+        var error: CommandError?
+    }
+
+    private(set) var state: TrustState
+    private(set) var applied: AppliedPosition
+    private let digests: any DigestFunction
+
+    init(state: TrustState, applied: AppliedPosition, digests: any DigestFunction) {
+        self.state = state
+        self.applied = applied
+        self.digests = digests
+    }
+
+    /// Applies entries in order. It stops at a command that this version cannot read, because skipping an entry that
+    /// other members applied would make the states diverge.
+    mutating func apply(_ entries: [Entry]) -> Batch {
+        var batch = Batch()
+        batch.digests.reserveCapacity(entries.count)
+        batch.commands.reserveCapacity(entries.count)
+        do throws(CommandError) {
+            for entry in entries { try apply(entry, to: &batch) }
+        } catch {
+            batch.error = error
+        }
+        return batch
+    }
+
+    /// Replaces the state with that of a snapshot.
+    mutating func install(_ state: TrustState, at applied: AppliedPosition) {
+        self.state = state
+        self.applied = applied
+    }
+
+    private mutating func apply(_ entry: Entry, to batch: inout Batch) throws(CommandError) {
+        var changes: [StateChange] = []
+        if entry.kind == .command {
+            let command = try Command(decoding: entry.payload)
+            if let level = command.proposal.change(RaiseFeatureLevel.self)?.level, level > TrustState.featureLevel {
+                throw .featureLevel(level)
+            }
+            let transition = state.apply(command, at: entry.index)
+            if command.proposal.change(SetTime.self) != nil, case .done = transition.outcome { batch.timeResets += 1 }
+            changes = transition.changes
+            batch.commands.append(AppliedCommand(index: entry.index, command: command, outcome: transition.outcome))
+        }
+        applied.digest = digests.digest(after: applied.digest, entry: entry, changes: changes)
+        applied.position = entry.position
+        // Raft stops at a configuration that it cannot decode, so no such entry arrives here.
+        if entry.kind == .configuration, let configuration = try? Configuration(decoding: entry.payload) {
+            applied.configuration = configuration
+        }
+        batch.digests.append(applied.digest)
+        batch.changes += changes
+        for change in changes where change.collection != .meta && change.collection != .requests {
+            batch.collections.insert(change.collection)
+        }
+    }
+}
+
+/// The last applied entry, with the voters and the digest at that entry.
+package struct AppliedPosition: Equatable, Sendable {
+    package var position: LogPosition
+    package var digest: AppliedDigest
+    package var configuration: Configuration
+
+    package init(position: LogPosition, digest: AppliedDigest, configuration: Configuration) {
+        self.position = position
+        self.digest = digest
+        self.configuration = configuration
+    }
+
+    package var index: LogIndex { position.index }
+}
+
+/// A pure function that extends the hashes over the log and its changes. The core only compares the results.
+package protocol DigestFunction: Sendable {
+    func digest(after previous: AppliedDigest, entry: Entry, changes: [StateChange]) -> AppliedDigest
+}
+
+/// A new state, from which the driver builds the next view.
+package struct StateUpdate: Sendable {
+    package enum Source: Sendable {
+        /// Entries were applied. The driver must store `changes`.
+        case entries(changes: [StateChange], collections: Set<StateCollection>)
+        /// A snapshot was installed, so any part of the state may differ. It is already on disk.
+        case snapshot
+    }
+
+    package let state: TrustState
+    package let applied: AppliedPosition
+    package let source: Source
+    /// True until this member has been up to date for the first time since it started.
+    package let isCatchingUp: Bool
+}

@@ -1,0 +1,82 @@
+import HashTreeCollections
+import Instants
+import Raft
+import TrustStore
+
+/// Builds the `ClusterStatus` of one moment.
+struct StatusBuilder {
+    let context: MemberContext
+    let raft: RaftStatus
+    let reports: ReportTable
+    let clock: ClusterClock
+    let freshness: Freshness
+    let judged: JudgedTotals
+
+    func build() -> ClusterStatus {
+        let transfers = raft.peers.filter { $0.snapshot != nil }
+        let members = context.state.members.values.map { member in
+            member.id == context.id
+                ? ownStatus(member) : peerStatus(member, snapshot: transfers.first { $0.id == member.id }?.snapshot)
+        }
+        return ClusterStatus(
+            leader: raft.leader, term: raft.term, commitIndex: raft.commitIndex, appliedIndex: context.appliedIndex,
+            featureLevel: context.state.featureLevel, haltedReason: context.lifecycle.haltReason,
+            quarantine: context.lifecycle.quarantineReason, storageTrouble: context.storageTrouble,
+            clusterTimeMilliseconds: clock.now(at: context.now),
+            logTimeMilliseconds: context.state.appliedAtMilliseconds,
+            isRecovering: raft.isRecovering, snapshot: raft.incomingSnapshot,
+            members: members.sorted { $0.name < $1.name })
+    }
+
+    private func ownStatus(_ member: MemberRecord) -> MemberStatus {
+        MemberStatus(
+            id: member.id, name: member.name, role: role(of: member), isLeader: raft.leader == member.id,
+            state: .online,
+            appliedIndex: context.appliedIndex, snapshot: raft.incomingSnapshot, lag: lag(context.appliedIndex),
+            ageMilliseconds: freshness.ageMilliseconds.map { UInt64(clamping: $0) }, version: context.setup.version,
+            clockSkewMilliseconds: 0,
+            clockErrorMilliseconds: clockError(context.clocks.wallMilliseconds, at: context.now),
+            addresses: member.addresses, certificateExpiresAt: nil, lastContactMilliseconds: 0,
+            hears: names(reports.reachableMembers(context)), judged: judged)
+    }
+
+    private func peerStatus(_ member: MemberRecord, snapshot: SnapshotProgress?) -> MemberStatus {
+        let received = reports.latest(of: member.id)
+        let isOnline = received?.isRecent(now: context.now) ?? false
+        // The connectivity of an offline member is out of date.
+        let connectivity = isOnline ? reports.connectivity(of: member.id) : nil
+        return MemberStatus(
+            id: member.id, name: member.name, role: role(of: member), isLeader: raft.leader == member.id,
+            state: isOnline ? .online : .offline, appliedIndex: received?.report.appliedIndex, snapshot: snapshot,
+            lag: received.map { lag($0.report.appliedIndex) }, ageMilliseconds: received.flatMap(currentAge),
+            version: received?.report.version,
+            clockSkewMilliseconds: received.map { $0.report.wallClockMilliseconds.subtractingSaturating($0.wallClock) },
+            clockErrorMilliseconds: received.flatMap { clockError($0.report.wallClockMilliseconds, at: $0.at) },
+            addresses: member.addresses, certificateExpiresAt: nil,
+            lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
+            hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged)
+    }
+
+    private func role(of member: MemberRecord) -> MemberStatus.Role {
+        context.isVoter(member.id) ? .voter : member.isVerifier ? .verifier : .replica
+    }
+
+    private func lag(_ applied: LogIndex) -> UInt64 {
+        raft.commitIndex.rawValue - min(applied, raft.commitIndex).rawValue
+    }
+
+    private func names(_ members: [MemberID]) -> [String] {
+        members.compactMap { context.state.members[$0]?.name }.sorted()
+    }
+
+    private func clockError(_ wall: Int64, at instant: MonotonicInstant) -> Int64? {
+        clock.now(at: instant).map { wall.subtractingSaturating($0) }
+    }
+
+    /// Returns the reported age of a peer's state plus the time since the report.
+    private func currentAge(_ received: ReceivedReport) -> UInt64? {
+        guard let age = received.report.ageMilliseconds else { return nil }
+        let (sum, overflow) = age.addingReportingOverflow((context.now - received.at).wholeMilliseconds)
+        return overflow ? .max : sum
+    }
+}
