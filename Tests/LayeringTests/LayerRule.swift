@@ -40,6 +40,8 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule(
             "credence",
             imports: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax", "Systemd"]),
+        LayerRule("CredenceClient"),
+        LayerRule("CredenceHummingbird", imports: ["CredenceClient"]),
     ]
 
     /// Asking for a passphrase without showing it is a matter of the terminal, which no layer below has a use for.

@@ -39,6 +39,8 @@ struct LayeringTests {
 
     @Test("no layer but the executable needs the essentials of Foundation, and none Dispatch or the rest", arguments: LayerRule.bottomUp)
     func noFoundation(layer: LayerRule) throws {
+        // The client library is not part of the server. It imports Foundation on macOS, which has no FoundationEssentials.
+        guard layer.name != "CredenceClient" else { return }
         for file in try sources.files(of: layer.name) {
             // All of Foundation brings ICU along: 40 MB of the program, and some of each member's memory.
             #expect(file.imports.isDisjoint(with: ["Dispatch", "Foundation"]), "\(file.name)")

@@ -1,0 +1,55 @@
+import HTTPTypes
+
+extension CredenceClient {
+    /// A list that fetches its pages as you iterate over it. Each iteration starts from the first page.
+    ///
+    /// You can remove or revoke the current element during an iteration. If another caller removes the last element of
+    /// a page before the next page is fetched, the iteration can throw ``CredenceError/Code/conflict``. Start again then.
+    public struct PagedList<Element: Sendable>: AsyncSequence, Sendable {
+        static var pageSize: Int { 1_000 }
+
+        let api: ManagementAPI
+        let path: String
+        let query: [(name: String, value: String?)]
+        let cursor: @Sendable (Element) -> String
+        let read: @Sendable (MemberResponse) throws -> [Element]
+
+        /// Creates an iterator that starts at the first page.
+        public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(list: self) }
+
+        /// An iterator over a paged list.
+        public struct AsyncIterator: AsyncIteratorProtocol {
+            fileprivate let list: PagedList
+            private var buffered: ArraySlice<Element> = []
+            private var hasMorePages = true
+
+            fileprivate init(list: PagedList) { self.list = list }
+
+            /// Returns the next element, or nil at the end of the list or after an error.
+            @concurrent public mutating func next() async throws -> Element? {
+                // The last element is the cursor. Fetch the next page before the caller can remove that element.
+                if hasMorePages, buffered.count <= 1 {
+                    let last: Element? = buffered.popFirst()
+                    hasMorePages = false
+                    let page: [Element] = try await list.page(after: last.map(list.cursor))
+                    hasMorePages = page.count == PagedList.pageSize
+                    buffered = page[...]
+                    if let last { return last }
+                }
+                return buffered.popFirst()
+            }
+        }
+
+        private func page(after last: String?) async throws -> [Element] {
+            let request = MemberRequest(
+                .read, .get, path, query: query + [("limit", "\(Self.pageSize)"), ("after", last)])
+            return try await api.send(request) { response in
+                let page: [Element] = try read(response)
+                guard !page.contains(where: { cursor($0) == last }) else {
+                    throw MemberResponse.Unusable(description: "the member returned the same page again")
+                }
+                return page
+            }
+        }
+    }
+}

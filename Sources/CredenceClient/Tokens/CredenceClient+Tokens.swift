@@ -1,0 +1,111 @@
+import HTTPTypes
+
+#if canImport(FoundationEssentials)
+    public import FoundationEssentials
+#else
+    public import Foundation
+#endif
+
+extension CredenceClient {
+    /// A new token. Its description does not contain the token.
+    public struct IssuedToken: Sendable {
+        fileprivate let secret: Secret
+
+        /// The token's ID, which you can log and use to revoke the token.
+        public let id: String
+        /// When the token expires.
+        public let expiresAt: Date
+
+        /// The token itself. The cluster cannot return it again.
+        public var token: String { secret.value }
+    }
+
+    /// The record of a named token or an admin token. It does not contain the token itself.
+    public struct StoredToken: Sendable, Hashable, Identifiable {
+        /// The token's ID.
+        public let id: String
+        /// The name under which the token was issued.
+        public let name: String
+        /// The token's subject.
+        public let subject: String
+        /// The token's scopes.
+        public let scopes: [String]
+        /// When the token was issued.
+        public let createdAt: Date
+        /// The caller that issued the token.
+        public let createdBy: String
+        /// When the token expires.
+        public let expiresAt: Date
+        /// True if the token was revoked and has not expired yet.
+        public let isRevoked: Bool
+        /// The role through which the token was issued, if any.
+        public let role: String?
+        /// When the token was last used.
+        public let usage: Usage
+    }
+
+    /// Issues a token.
+    ///
+    /// If the response for a named token is lost, the retry fails with ``CredenceError/Code/conflict``, because the
+    /// cluster cannot return the same token twice. Revoke that token by its ID and call this method again.
+    ///
+    /// - Parameters:
+    ///   - subject: The user or workload that the token identifies.
+    ///   - scopes: The scopes that the token grants.
+    ///   - audiences: The services at which the token is valid.
+    ///   - lifetime: The time until the token expires, in whole seconds. The default is a setting of the cluster.
+    ///   - name: Stores a record of the token under this name, for ``storedTokens(unusedSince:)``.
+    ///   - claims: Custom claims.
+    public func issueToken(
+        subject: String, scopes: [String], audiences: [String], lifetime: Duration? = nil, name: String? = nil,
+        claims: [String: JSONValue] = [:]
+    ) async throws -> IssuedToken {
+        var request = MemberRequest(.change, .post, "/1.0/tokens")
+        try request.setBody([
+            "subject": .string(subject), "scopes": .strings(scopes),
+            "audience": audiences.isEmpty ? nil : .strings(audiences),
+            "expires_in": lifetime.map { .integer($0.components.seconds) }, "name": name.map(JSONValue.string),
+            "claims": claims.isEmpty ? nil : .object(claims),
+        ])
+        return try await api.send(request) { response in
+            let body: IssuedTokenBody = try response.metadata(IssuedTokenBody.self)
+            return IssuedToken(secret: Secret(body.token), id: body.id, expiresAt: body.expiresAt)
+        }
+    }
+
+    /// Lists the stored tokens, oldest first. Tokens without a name or the admin scope are not stored.
+    ///
+    /// - Parameter unusedSince: Lists only the tokens that have not been used since this day, in UTC.
+    public func storedTokens(unusedSince: Date? = nil) -> PagedList<StoredToken> {
+        PagedList(
+            api: api, path: "/1.0/tokens", query: [Usage.filter(unusedSince)], cursor: { $0.id },
+            read: { try $0.metadata([StoredTokenBody].self).map(\.token) })
+    }
+}
+
+private struct IssuedTokenBody: Decodable {
+    let token: String
+    let id: String
+    let expiresAt: Date
+}
+
+private struct StoredTokenBody: Decodable {
+    let id: String
+    let name: String
+    let subject: String
+    let scopes: [String]
+    let createdAt: Date
+    let createdBy: String
+    let expiresAt: Date
+    let revoked: Bool
+    let role: String?
+    let lastUsedOn: Date?
+    let useTrackedSince: Date?
+
+    var token: CredenceClient.StoredToken {
+        CredenceClient.StoredToken(
+            id: id, name: name, subject: subject, scopes: scopes, createdAt: createdAt, createdBy: createdBy,
+            expiresAt: expiresAt, isRevoked: revoked, role: role,
+            usage: CredenceClient.Usage(lastUsedOn: lastUsedOn, trackedSince: useTrackedSince))
+    }
+}
