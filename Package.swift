@@ -39,6 +39,13 @@ let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-h
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
+let httpClient: [Target.Dependency] = [
+    .product(name: "AsyncHTTPClient", package: "async-http-client", condition: .when(traits: ["AsyncHTTPClient"])),
+    .product(name: "NIOCore", package: "swift-nio", condition: .when(traits: ["AsyncHTTPClient"])),
+    .product(name: "NIOHTTP1", package: "swift-nio", condition: .when(traits: ["AsyncHTTPClient"])),
+    .product(name: "NIOSSL", package: "swift-nio-ssl", condition: .when(traits: ["AsyncHTTPClient"])),
+]
+let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hummingbird", condition: .when(traits: ["Hummingbird"]))
 
 func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], adding: [SwiftSetting] = []) -> Target {
     .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : plain) + adding)
@@ -50,13 +57,28 @@ func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
 
 let package = Package(
     name: "credence",
-    products: [.executable(name: "credence", targets: ["credence"])],
+    platforms: [.macOS(.v15)],
+    // SwiftPM creates the product `credence` automatically when this is the root package. Declaring it would add the server's
+    // targets to every application that uses the libraries, where names such as `API` and `Storage` would clash.
+    products: [
+        .library(name: "CredenceClient", targets: ["CredenceClient"]),
+        .library(name: "CredenceHummingbird", targets: ["CredenceHummingbird"]),
+    ],
+    // Both are off by default, so that building the server neither fetches nor compiles SwiftNIO.
+    traits: [
+        .trait(name: "AsyncHTTPClient", description: "Adds a transport on AsyncHTTPClient to CredenceClient."),
+        .trait(name: "Hummingbird", description: "Enables the middleware in CredenceHummingbird.", enabledTraits: ["AsyncHTTPClient"]),
+    ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
+        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
+        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
     ],
     targets: [
         .systemLibrary(name: "CredenceCUV", path: "Sources/CUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
@@ -88,6 +110,9 @@ let package = Package(
         tests("NotationTests", ["Notation"]),
         tests("YAMLSyntaxTests", ["YAMLSyntax"]),
         tests("SystemdTests", ["Systemd"]),
+        layer("CredenceClient", [httpTypes, logging] + httpClient),
+        layer("CredenceHummingbird", ["CredenceClient", httpTypes, logging, hummingbird]),
+        tests("CredenceClientTests", ["CredenceClient", httpTypes, logging]),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", [crypto, "CredenceCOpenSSL", "Notation", subprocess]),
         tests("TLSTests", ["TLS", "CredenceCOpenSSL", crypto, "EventLoop"]),
