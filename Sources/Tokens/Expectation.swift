@@ -17,6 +17,8 @@ package struct Expectation: Sendable, Equatable {
     package var clientCertificateThumbprint: String?
     /// False for who asks about somebody else's token, which may be bound to a certificate that only he has seen.
     package var isBindingAsked = true
+    /// True to reject a token that is not bound to a certificate.
+    package var isBindingRequired = false
 
     package init(scope: String? = nil, audience: String? = nil, clientCertificateThumbprint: String? = nil) {
         self.scope = scope

@@ -173,7 +173,7 @@ enum TokenRules {
 
     private static func isBindingMet(_ binding: VerifiedToken.Binding, by expectation: Expectation) -> Bool {
         switch binding {
-        case .none: true
+        case .none: !expectation.isBindingRequired
         case .certificate(let thumbprint): !expectation.isBindingAsked || expectation.clientCertificateThumbprint == thumbprint
         case .unsatisfiable: false
         }

@@ -125,7 +125,9 @@ package struct AccessGraph: Sendable {
     /// The principals under which the item can issue other credentials.
     private static func principals(of item: AccessItem, in state: TrustState) -> [String] {
         switch item.kind {
-        case .certificate: [item.id] + (state.certificates[item.id]?.renewal?.former ?? [])
+        case .certificate:
+            [item.id] + (state.certificates[item.id]?.renewal?.former ?? [])
+                + (state.certificates[item.id]?.history?.fingerprints ?? [])
         case .oauthClient: [item.id]
         case .token: ScopeSet(item.scopes ?? []).permits(ScopeSet.administration) ? [item.subject ?? ""] : []
         case .addToken, .joinToken, .authority, .issuer, .importedKey, .member, .role: []

@@ -23,9 +23,11 @@ extension TokenView {
     package func trace(ofCaller id: String, at now: Int64) -> IssuanceTrace {
         var trace = IssuanceTrace()
         var names = [id]
-        if let certificate = state.certificates[id] {
+        if let certificate = state.certificateEntry(everNamed: id) {
             trace = stored(certificate.trace, createdBy: certificate.createdBy, at: certificate.createdAt)
             names += [certificate.name] + certificate.previousNames + (certificate.renewal?.former ?? [])
+            // The first fingerprint stands for all renewals, so that the trace does not grow with them.
+            names.append(certificate.firstFingerprint)
         } else if let client = state.oauthClients[id] {
             trace = stored(client.trace, createdBy: client.createdBy, at: client.createdAt)
             names += [client.name] + client.previousNames

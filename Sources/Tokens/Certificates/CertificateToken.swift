@@ -19,7 +19,7 @@ enum CertificateToken {
         _ claims: JWTClaims, in view: TokenView
     ) throws(RejectionReason) -> TrustedCertificateRecord {
         guard let subject = claims.subject, !subject.isEmpty else { throw .missingClaim }
-        guard Fingerprint.isValid(subject), let record = view.state.certificates[subject], record.type == .client else {
+        guard Fingerprint.isValid(subject), let record = view.state.certificateEntry(presented: subject), record.type == .client else {
             throw .unknownCertificate
         }
         return record

@@ -10,11 +10,11 @@ package enum CertificateVerifier {
     package static func entry(
         of certificate: Certificate, in view: TokenView, now: Int64
     ) throws(RejectionReason) -> TrustedCertificateRecord {
-        guard let record = view.state.certificates[certificate.fingerprint], record.certificate == certificate.der else {
+        guard let record = view.state.certificateEntry(presented: certificate.fingerprint), record.certificate == certificate.der else {
             throw .unknownCertificate
         }
         let clock = TokenClock.now(wallClock: now, appliedAtMilliseconds: view.state.appliedAtMilliseconds)
-        guard certificate.isValid(at: clock) else { throw .certificateExpired }
+        guard certificate.isValid(at: clock), clock <= record.trustedUntil ?? .max else { throw .certificateExpired }
         guard view.revocation(ofCertificate: record.fingerprint) == nil else { throw .certificateRevoked }
         if let reason = view.listRefusal(ofEntry: record, at: clock) { throw reason }
         return record

@@ -22,7 +22,7 @@ package enum CertificateExplainer {
             certificate: certificate, sent: sent, view: view, now: now, looksForNamesakes: looksForNamesakes)
         walk.run()
         do throws(RejectionReason) {
-            let isListed = view.state.certificates[certificate.fingerprint] != nil
+            let isListed = view.state.certificateEntry(presented: certificate.fingerprint) != nil
             let record =
                 isListed
                 ? try CertificateVerifier.entry(of: certificate, in: view, now: now)
@@ -67,10 +67,14 @@ private struct CertificateWalk {
     }
 
     mutating func run() {
-        if let record = view.state.certificates[certificate.fingerprint] {
+        if let record = view.state.certificateEntry(presented: certificate.fingerprint) {
             add(.list, .pass, "in the trust store as \(QuotedText.quoted(record.name))")
             add(.authority, .skipped, "not needed, because the certificate has its own trust store entry")
-            checkValidity()
+            if let end = record.trustedUntil, certificate.isValid(at: now) {
+                checkOverlap(endingAt: end)
+            } else {
+                checkValidity()
+            }
             checkRevocation()
             checkLists(of: record)
         } else if view.keys.authorities.isEmpty {
@@ -99,6 +103,15 @@ private struct CertificateWalk {
                 ? "the issuer's clock was ahead, or the cluster's clock is behind"
                 : "issue a new certificate and replace the old one: credence trust edit \(certificate.fingerprint.prefix(12)) --certificate FILE"
         )
+    }
+
+    private mutating func checkOverlap(endingAt end: Int64) {
+        guard now > end else {
+            return add(.validity, .pass, "replaced by a renewal, and still trusted until \(RFC3339.text(end))")
+        }
+        add(
+            .validity, .fail, "replaced by a renewal, and trusted only until \(RFC3339.text(end))",
+            hint: "restart or reload the client so that it uses the renewed certificate")
     }
 
     private mutating func checkRevocation() {

@@ -60,8 +60,8 @@ package struct KeyRing: Sendable {
 
     /// The key of a trusted certificate, if the ring was made with this very version of its entry.
     func trustedKey(for record: TrustedCertificateRecord) -> TrustedKey? {
-        guard let key = trusted[record.fingerprint], key.version == record.version else { return nil }
-        return key
+        guard let key = trusted[record.successor ?? record.fingerprint], key.version == record.version else { return nil }
+        return record.successor == nil ? key : key.previous
     }
 
     /// Brings the keys of some trusted certificates up to a new state, in time that does not depend on how many there are.

@@ -7,7 +7,7 @@ extension TokenView {
     func clientRefusal(of token: VerifiedToken, at now: Int64) -> (client: String, reason: RejectionReason)? {
         if let client = token.client, Fingerprint.isValid(client), !isClient(client) {
             // An entry wins over authorities, also one that says no.
-            guard let admitted = token.authorityClient, state.certificates[client] == nil else {
+            guard let admitted = token.authorityClient, state.certificateEntry(presented: client) == nil else {
                 return (client, .unknownCertificate)
             }
             if let reason = admitted.refusal(of: token.scopes, in: self, at: now) { return (client, reason) }
@@ -27,7 +27,8 @@ extension TokenView {
 
     /// Whether a client that a token was made through is one yet.
     func isClient(_ id: String) -> Bool {
-        state.certificates[id]?.type == .client || (OAuthClientID.isValid(id) && state.oauthClients[id] != nil)
+        state.certificateEntry(presented: id)?.type == .client
+            || (OAuthClientID.isValid(id) && state.oauthClients[id] != nil)
     }
 
     /// The certificate that a token's scopes come from, when it permits nothing now: what was made with it permits no more than
@@ -41,5 +42,7 @@ extension TokenView {
     }
 
     /// Whether a key is that of a certificate which permits nothing now (`CertificateToken.scopes`).
-    private func isRestricted(signer id: String) -> Bool { state.certificates[id]?.isRestricted ?? false }
+    private func isRestricted(signer id: String) -> Bool {
+        state.certificateEntry(presented: id)?.isRestricted ?? false
+    }
 }

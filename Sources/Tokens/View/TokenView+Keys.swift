@@ -21,12 +21,12 @@ extension TokenView {
     /// Whether the key by this id still vouches, of whichever kind it is.
     func isInForce(keyNamed id: String, at now: Int64) -> Bool {
         if let record = state.signingKeys[id] { return !record.isRetired(at: now) }
-        return state.certificates[id]?.type == .client || state.importedKeys[id] != nil || IssuerKeyName(id)?.isInForce(in: state) ?? false
+        return state.certificateEntry(presented: id)?.type == .client || state.importedKeys[id] != nil || IssuerKeyName(id)?.isInForce(in: state) ?? false
     }
 
     /// Why what was made from a token that a certificate's key signed is refused with it; nil for keys of other kinds.
     func refusal(ofSigner id: String, at now: Int64) -> RejectionReason? {
-        guard let record = state.certificates[id] else { return nil }
+        guard let record = state.certificateEntry(presented: id) else { return nil }
         guard let opened = keys.trustedKey(for: record)?.open() else { return .unknownCertificate }
         return opened.validity.contains(now) ? nil : .certificateExpired
     }
@@ -46,7 +46,7 @@ extension TokenView {
         case .certificate:
             // A key that was imported since under the token's `kid` is whose signature it must carry now.
             guard token.strangeKeyID.map({ signingKeyLife(named: $0) == nil }) ?? true else { return false }
-            return state.certificates[token.keyID]?.version == token.keyVersion
+            return state.certificateEntry(presented: token.keyID)?.version == token.keyVersion
         }
     }
 }

@@ -51,7 +51,7 @@ extension TokenView {
 
     /// Nil as well for a certificate without an entry, of which only the fingerprint is known here.
     func listRefusal(ofCertificate fingerprint: String, at now: Int64) -> RejectionReason? {
-        state.certificates[fingerprint].flatMap { listRefusal(ofEntry: $0, at: now) }
+        state.certificateEntry(presented: fingerprint).flatMap { listRefusal(ofEntry: $0, at: now) }
     }
 
     /// An entry is trusted for itself, but not against its issuer's word. An issuer without a list says nothing.

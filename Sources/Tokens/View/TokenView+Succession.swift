@@ -15,7 +15,20 @@ extension TokenView {
         let removal = RemoveCertificate(
             fingerprint: record.fingerprint, expectedVersion: version,
             until: hasSuccession ? admissibleUntil(record) : nil)
-        return precaution(for: record, expecting: version) + [removal]
+        return precaution(for: record, expecting: version) + revocations(ofRenewing: record, expecting: version)
+            + [removal]
+    }
+
+    /// Removing an entry that renews revokes its certificates, which puts them into the cluster's CRL. The current one
+    /// comes first, so that no renewal can follow.
+    private func revocations(ofRenewing record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change]
+    {
+        guard record.isRenewable || record.history != nil, version.map({ $0 == record.version }) ?? true else {
+            return []
+        }
+        return [record.fingerprint, record.history?.previousFingerprint].compactMap(\.self).map {
+            Revoke(.certificate(fingerprint: $0), reason: "its renewable entry was removed from the trust store")
+        }
     }
 
     /// - Parameter isRenewal: when the holder asks himself.

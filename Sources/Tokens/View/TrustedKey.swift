@@ -12,6 +12,9 @@ package final class TrustedKey: Sendable {
     let version: LogIndex
     private let fingerprint: String
     private let der: [UInt8]
+    private let trustedUntil: Int64
+    /// The key of the entry's previous certificate, after a renewal.
+    let previous: TrustedKey?
     private let opened = Mutex<Opened?>(nil)
     private let issuer = Mutex<Issuer?>(nil)
 
@@ -42,6 +45,8 @@ package final class TrustedKey: Sendable {
         version = record.version
         fingerprint = record.fingerprint
         der = record.certificate
+        trustedUntil = record.trustedUntil ?? .max
+        previous = record.previous.map(TrustedKey.init)
     }
 
     /// Nil when the bytes are not the certificate they are stored as: it vouches for nothing.
@@ -49,9 +54,9 @@ package final class TrustedKey: Sendable {
         opened.withLock { opened in
             if let opened { return opened }
             guard let certificate = try? Certificate(der: der), certificate.fingerprint == fingerprint,
-                certificate.notBeforeAt <= certificate.notAfterAt
+                certificate.notBeforeAt <= min(certificate.notAfterAt, trustedUntil)
             else { return nil }
-            let found = Opened(key: try? certificate.publicKey, validity: certificate.notBeforeAt...certificate.notAfterAt)
+            let found = Opened(key: try? certificate.publicKey, validity: certificate.notBeforeAt...min(certificate.notAfterAt, trustedUntil))
             opened = found
             return found
         }

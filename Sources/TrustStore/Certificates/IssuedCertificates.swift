@@ -9,6 +9,8 @@ package struct IssueCertificate: AppliedChange {
     /// The octets of its INTEGER.
     package var serial: [UInt8] = []
     package var expiresAt: Int64 = 0
+    /// The lifetime of each renewed certificate. Nil if the holder cannot renew.
+    package var renewsForSeconds: Int64?
 
     init() {}
 
@@ -22,6 +24,9 @@ package struct IssueCertificate: AppliedChange {
         visit("entry", &entry)
         visit("serial", &serial)
         visit("expires_at", &expiresAt, .time, shown: true)
+        visit(
+            "renews_for_seconds", &renewsForSeconds, .range(CertificateRenewalRules.lifetimeSecondsRange), shown: true,
+            since: 3)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -40,6 +45,10 @@ package struct IssueCertificate: AppliedChange {
             step.state.issuedCertificates.count, below: StateLimits.issuedCertificatesMax,
             "certificates issued by the cluster that have not expired")
         let result = try entry.apply(to: &step)
+        if let renewsForSeconds, var record = step.state.certificates[entry.fingerprint] {
+            record.renewsForSeconds = renewsForSeconds
+            step.put(record)
+        }
         step.put(
             IssuedCertificateRecord(
                 fingerprint: entry.fingerprint, serial: serial, subject: entry.name, expiresAt: expiresAt,
@@ -58,6 +67,8 @@ package struct IssuedCertificateRecord: Sendable, Equatable {
     package var expiresAt: Int64 = 0
     package var issuedAt: Int64 = 0
     package var issuedBy = ""
+    /// True after a renewal replaced it. A trusted CA must not admit it once its entry no longer does.
+    package var isSuperseded = false
 
     /// A revoked certificate stands in one list more after its end (RFC 5280 §3.3); this is longer than any list holds.
     package static let keptSeconds: Int64 = 8 * 86_400
@@ -77,6 +88,7 @@ extension IssuedCertificateRecord: TableRow {
         visit("expires_at", &expiresAt)
         visit("issued_at", &issuedAt)
         visit("issued_by", &issuedBy)
+        visit("is_superseded", &isSuperseded, absent: false)
     }
 }
 

@@ -90,6 +90,12 @@ package struct TrustedCertificateRecord: Sendable, Equatable {
     package var version = LogIndex.zero
     /// Nil for a certificate that somebody entitled put here.
     package var renewal: Renewal?
+    /// The lifetime of each certificate that the holder may get from the cluster CA. Nil if it may get none.
+    package var renewsForSeconds: Int64?
+    /// Nil until the cluster CA has renewed the certificate.
+    package var history: RenewalHistory?
+    /// The entry's current fingerprint, if this record stands for its previous certificate. Not stored.
+    package internal(set) var successor: String?
     /// The role through which it was issued or enrolled. The entry outlives that role.
     package var roleID: String?
 
@@ -134,6 +140,8 @@ extension TrustedCertificateRecord: TableRow {
         visit("previous_names", &previousNames, absent: [], max: PreviousNames.countMax)
         visit("version", &version)
         visit("renewal", &renewal)
+        visit("renews_for_seconds", &renewsForSeconds)
+        visit("history", &history)
         visit("role_id", &roleID)
     }
 }
@@ -179,6 +187,7 @@ package struct ChangeCertificate: AppliedChange {
     package var isRestricted: Bool?
     package var projects: [String]?
     package var replacement: Replacement?
+    package var isRenewable: Bool?
 
     init() {}
 
@@ -203,6 +212,7 @@ package struct ChangeCertificate: AppliedChange {
         visit("is_restricted", &isRestricted, shown: "restricted")
         visit("projects", &projects, .projects, shown: true)
         visit("replacement", &replacement)
+        visit("is_renewable", &isRenewable, shown: "renewable", since: 3)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
@@ -221,6 +231,14 @@ package struct ChangeCertificate: AppliedChange {
         record.previousNames = PreviousNames.updated(
             former.previousNames, renaming: former.name, to: record.name, in: step.state)
         if let replacement, replacement.fingerprint != former.fingerprint {
+            // Otherwise a holder could shed the fingerprints by which the entry can be revoked.
+            guard replacement.allowance == nil || (!former.isRenewable && former.history == nil) else {
+                throw .invalid(
+                    "certificate",
+                    "cannot be replaced by its holder, because the cluster CA renews it; use credence trust renew")
+            }
+            step.unlinkSupersededCertificates(of: former)
+            (record.renewsForSeconds, record.history) = (nil, nil)
             // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
             if replacement.allowance == nil { (record.trace, record.roleID) = (step.trace, nil) }
             try step.checkMayBeTrusted(replacement.fingerprint)
@@ -234,6 +252,7 @@ package struct ChangeCertificate: AppliedChange {
             step.remove(TrustedCertificateRecord.self, former.fingerprint)
             try step.leave(former.fingerprint, until: replacement.formerUntil)
         }
+        if let isRenewable { try record.setRenewable(isRenewable, in: step.state) }
         if record != former { step.put(record) }
         return step.done(record.fingerprint)
     }
@@ -265,7 +284,8 @@ package struct RemoveCertificate: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        _ = try step.certificate(fingerprint, expecting: expectedVersion)
+        let record = try step.certificate(fingerprint, expecting: expectedVersion)
+        step.unlinkSupersededCertificates(of: record)
         step.remove(TrustedCertificateRecord.self, fingerprint)
         try step.leave(fingerprint, until: until)
         return step.done(fingerprint)
@@ -287,8 +307,8 @@ extension Step {
     }
 
     /// An entry of a revoked certificate would only look like trust, and an add token would be spent on it.
-    fileprivate func checkMayBeTrusted(_ fingerprint: String) throws(CommandRefusal) {
-        guard state.certificates[fingerprint] == nil else {
+    func checkMayBeTrusted(_ fingerprint: String) throws(CommandRefusal) {
+        guard state.certificateEntry(everNamed: fingerprint) == nil else {
             throw CommandRefusal(.certificateExists, "Certificate already in trust store")
         }
         guard let revocation = state.broadRevocations[RevocationTarget.name(ofCertificate: fingerprint)] else { return }

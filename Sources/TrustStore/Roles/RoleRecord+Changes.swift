@@ -18,7 +18,12 @@ extension RoleRecord {
                 seconds: token.expiresAt - token.issuedAt)
         case let token as NoteIssuedToken:
             try checkToken(subject: token.subject, scopes: token.scopes, audiences: token.audiences, seconds: 0)
-        case let issued as IssueCertificate: try checkCertificate(issued.entry, expiresAt: issued.expiresAt, at: now)
+        case let issued as IssueCertificate:
+            try checkCertificate(issued.entry, expiresAt: issued.expiresAt, at: now)
+            // Renewals would extend the certificate beyond any lifetime that the role may give.
+            guard issued.renewsForSeconds == nil else {
+                throw refusal("a renewable certificate requires the admin scope")
+            }
         case let token as NewAddToken:
             try checkCertificate(name: token.name, isRestricted: token.isRestricted, projects: token.projects)
         case let removal as RemoveAddToken:
@@ -74,6 +79,14 @@ extension RoleRecord {
     }
 
     private func checkRevocation(_ revocation: Revoke, in state: TrustState, by author: String) throws(CommandRefusal) {
+        // Removing an entry that an administrator made renewable revokes its certificates first.
+        if case .certificate(let fingerprint) = revocation.target,
+            let entry = state.certificateEntry(everNamed: fingerprint),
+            entry.isRenewable || entry.history != nil, entry.roleID == id, entry.isRestricted,
+            (try? require(.certificates)) != nil
+        {
+            return
+        }
         try require(.revoke)
         switch revocation.target {
         case .subject(let subject, _):
@@ -83,7 +96,8 @@ extension RoleRecord {
                 throw refusal("this reason is reserved for logouts")
             }
         case .certificate(let fingerprint):
-            let name: String? = state.certificates[fingerprint]?.name ?? state.issuedCertificates[fingerprint]?.subject
+            let name: String? =
+                state.certificateEntry(everNamed: fingerprint)?.name ?? state.issuedCertificates[fingerprint]?.subject
             guard let name, RolePattern.matches(name, anyOf: limits.subjects) else {
                 throw refusal("the certificate must be stored under a name among \(Self.text(of: limits.subjects))")
             }
