@@ -1,4 +1,5 @@
 import HTTPTypes
+import TrustStore
 
 @testable import API
 
@@ -17,6 +18,7 @@ enum PermissionPage {
         | root or the user that runs the member, on the member's Unix socket | `admin`, `unix-socket` |
         | any other local user who can open the socket | `unix-socket` |
         | a token | its scopes. `admin` includes `sign`, `sign` includes `write`, and `write` includes `read` |
+        | a token or an OAuth client with the scope `role:NAME` | what [that role](../operating/roles.md) allows, within its limits |
         | a Forest or Lotus token signed with an imported key | the scopes in its `Allow` claim |
         | a trusted TLS client certificate of type `client` | `admin`, `client-certificate` |
         | a restricted certificate of type `client` | `restricted`, `client-certificate` |
@@ -59,7 +61,9 @@ enum PermissionPage {
     }
 
     private static func row(_ endpoint: Endpoint) -> String {
-        let needs = endpoint.access.documented.split(separator: " or ").map { "`\($0)`" }.joined(separator: " or ")
+        let needs =
+            endpoint.access.documented.split(separator: " or ").map { "`\($0)`" }.joined(separator: " or ")
+            + (endpoint.rolePermission.map { " or a role that allows `\($0.rawValue)`" } ?? "")
         return
             "| `\(endpoint.method.rawValue) \(endpoint.path.template)` | \(needs)\(endpoint.isServedInClear ? " *clear*" : "") | \(endpoint.document.summary) |\n"
     }

@@ -29,6 +29,7 @@ enum LifecycleEvent {
             ],
             "index": .integer(Int64(clamping: index.rawValue)), "request_id": .string(command.requestID.description),
         ]
+        metadata["role"] = actor.role.map { .string($0.name) }
         if outcome == nil { metadata["outcome"] = "unknown" }
         return Event(
             .lifecycle, index: index, time: command.stampedAtMilliseconds, location: location, metadata: metadata)

@@ -40,6 +40,7 @@ struct EndpointTable: Sendable {
             BackChannelLogout.all,
             IssuingEndpoints.all,
             ClientEndpoints.all,
+            RoleEndpoints.all,
             PublicEndpoints.all,
             OAuthEndpoints.all,
             OAuthTokenEndpoint.all,

@@ -80,12 +80,6 @@ struct Exchange: Sendable {
         }
     }
 
-    /// For an operation that something else opens too, when the request does not bring that.
-    func requireScope() throws(Problem) {
-        guard let scope = access.scope else { throw .notAuthorized(.missing) }
-        try caller.require(scope)
-    }
-
     /// A caller who proved who he is, or sits on this machine, is not limited.
     func limitStrangers() throws(Problem) {
         guard !caller.isTrusted, !request.connection.isUnix else { return }

@@ -1,5 +1,6 @@
 import HTTPTypes
 package import JOSE
+import TrustStore
 
 /// The interface in the form of OpenAPI 3.1, made from the endpoint table. `docs/openapi.yaml` is the
 /// same document, committed so that it can be read and compared.
@@ -29,7 +30,7 @@ package enum OpenAPIDocument {
         + "and values to any x-extensible-enum. Every response has the headers "
         + "Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, "
         + "Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). "
-        + "x-credence-scope is the scope that an operation requires, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 "
+        + "x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 "
         + "for a request that is invalid at the HTTP level."
 
     private static var tags: [JSON] {
@@ -70,6 +71,7 @@ package enum OpenAPIDocument {
             "security": security(endpoint.access),
         ]
         if endpoint.access.documented != endpoint.access.documentedScope { operation["x-credence-needs"] = .string(endpoint.access.documented) }
+        operation["x-credence-role"] = endpoint.rolePermission.map { .string($0.rawValue) }
         let parameters = self.parameters(endpoint)
         if !parameters.isEmpty { operation["parameters"] = .array(parameters) }
         if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }

@@ -17,7 +17,30 @@ enum PermissionTable {
 
     /// The operations that a role opens too, and the permission that the role needs. Each of them applies the role's limits
     /// through `RoleAccess`.
-    static let roles: [String: RolePermission] = [:]
+    static let roles: [String: RolePermission] = [
+        "POST /1.0/tokens": .tokens,
+        "GET /1.0/tokens": .tokens,
+        "GET /1.0/tokens/{id}": .tokens,
+
+        "POST /1.0/certificates/issue": .certificates,
+        "POST /1.0/certificates": .certificates,
+        "GET /1.0/certificates": .certificates,
+        "GET /1.0/certificates/{fingerprint}": .certificates,
+        "DELETE /1.0/certificates/{fingerprint}": .certificates,
+        "GET /1.0/operations": .certificates,
+        "GET /1.0/operations/{id}": .certificates,
+        "DELETE /1.0/operations/{id}": .certificates,
+
+        "POST /1.0/revocations": .revoke,
+        "DELETE /1.0/tokens/{id}": .revoke,
+        "POST /oauth2/revoke": .revoke,
+
+        "GET /1.0/audit": .audit,
+        "GET /1.0/audit/head": .audit,
+        "GET /1.0/events": .audit,
+
+        "GET /1.0/snapshot": .backup,
+    ]
 
     private static let usual: [String: Access] = [
         "GET /": .open,
@@ -98,6 +121,12 @@ enum PermissionTable {
         "PATCH /1.0/clients/{id}": .scope(.admin),
         "POST /1.0/clients/{id}/secret": .scope(.admin),
         "DELETE /1.0/clients/{id}": .scope(.admin),
+
+        "GET /1.0/roles": .scope(.read),
+        "POST /1.0/roles": .scope(.admin),
+        "GET /1.0/roles/{name}": .scope(.read),
+        "PATCH /1.0/roles/{name}": .scope(.admin),
+        "DELETE /1.0/roles/{name}": .scope(.admin),
 
         "GET /1.0/issuers": .scope(.read),
         "POST /1.0/issuers": .scope(.admin),

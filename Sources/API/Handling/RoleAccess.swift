@@ -41,9 +41,16 @@ struct RoleAccess {
         return acting
     }
 
+    /// The change that revokes a token whose signature is valid. For a role, it also names the token's subject.
+    func revocation(of token: VerifiedToken, reason: String?) -> RevokeToken {
+        var change: RevokeToken = RevokeToken(tokenID: token.tokenID, expiresAt: token.expiresAt, reason: reason)
+        if !isAdministrator { change.verifiedSubject = token.subject }
+        return change
+    }
+
     /// Which records the caller may see on a route that `scope` opens completely.
     func visibleRoles(_ permission: RolePermission, unless scope: StandardScope) -> VisibleRoles {
-        guard !exchange.caller.holds(scope), !exchange.caller.isRestricted else { return VisibleRoles(ids: nil) }
+        guard !exchange.caller.holds(scope) else { return .all }
         return VisibleRoles(ids: Set(exchange.caller.roles(allowing: permission, in: exchange.view.tokens).map(\.id)))
     }
 
@@ -77,6 +84,8 @@ struct RoleAccess {
 
 /// The roles whose records a caller may see.
 struct VisibleRoles: Sendable {
+    static let all: VisibleRoles = VisibleRoles(ids: nil)
+
     /// Nil if the caller may see every record.
     fileprivate let ids: Set<String>?
 

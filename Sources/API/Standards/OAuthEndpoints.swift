@@ -116,9 +116,14 @@ enum OAuthEndpoints {
         // Of tokens that their holder signs for himself he could make, and revoke, as many as fill the table for good.
         let isOwnMaking = known.map { $0.method != .cluster } ?? false
         let isOwn = TokenOwnership(exchange: exchange).brought(bytes) || (known.map(TokenOwnership(exchange: exchange).got) ?? false)
-        if !isOwn || isOwnMaking { try exchange.requireScope() }
+        let needsPermission = !isOwn || isOwnMaking
+        if needsPermission { try exchange.caller.require(.admin, orRole: .revoke, in: exchange.view.tokens) }
         if case .rejected(let reason, nil) = verdict, reason.isOfMember { throw Problem(ofMember: reason) }
-        if let known {
+        if let known, needsPermission {
+            let access = RoleAccess(exchange: exchange)
+            let change = access.revocation(of: known, reason: nil)
+            _ = try await access.acting(.revoke, making: [change]).propose(change)
+        } else if let known {
             _ = try await exchange.propose(
                 RevokeToken(tokenID: known.tokenID, expiresAt: known.expiresAt, reason: nil))
         }

@@ -37,7 +37,7 @@ package enum BackupAudit {
         }
     }
 
-    private static func protection(_ sealing: BackupSealing) -> RecordBackup.KeyProtection {
+    package static func protection(_ sealing: BackupSealing) -> RecordBackup.KeyProtection {
         switch sealing {
         case .keystore: .keystore
         case .passphrase: .passphrase

@@ -20,6 +20,11 @@ package enum RoleQuota {
         }
     }
 
+    /// The same for a token that is not drafted yet.
+    package static func checkRoomForToken(in state: TrustState, at now: Int64) throws(CommandRefusal) {
+        try Table.storedTokens.checkRoom(in: state, at: now)
+    }
+
     /// Removes the records that `check` does not count.
     static func makeRoom(for change: any Change, in step: inout Step) {
         guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.share else { return }

@@ -17,7 +17,7 @@ struct NamesCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {
-        case members, tokens, certificates, authorities, issuers, keys, settings
+        case members, tokens, certificates, authorities, issuers, roles, keys, settings
     }
 
     /// Somebody waits at a prompt.
@@ -31,6 +31,7 @@ struct NamesCommand: Verb {
             case .certificates: ("/1.0/certificates?recursion=1&limit=1000&filter=type%20eq%20client", "name")
             case .authorities: ("/1.0/authorities?recursion=1", "name")
             case .issuers: (IssuerCommand.path, "name")
+            case .roles: (RoleCommand.path, "name")
             case .keys: ("/1.0/keys", "id")
             case .settings: (ConfigCommand.path, "")
             }

@@ -36,7 +36,7 @@ enum Moment {
     /// The cluster's time, which is asked for only where the text's meaning hangs on it.
     static func now(for text: String?, at connection: ConnectionOptions) async throws(CommandFailure) -> Int64 {
         // Members of the first version tell none.
-        guard let text, needsClock(text), let time = try await connection.remote().get("/1.0/cluster/status")["time"]
+        guard let text, needsClock(text), let time = try await clusterTime(at: connection)
         else {
             return WallClock.nowSeconds()
         }
@@ -45,6 +45,16 @@ enum Moment {
                 "this member cannot determine the cluster time; use another member, and run `credence doctor`")
         }
         return seconds
+    }
+
+    /// Nil for a caller that holds only a role, and cannot read the cluster's status.
+    private static func clusterTime(at connection: ConnectionOptions) async throws(CommandFailure) -> JSON? {
+        do throws(CommandFailure) {
+            return try await connection.remote().get("/1.0/cluster/status")["time"]
+        } catch {
+            guard error.isMissingScope else { throw error }
+            return nil
+        }
     }
 
     /// False for one certain second, and for what is no time at all.

@@ -69,7 +69,7 @@ struct AccessRemoval {
     /// - Returns: true if there was nothing to show.
     func showWhatRemains(after answer: JSON, of holder: String) -> Bool {
         let descendants = Self.items(answer["remaining"]).filter { !$0.isOwn }
-        let shared: [JSON?] = ["authority", "issuer", "imported_key", "member"]
+        let shared: [JSON?] = ["authority", "issuer", "imported_key", "member", "role"]
         showDescendants(
             descendants, of: holder,
             suggestingFlag: descendants.contains { !shared.contains($0.json["kind"]) })

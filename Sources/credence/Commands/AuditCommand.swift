@@ -101,10 +101,16 @@ struct AuditFilter: ParsableArguments {
 
 enum AuditTable {
     static var columns: [Table.Column] { [
-        .init("INDEX", "index"), .init("TIME", "time"), .init("KIND", "kind"), .init("ACTOR") { $0["actor"]?["name"]?.stringValue.map(JSON.string) ?? $0["actor"]?["id"] },
+        .init("INDEX", "index"), .init("TIME", "time"), .init("KIND", "kind"), .init("ACTOR") { actor(of: $0) },
         .init("BY", heading: "AUTH METHOD") { $0["actor"]?["method"] }, .init("FROM", heading: "ADDRESS") { $0["actor"]?["address"] },
         .init("OUTCOME") { $0["code"] == .null ? $0["outcome"] : $0["code"] }, .init("SUMMARY") { .string(summary($0)) },
     ] }
+
+    private static func actor(of entry: JSON) -> JSON? {
+        let actor = entry["actor"]?["name"]?.stringValue.map(JSON.string) ?? entry["actor"]?["id"]
+        guard let name = actor?.stringValue, let role = entry["actor"]?["role"]?.stringValue else { return actor }
+        return .string("\(name) (role \(role))")
+    }
 
     /// What stands above an endless list, where the format has such a thing.
     static func head(_ format: OutputFormat) -> String? {

@@ -10,7 +10,7 @@ struct EventsCommand: Verb {
         commandName: "events", abstract: "Stream cluster events, one per line, until interrupted.",
         discussion: "If the connection drops, the command reconnects and replays the missed changes from the audit log.")
 
-    @Option(help: "Comma-separated event types: lifecycle, cluster, logging. The lifecycle and logging types require the admin scope.")
+    @Option(help: "Comma-separated event types: lifecycle, cluster, logging. The logging type requires the admin scope. The lifecycle type requires the admin scope or a role that allows audit.")
     var type = "lifecycle,cluster"
     @Option(help: "Start with the changes after this log index. Default: start with the next change.") var followFrom: UInt64?
     @OptionGroup var connection: ConnectionOptions

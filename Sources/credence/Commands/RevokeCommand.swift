@@ -107,9 +107,15 @@ struct TokenRevocation: ParsableArguments {
         let text = try TokenArgument.read(token)
         if let body = Self.body(ofToken: text) { return try await options.revoke(body, of: TokenArgument.claims(text)) }
         let remote = try options.connection.remote()
-        if let known = try await Self.known(text, remote) {
-            return try await options.revoke(["token_id": known["id"] ?? .null], of: known)
+        let known: JSON?
+        do throws(CommandFailure) {
+            known = try await Self.known(text, remote)
+        } catch {
+            // A role may allow revoking without listing. The member then checks that the ID is stored.
+            guard error.isMissingScope, let id = try? TokenIDList.id(in: text, anyFormat: anyFormat) else { throw error }
+            return try await options.revoke(["token_id": .string(id)])
         }
+        if let known { return try await options.revoke(["token_id": known["id"] ?? .null], of: known) }
         guard unseen else {
             throw .refused("no stored token has this name or ID, so nothing was revoked. To revoke an unnamed token, pass the token itself, or its ID with --unseen")
         }

@@ -37,6 +37,7 @@ struct AuditItem {
         [
             .required("id", .string), .required("name", .nullable(.string)), .required("method", .string),
             .required("address", .nullable(.string)),
+            .required("role", .nullable(.string), "The role through which the actor made the change."),
         ])
 
     private static let rawSchema: Schema = .component(
@@ -97,7 +98,7 @@ struct AuditItem {
         guard let actor = command?.actor else { return .null }
         return [
             "id": .string(actor.id), "name": state.certificates[actor.id].map { .string($0.name) } ?? .null, "method": .string(actor.method),
-            "address": actor.address.map(JSON.string) ?? .null,
+            "address": actor.address.map(JSON.string) ?? .null, "role": actor.role.map { .string($0.name) } ?? .null,
         ]
     }
 

@@ -15,6 +15,12 @@ struct CertificateAddition {
 
     /// By an administrator.
     func addCertificate(_ body: CertificateBody) async throws(Problem) -> Answer {
+        guard exchange.caller.holds(.admin) else {
+            throw Problem(
+                roleRefusal:
+                    "a role cannot add a certificate without proof of its key; issue a certificate, or create an enrollment token"
+            )
+        }
         let now = exchange.member.time.roughSeconds
         guard let type = body.type.flatMap(TrustedCertificateType.init) else {
             throw .badRequest("Invalid certificate type")
@@ -50,6 +56,14 @@ struct CertificateAddition {
     }
 
     func createAddToken(_ body: CertificateBody) async throws(Problem) -> Answer {
+        let exchange: Exchange = try await RoleAccess(exchange: exchange).acting(.certificates) {
+            (role, _) throws(CommandRefusal) in
+            try role.checkCertificate(
+                name: body.name ?? "", isRestricted: body.isRestricted ?? false, projects: body.projects ?? [])
+            guard body.type == TrustedCertificateType.client.rawValue else {
+                throw role.refusal("the certificate must be of type client")
+            }
+        }
         guard body.certificate == nil else { throw .badRequest("Can't use certificate if token is requested") }
         guard body.type == TrustedCertificateType.client.rawValue else {
             throw .badRequest("Tokens can only be issued for client certificates")

@@ -20,17 +20,24 @@ struct CertificateDescription: Sendable {
     let fingerprint: String
     /// Of an entry: it stays on the list, and opens nothing.
     let isRevoked: Bool
+    /// The role through which it was issued, while that role exists.
+    private(set) var roleName: String?
 
     init(_ record: TrustedCertificateRecord, in view: TokenView) {
         owner = .entry(record)
         fingerprint = record.fingerprint
         isRevoked = view.isRevoked(record)
+        roleName = record.roleID.flatMap { view.state.roles[$0]?.name }
     }
 
     init(_ member: MemberRecord) {
         owner = .member(member)
         fingerprint = Hex.encode(SHA256.hash(member.certificate))
         isRevoked = false
+    }
+
+    var roleID: String? {
+        if case .entry(let record) = owner { record.roleID } else { nil }
     }
 
     var url: String { "/1.0/certificates/\(fingerprint)" }
@@ -56,6 +63,7 @@ struct CertificateDescription: Sendable {
             .required("type", .values(["client", "metrics", "server"])),
             .required("certificate", .string, "The certificate in PEM."),
             .required("restricted", .boolean), .required("projects", .strings), .required("description", .string),
+            .optional("role", .string, "The role through which the certificate was issued, while that role exists."),
             .optional("revoked", .boolean, "Absent for the certificate of a member."),
         ])
 
@@ -68,6 +76,7 @@ struct CertificateDescription: Sendable {
             object["projects"] = .strings(record.projects)
             object["description"] = .string(record.summary)
             object["revoked"] = .bool(isRevoked)
+            object["role"] = roleName.map(JSON.string)
         case .member(let member):
             object["certificate"] = .string(PEM.encode(label: "CERTIFICATE", member.certificate))
             object["restricted"] = false
@@ -91,13 +100,18 @@ struct CertificateDescription: Sendable {
 struct CertificateLookup {
     let exchange: Exchange
 
+    /// A restricted certificate sees every entry, as in Incus.
+    var visibleRoles: VisibleRoles {
+        exchange.caller.isRestricted ? .all : RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read)
+    }
+
     /// The entries and member certificates that pass the filter, sorted by fingerprint. The sequence is lazy.
     func certificates(_ filter: CertificateFilter, after last: String?) -> AnySequence<CertificateDescription> {
-        let view = exchange.view.tokens, start = last ?? ""
+        let view = exchange.view.tokens, start = last ?? "", visible = visibleRoles
         let entries = filter.candidates(in: view.state, from: start).lazy.map { CertificateDescription($0, in: view) }
         let members = view.state.members.values.map(CertificateDescription.init).sorted { $0.fingerprint < $1.fingerprint }
         let all = MergedSequence([AnySequence(entries), AnySequence(members)]) { $0.fingerprint < $1.fingerprint }
-        return AnySequence(all.lazy.filter { $0.fingerprint > start && filter.admits($0) })
+        return AnySequence(all.lazy.filter { $0.fingerprint > start && visible.includes($0.roleID) && filter.admits($0) })
     }
 
     /// The one certificate whose fingerprint begins with what the path names. Nothing in it is a wildcard.

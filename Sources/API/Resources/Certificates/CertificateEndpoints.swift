@@ -23,11 +23,12 @@ enum CertificateEndpoints {
             summary: "Get a trusted certificate by fingerprint or fingerprint prefix")) {
             (exchange) async throws(Problem) in
             let certificate = try await CertificateLookup(exchange: exchange).certificateOfPath()
+            guard CertificateLookup(exchange: exchange).visibleRoles.includes(certificate.roleID) else { throw .notFound("Certificate", nil) }
             return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
         },
         .post("/1.0/certificates", creation, reading: CertificateBody.init) { (exchange, body) async throws(Problem) in
             if let token = body.trustToken { return try await CertificateAddition(exchange: exchange).redeemAddToken(token, body) }
-            try exchange.requireScope()
+            try exchange.caller.require(.admin, orRole: .certificates, in: exchange.view.tokens)
             return body.wantsToken ? try await CertificateAddition(exchange: exchange).createAddToken(body) : try await CertificateAddition(exchange: exchange).addCertificate(body)
         },
         .put("/1.0/certificates/{fingerprint}", replacement, reading: CertificateBody.init) {
@@ -44,7 +45,8 @@ enum CertificateEndpoints {
             (exchange) async throws(Problem) in
             let record = try await CertificateUpdate(exchange: exchange).entryOfPath()
             let version = try exchange.expectedVersion(of: record.version)
-            try await exchange.propose(inOrder: exchange.view.tokens.removal(of: record, expecting: version))
+            let removal = exchange.view.tokens.removal(of: record, expecting: version)
+            try await RoleAccess(exchange: exchange).acting(.certificates, making: removal).propose(inOrder: removal)
             return .sync(.object([:]))
         },
     ]

@@ -10,13 +10,17 @@ import TrustStore
 /// Client certificates from the cluster's own CA, and its CRL.
 enum IssuingEndpoints {
     static let all: [Endpoint] = [
-        .post("/1.0/certificates/issue", issuing, reading: IssueRequest.init) { (exchange, body) async throws(Problem) in
+        .post("/1.0/certificates/issue", issuing, reading: IssueRequest.init) { (received, body) async throws(Problem) in
+            let exchange = try await RoleAccess(exchange: received).acting(.certificates) { (role, _) throws(CommandRefusal) in
+                try role.checkCertificate(name: body.name, isRestricted: body.isRestricted, projects: body.projects)
+                try role.checkLifetime(body.days(through: role) * 86_400)
+            }
             let request = try body.parsed()
             let requestID = try exchange.requestID
             let record: TrustedCertificateRecord
             do throws(ProposeError) {
                 record = try await exchange.member.issueCertificate(
-                    for: request, name: body.name, days: body.days, isRestricted: body.isRestricted, projects: body.projects,
+                    for: request, name: body.name, days: body.days(through: exchange.caller.actingRole), isRestricted: body.isRestricted, projects: body.projects,
                     summary: body.summary, by: exchange.actor, requestID: requestID)
             } catch {
                 throw Problem(error)
@@ -56,7 +60,7 @@ enum IssuingEndpoints {
 private struct IssueRequest {
     let name: String
     let text: String
-    let days: Int64
+    private let requestedDays: Int64?
     let isRestricted: Bool
     let projects: [String]
     let summary: String
@@ -64,10 +68,16 @@ private struct IssueRequest {
     init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
         name = try reader.string("name", min: 1)
         text = try reader.string("certificate_request", max: CertificateBody.certificateBytesMax)
-        days = try reader.optionalInteger("days", in: Member.issuedDaysRange) ?? Member.issuedDaysDefault
+        requestedDays = try reader.optionalInteger("days", in: Member.issuedDaysRange)
         isRestricted = try reader.optionalBool("restricted") ?? false
         projects = try reader.optionalStrings("projects", max: StateLimits.projectsMax) ?? []
         summary = try reader.optionalString("description") ?? ""
+    }
+
+    /// A role's maximum shortens the default.
+    func days(through role: RoleRecord?) -> Int64 {
+        let usual = Member.issuedDaysDefault * 86_400
+        return requestedDays ?? max(1, (role?.lifetime(default: usual) ?? usual) / 86_400)
     }
 
     /// Its own signature is checked, and the strength of its key as that of any certificate to trust.

@@ -50,9 +50,21 @@ private struct BackupDownload {
     let exchange: Exchange
 
     func backup(sealing: BackupSealing) async throws(Problem) -> Answer {
+        let protection = BackupAudit.protection(sealing)
+        let exchange = try await RoleAccess(exchange: exchange).acting(.backup) { (role, _) throws(CommandRefusal) in try role.checkBackup(protection) }
         let backup: BackupStream
-        do throws(BackupFailure) { backup = try await exchange.member.backup(sealing: sealing, by: exchange.caller.id) } catch { throw Problem(error) }
+        do throws(BackupFailure) {
+            backup = try await exchange.member.backup(sealing: sealing, by: exchange.caller.id)
+        } catch .passphraseRequired where exchange.caller.actingRole != nil {
+            throw .conflict("a role can only download a backup that is encrypted with the member's own passphrase, and this member's keystore has none; use a member that has one")
+        } catch {
+            throw Problem(error)
+        }
         await BackupAudit.record(backup, sealing: sealing, on: exchange.member, by: exchange.actor)
+        // Copying a large state takes long, and the role may have changed meanwhile.
+        if exchange.caller.actingRole != nil, exchange.caller.roles(allowing: .backup, in: exchange.member.view.tokens).isEmpty {
+            throw Problem(roleRefusal: "the caller's role no longer allows backup")
+        }
         let content = ContentStream(byteCount: backup.byteCount) { await backup.next() }
         return Answer(status: .ok, body: .stream(content, contentType: SnapshotEndpoints.contentType))
             .with(.contentDisposition, "attachment; filename=\"credence-\(backup.index).snapshot\"")

@@ -31,10 +31,12 @@ enum OperationEndpoints {
             summary: "Revoke a join token or enrollment token that has not been redeemed")) {
             (exchange) async throws(Problem) in
             let operation = try operation(exchange)
-            switch operation.kind {
-            case .join: _ = try await exchange.propose(RemoveJoinToken(id: operation.id))
-            case .add: _ = try await exchange.propose(RemoveAddToken(id: operation.id))
-            }
+            let removal: any Change =
+                switch operation.kind {
+                case .join: RemoveJoinToken(id: operation.id)
+                case .add: RemoveAddToken(id: operation.id)
+                }
+            _ = try await RoleAccess(exchange: exchange).acting(.certificates, making: [removal]).propose(removal)
             return .sync(.object([:]))
         },
     ]
@@ -60,9 +62,10 @@ private struct OperationLookup {
     var tokenOperations: [TokenOperation] {
         let now = exchange.member.time.roughSeconds
         let addresses = JoinToken.fitting(exchange.state.joinAddresses)
-        let joins = exchange.state.joinTokens.values.filter { $0.expiresAt > now }
+        let visible = RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .admin)
+        let joins = exchange.state.joinTokens.values.filter { $0.expiresAt > now && visible.includes(nil) }
             .map { TokenOperation($0, secret: exchange.member.secret(of: $0), addresses: addresses, in: exchange.state, location: exchange.member.name) }
-        let adds = exchange.state.addTokens.values.filter { !$0.isExpired(at: now) }
+        let adds = exchange.state.addTokens.values.filter { !$0.isExpired(at: now) && visible.includes($0.roleID) }
             .map { TokenOperation($0, secret: exchange.member.secret(of: $0), addresses: addresses, in: exchange.state, location: exchange.member.name) }
         return (joins + adds).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
     }

@@ -24,10 +24,12 @@ enum RevocationEndpoints {
             }
         },
         Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting {
-            (exchange) async throws(Problem) in
-            let request = try await Revoker(exchange: exchange).revocationRequest()
+            (received) async throws(Problem) in
+            let request = try await Revoker(exchange: received).revocationRequest()
+            let change = try request.command(received)
+            let exchange = try await RoleAccess(exchange: received).acting(.revoke, making: [change])
             if case .many(let ids) = request.subject { return try await Revoker(exchange: exchange).revoke(ids, request) }
-            let committed = try await exchange.propose(try request.command(exchange))
+            let committed = try await exchange.propose(change)
             return .created(
                 await RevocationConfirmation.adding(to: try await Revoker(exchange: exchange).answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange),
                 location: "/1.0/revocations/\(committed.result.id)")
@@ -265,7 +267,7 @@ struct RevocationRequest: Sendable {
         case .tokenID(let id): return RevokeToken(tokenID: id, expiresAt: expiresAt, reason: reason)
         case .token(let bytes):
             let verified = try genuine(bytes, exchange)
-            return RevokeToken(tokenID: verified.tokenID, expiresAt: verified.expiresAt, reason: reason)
+            return RoleAccess(exchange: exchange).revocation(of: verified, reason: reason)
         case .keyID(let id):
             // An imported key may have any kid, one that looks like a fingerprint too.
             let certificate = exchange.state.signingKeys[id] == nil ? FingerprintText.whole(id) : nil

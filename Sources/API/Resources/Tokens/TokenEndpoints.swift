@@ -16,23 +16,24 @@ enum TokenEndpoints {
         .getWaiting("/1.0/tokens", listing) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let view = exchange.view.tokens, now = exchange.member.time.roughSeconds
+            let visible = visibleRoles(exchange)
             let previous = try page.previous { view.state.namedTokens[$0] }
             let wanted = try exchange.query.value("name_or_id")
             return try await exchange.list {
                 let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous)
-                return .array(tokens.prefix(page.limit).map { json($0, in: view, at: now) })
+                return .array(tokens.lazy.filter { visible.includes($0.roleID) }.prefix(page.limit).map { json($0, in: view, at: now) })
             }
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, result: schema, summary: "Get a stored token's record")) {
             (exchange) throws(Problem) in
-            .sync(json(try named(exchange), in: exchange.view.tokens, at: exchange.member.time.roughSeconds))
+            .sync(json(try named(exchange, among: visibleRoles(exchange)), in: exchange.view.tokens, at: exchange.member.time.roughSeconds))
         },
         .delete("/1.0/tokens/{id}", EndpointDocument(
             id: "deleteToken", tag: .tokens, result: .empty,
             summary: "Revoke a named token and delete its record")) {
             (exchange) async throws(Problem) in
-            let token = try named(exchange)
-            _ = try await exchange.propose(RemoveNamedToken(id: token.id, reason: nil))
+            let removal = RemoveNamedToken(id: try named(exchange).id, reason: nil)
+            _ = try await RoleAccess(exchange: exchange).acting(.revoke, making: [removal]).propose(removal)
             return .sync(.object([:]))
         },
         .postPlain("/1.0/tokens/verify", verification, reading: VerifyRequest.init, verify).servedInClear(),
@@ -45,8 +46,10 @@ enum TokenEndpoints {
         },
     ]
 
-    private static func named(_ exchange: Exchange) throws(Problem) -> NamedTokenRecord {
-        guard let token = exchange.state.namedTokens[exchange.parameter("id")] else {
+    private static func visibleRoles(_ exchange: Exchange) -> VisibleRoles { RoleAccess(exchange: exchange).visibleRoles(.tokens, unless: .read) }
+
+    private static func named(_ exchange: Exchange, among visible: VisibleRoles? = nil) throws(Problem) -> NamedTokenRecord {
+        guard let token = exchange.state.namedTokens[exchange.parameter("id")], visible?.includes(token.roleID) ?? true else {
             throw .notFound("no such named token; tokens without a name are not stored, so revoke them by token_id")
         }
         return token
@@ -82,6 +85,7 @@ enum TokenEndpoints {
             .required("key_id", .string), .required("created_at", .time), .required("created_by", .string),
             .required("created_by_name", .nullable(.string), "The name of the certificate in created_by, if it is one."),
             .required("expires_at", .time), .required("revoked", .boolean),
+            .required("role", .nullable(.string), "The role through which the token was issued, while that role exists."),
         ])
 
     private static func json(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> JSON {
@@ -91,6 +95,7 @@ enum TokenEndpoints {
             "created_at": .string(RFC3339.text(token.createdAt)), "created_by": .string(token.createdBy),
             "created_by_name": view.state.certificates[token.createdBy].map { .string($0.name) } ?? .null,
             "expires_at": .string(RFC3339.text(token.expiresAt)),
+            "role": token.roleID.flatMap { view.state.roles[$0] }.map { .string($0.name) } ?? .null,
             "revoked": .bool(token.expiresAt > now && !StatusList.isGood(token, in: view, at: now)),
         ])
     }
@@ -153,6 +158,11 @@ private struct TokenIssuance {
     let exchange: Exchange
 
     func mint(_ request: MintRequest) async throws(Problem) -> MintedToken {
+        let exchange = try await RoleAccess(exchange: exchange).acting(.tokens) { (role, state) throws(CommandRefusal) in
+            try request.check(against: role)
+            if request.name != nil { try RoleQuota.checkRoomForToken(in: state, at: self.exchange.member.time.roughSeconds) }
+        }
+        await RoleAccess(exchange: exchange).learnRoles(namedIn: request.scopes)
         let requestID = try exchange.requestID
         let token: MintedToken
         do throws(MintFailure) {
