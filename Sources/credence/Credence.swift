@@ -15,7 +15,7 @@ struct Credence: Noun {
         version: "credence \(Build.version)",
         subcommands: [
             Init.self, Serve.self, TokenCommand.self, AuthCommand.self, KeyCommand.self, TrustCommand.self, AuthorityCommand.self, IssuerCommand.self, ClientCommand.self, RoleCommand.self, AccessCommand.self, RevokeCommand.self,
-            RevocationCommand.self, ClusterCommand.self, MemberCommand.self, ConfigCommand.self, AuditCommand.self, EventsCommand.self, SnapshotCommand.self, RemoteCommand.self, LoginCommand.self, LogoutCommand.self, Doctor.self,
+            RevocationCommand.self, ClusterCommand.self, MemberCommand.self, ConfigCommand.self, ExportCommand.self, ApplyCommand.self, AuditCommand.self, EventsCommand.self, SnapshotCommand.self, RemoteCommand.self, LoginCommand.self, LogoutCommand.self, Doctor.self,
              CompletionCommand.self, NamesCommand.self, ManualCommand.self,
         ])
 }

@@ -1,0 +1,59 @@
+import JOSE
+import TrustStore
+
+/// The resources through which the caller of `apply` is an administrator.
+struct CallerAccess: Sendable {
+    private var sources: JSON = .object([:])
+
+    init() {}
+
+    /// - Parameter sources: The field `auth_sources` of `GET /1.0`.
+    init(_ sources: JSON) { self.sources = sources }
+
+    func depends(on entry: ConfigurationEntry) -> Bool {
+        sources[entry.kind.rawValue]?.texts.contains(entry.id) == true
+    }
+
+    /// Whether the caller may be an administrator through this rule of the issuer.
+    func depends(onRule rule: JSON, of issuer: ConfigurationEntry) -> Bool {
+        guard depends(on: issuer), rule["scopes"]?.texts.contains("admin") == true else { return false }
+        return claims.map(ConfigurationRules.issuerRule(rule).matches) ?? true
+    }
+
+    /// Whether the caller would no longer be an administrator after the update.
+    func isLost(changing old: ConfigurationEntry, to new: ConfigurationEntry) -> Bool {
+        guard depends(on: old) else { return false }
+        switch old.kind {
+        case .roles: return false
+        case .clients: return old.texts("scopes").contains("admin") && !new.texts("scopes").contains("admin")
+        case .authorities, .certificates: return old.values["restricted"] == false && new.values["restricted"] == true
+        case .issuers:
+            guard
+                ["audience_claim", "subject_claim"].allSatisfy({ old.text($0).isEmpty || old.text($0) == new.text($0) })
+            else { return true }
+            guard let claims else {
+                // The claims of the original token are not known, so the new configuration must not take anything away.
+                return !Set(old.texts("audiences")).isSubset(of: new.texts("audiences"))
+                    || old.rules.contains { depends(onRule: $0, of: old) && !new.rules.contains($0) }
+            }
+            let audience: JSON? = claims["aud"] ?? ClaimPath.find(new.text("audience_claim"), in: claims)
+            let audiences: [String] = audience?.stringValue.map { [$0] } ?? audience?.texts ?? []
+            if new.values["audiences"] != old.values["audiences"],
+                Set(audiences).isDisjoint(with: new.texts("audiences"))
+            {
+                return true
+            }
+            return Self.makesAdministrator(old.rules, of: claims) && !Self.makesAdministrator(new.rules, of: claims)
+        }
+    }
+
+    /// The claims of the caller's token, if an external issuer signed it.
+    private var claims: JSONObject? { sources["issuer_claims"]?.objectValue }
+
+    /// The first matching rule sets the projects, and a token with projects has no access to the cluster itself.
+    private static func makesAdministrator(_ rules: [JSON], of claims: JSONObject) -> Bool {
+        let matching: [IssuerRule] = rules.map(ConfigurationRules.issuerRule).filter { $0.matches(claims) }
+        return matching.first?.projects.isEmpty == true
+            && matching.contains { $0.projects.isEmpty && $0.scopes.contains("admin") }
+    }
+}

@@ -1,0 +1,97 @@
+import JOSE
+
+/// One step of `apply`.
+enum PlannedChange: Sendable {
+    /// Both objects contain only the settings that differ.
+    case settings(old: JSONObject, new: JSONObject)
+    case create(ConfigurationEntry)
+    case update(old: ConfigurationEntry, new: ConfigurationEntry)
+    case remove(ConfigurationEntry)
+
+    /// A field whose value changes. A rule of an issuer counts as a field, and is null where it does not exist.
+    struct Difference: Equatable {
+        let field: String
+        let old: JSON
+        let new: JSON
+    }
+
+    var action: String {
+        switch self {
+        case .create: "create"
+        case .settings, .update: "update"
+        case .remove: "remove"
+        }
+    }
+
+    var entry: ConfigurationEntry? {
+        switch self {
+        case .settings: nil
+        case .create(let entry), .update(let entry, _), .remove(let entry): entry
+        }
+    }
+
+    /// The step in a message, such as `create client "portal"`.
+    var title: String { "\(action) \(entry?.label ?? "settings")" }
+
+    var differences: [Difference] {
+        switch self {
+        case .settings(let old, let new):
+            new.members.map { Difference(field: $0.name, old: old[$0.name] ?? .null, new: $0.value) }
+        case .update(let old, let new): Self.differences(old, new)
+        case .remove: []
+        case .create(let new):
+            Self.differences(ConfigurationEntry(new.kind, ["name": .string(new.name)]), new).map {
+                Difference(field: $0.field, old: .null, new: $0.new)
+            }
+        }
+    }
+
+    var text: String {
+        func shown(_ value: JSON, _ field: String) -> String {
+            if field == "certificate", let entry { return "SHA-256 \(entry.id)" }
+            if field == "ca", value != "" { return "(certificates)" }
+            if field == "keys", let keys = value["keys"]?.arrayValue {
+                return "(\(keys.count) public \(keys.count == 1 ? "key" : "keys"))"
+            }
+            return value == .null ? "(none)" : ConfigurationText.inline(value)
+        }
+        let details: [String] = differences.map { difference in
+            let old: String = difference.old == .null ? "" : shown(difference.old, difference.field) + " -> "
+            return "    \(difference.field): \(old)\(shown(difference.new, difference.field))"
+        }
+        return ([title] + details).joined(separator: "\n")
+    }
+
+    var json: JSONObject {
+        var object: JSONObject = ["action": .string(action), "section": .string(entry?.kind.rawValue ?? "settings")]
+        object["name"] = entry.map { .string($0.name) }
+        object["id"] = entry.flatMap { $0.id.isEmpty ? nil : .string($0.id) }
+        object["fields"] = .array(differences.map { ["field": .string($0.field), "old": $0.old, "new": $0.new] })
+        return object
+    }
+
+    private static func differences(_ old: ConfigurationEntry, _ new: ConfigurationEntry) -> [Difference] {
+        let fields: [Difference] = new.values.members.filter { $0.name != "rules" && old.values[$0.name] != $0.value }
+            .map {
+                Difference(field: $0.name, old: old.values[$0.name] ?? .null, new: $0.value)
+            }
+        return fields + ruleDifferences(old.rules, new.rules)
+    }
+
+    private static func ruleDifferences(_ old: [JSON], _ new: [JSON]) -> [Difference] {
+        func rule(_ name: String, in rules: [JSON]) -> JSON {
+            guard let values = rules.first(where: { $0["name"] == .string(name) })?.objectValue else { return .null }
+            return ConfigurationText.withoutDefaults(values, Array(ResourceKind.ruleFields.dropFirst()))
+        }
+        let oldNames: [String] = old.compactMap { $0["name"]?.stringValue }
+        let newNames: [String] = new.compactMap { $0["name"]?.stringValue }
+        var result: [Difference] = (newNames + oldNames.filter { !newNames.contains($0) })
+            .map { Difference(field: "rule \($0)", old: rule($0, in: old), new: rule($0, in: new)) }.filter {
+                $0.old != $0.new
+            }
+        if oldNames.filter(newNames.contains) != newNames.filter(oldNames.contains) {
+            result.append(Difference(field: "rule order", old: .strings(oldNames), new: .strings(newNames)))
+        }
+        return result
+    }
+}

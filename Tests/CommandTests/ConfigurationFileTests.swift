@@ -1,0 +1,159 @@
+import Crypto
+import JOSE
+import Testing
+
+@testable import credence
+
+@Suite("The configuration file of export and apply")
+struct ConfigurationFileTests {
+    /// SplitMix64, so that a failure can be repeated.
+    private struct Generator: RandomNumberGenerator {
+        var state: UInt64
+
+        mutating func next() -> UInt64 {
+            state &+= 0x9E37_79B9_7F4A_7C15
+            let mixed: UInt64 = (state ^ state >> 30) &* 0xBF58_476D_1CE4_E5B9
+            return mixed ^ mixed >> 27
+        }
+
+        mutating func text() -> String {
+            let pieces: [String] = [
+                "a", "no", "null", "~", "007", ": ", " #", "\"", "'", "\\", "[", "{", ",", "*", "&", "-", "|", "é",
+                "日本", "😀",
+            ]
+            return (0..<Int.random(in: 1...4, using: &self)).compactMap { _ in pieces.randomElement(using: &self) }
+                .joined()
+        }
+    }
+
+    private static let sample: String = """
+        version: 1
+        settings:
+          token_seconds_default: 10m
+        roles:
+          - name: shop
+            allow: [tokens, revoke]
+            subjects: shop/*
+            audiences: [shop.example]
+            expires_in_max: 30d
+        issuers:
+          - name: corp
+            issuer: https://corp.example
+            client_id: console
+            rules:
+              - name: staff
+                match: {groups: [b, a], level: 007}
+                scopes: [read]
+        clients:
+          - name: portal
+            scopes: ["role:shop"]
+        """
+
+    private static func problems(_ text: String) -> [ConfigurationProblem] {
+        do {
+            _ = try ConfigurationReader.read(text)
+            return []
+        } catch {
+            return error.all
+        }
+    }
+
+    @Test("values are read by their field's type, and omitted fields get their default")
+    func reading() throws {
+        let file: TrustConfiguration = try ConfigurationReader.read(Self.sample)
+        #expect(file.settings == ["token_seconds_default": 600])
+        #expect(file[.roles].first?.values["expires_in_max"] == 2_592_000)
+        #expect(file[.roles].first?.texts("subjects") == ["shop/*"])
+        let issuer: ConfigurationEntry = try #require(file[.issuers].first)
+        #expect(issuer.texts("audiences") == ["console"] && issuer.values["refresh_seconds"] == 300)
+        #expect(issuer.rules.first?["match"] == ["groups": ["a", "b"], "level": ["007"]])
+        #expect(file.entries[.certificates] == nil)
+    }
+
+    @Test(
+        "a mistake is reported with its line",
+        arguments: [
+            ("version: 1", "version: 2", 1, "version must be 1"),
+            ("token_seconds_default", "token_second_default", 3, "did you mean token_seconds_default?"),
+            ("10m", "soon", 3, "token_seconds_default"),
+            ("[tokens, revoke]", "[tokens, everything]", 6, "must list only these permissions"),
+            ("[shop.example]", "[]", 8, "audiences"),
+            ("    issuer: https://corp.example\n", "", 11, "needs the field issuer"),
+            ("name: corp", "name: Corp!", 11, "lower-case"),
+            ("client_id: console", "keys: nonsense", 13, "keys cannot be used"),
+            ("client_id: console", "ca: -----BEGIN PRIVATE KEY-----", 13, "contains a private key"),
+            ("{groups: [b, a], level: 007}", "{}", 16, "match"),
+            ("scopes: [read]", "scopes: [two words]", 17, "scope names"),
+            ("name: portal", "name: portal\n    name: again", 20, "set twice"),
+            ("name: portal", "name: portal\n    client_secret: x", 20, "unknown field"),
+            ("name: portal", "name: [portal", 20, "expected"),
+        ])
+    func mistakes(original: String, replacement: String, line: Int, message: String) {
+        let found: [ConfigurationProblem] = Self.problems(Self.sample.replacing(original, with: replacement))
+        #expect(found.contains { $0.line == line && $0.message.contains(message) }, "\(found)")
+    }
+
+    @Test("one run reports every mistake, and an empty file or section is one")
+    func severalMistakes() {
+        #expect(Self.problems("roles:\nclients: 3\nissuer: []").map(\.line).sorted() == [1, 2, 3])
+        #expect(Self.problems("# nothing\n").first?.message.contains("empty") == true)
+        let twice: String = "roles:\n- {name: a, allow: audit}\n- {name: a, allow: backup}"
+        #expect(Self.problems(twice).map(\.line) == [3])
+    }
+
+    @Test("aliases cannot expand a file beyond the limit")
+    func aliases() {
+        var text: String = "issuers:\n- name: a\n  issuer: b\n  keys:\n    k0: &k0 [x, x]\n"
+        for level in 1...24 { text += "    k\(level): &k\(level) [*k\(level - 1), *k\(level - 1), *k\(level - 1)]\n" }
+        let error: ConfigurationProblems? = #expect(throws: ConfigurationProblems.self) {
+            try ConfigurationReader.read(text, valuesMax: 1_000)
+        }
+        #expect(error?.all.first?.message.contains("more than 1000 values") == true)
+    }
+
+    @Test("any text survives export and apply, in YAML and in JSON", arguments: UInt64(0)..<20)
+    func roundTrip(seed: UInt64) throws {
+        var random: Generator = Generator(state: seed)
+        let key: PrivateKey = try PrivateKey.generate(.p256)
+        let template: CertificateTemplate = CertificateTemplate(
+            commonName: "CA", notBeforeAt: 1_700_000_000, notAfterAt: 4_000_000_000, isAuthority: true, usages: [])
+        let pem: JSON = .string(try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key).pem)
+        let rule: JSON = [
+            "name": "1", "match": ["sub": .strings([random.text(), random.text()])], "scopes": ["a:b"], "version": 1,
+        ]
+        var original: TrustConfiguration = TrustConfiguration()
+        original.entries[.clients] = (0..<5).map { _ in
+            ConfigurationEntry(.clients, ["name": .string(random.text()), "scopes": ["read"]])
+        }
+        original.entries[.authorities] = [
+            ConfigurationEntry(.authorities, ["name": "ca", "description": .string(random.text()), "certificate": pem])
+        ]
+        original.entries[.issuers] = [
+            ConfigurationEntry(
+                .issuers,
+                [
+                    "name": "on", "issuer": "https://a", "audiences": [.string(random.text())], "ca": pem,
+                    "rules": [rule],
+                ])
+        ]
+        for text in [ConfigurationText.yaml(original), ConfigurationText.json(original).encodedString] {
+            #expect(
+                ConfigurationText.json(try ConfigurationReader.read(text)) == ConfigurationText.json(original),
+                "\(text)")
+        }
+    }
+
+    @Test("a damaged file is read or rejected with a line of the file", arguments: UInt64(0)..<10)
+    func damage(seed: UInt64) {
+        var random: Generator = Generator(state: seed)
+        for _ in 0..<30 {
+            var bytes: [UInt8] = Array(Self.sample.utf8)
+            let start: Int = Int.random(in: bytes.indices, using: &random)
+            let end: Int = min(bytes.count, start + Int.random(in: 0...12, using: &random))
+            bytes.replaceSubrange(start..<end, with: random.text().utf8)
+            for problem in Self.problems(String(decoding: bytes, as: UTF8.self)) {
+                #expect((1...21).contains(problem.line) && !problem.message.isEmpty, "\(problem)")
+            }
+        }
+    }
+}

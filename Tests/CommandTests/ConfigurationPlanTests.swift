@@ -1,0 +1,146 @@
+import Crypto
+import JOSE
+import Testing
+
+@testable import credence
+
+@Suite("The plan of apply")
+struct ConfigurationPlanTests {
+    private static let now: Int64 = 1_800_000_000
+    private static let firstID: String = "client-" + String(repeating: "1", count: 20)
+    private static let secondID: String = "client-" + String(repeating: "2", count: 20)
+
+    private static func plan(_ file: String, on cluster: String, prunes: Bool = false, caller: JSON = .null) throws
+        -> ConfigurationPlan
+    {
+        var current: ClusterConfiguration = ClusterConfiguration()
+        current.configuration = try ConfigurationReader.read(cluster)
+        current.caller = CallerAccess(caller)
+        return try ConfigurationPlan(try ConfigurationReader.read(file), for: current, prunes: prunes, now: now)
+    }
+
+    private static func problem(_ body: () throws -> ConfigurationPlan) -> String {
+        do { return "no problem: \(try body().changes.map(\.text))" } catch {
+            return (error as? ConfigurationProblems)?.all.first?.message ?? ""
+        }
+    }
+
+    /// Each rule is given as NAME or NAME=SCOPE, and matches the subject NAME.
+    private static func issuer(_ rules: String..., more: String = "") -> String {
+        let texts: [String] = rules.map { rule in
+            let parts: [Substring] = rule.split(separator: "=")
+            return "{name: \(parts[0]), match: {sub: \(parts[0])}, scopes: [\(parts.dropFirst().first ?? "read")]}"
+        }
+        return
+            "issuers: [{name: corp, issuer: 'https://c', audiences: [a], \(more) rules: [\(texts.joined(separator: ", "))]}]"
+    }
+
+    private static func ruleNames(_ plan: ConfigurationPlan) -> [String]? {
+        guard case .update(_, let new)? = plan.changes.first else { return nil }
+        return new.rules.compactMap { $0["name"]?.stringValue }
+    }
+
+    @Test("only --prune removes, only from sections that the file has, and after everything else")
+    func pruning() throws {
+        let cluster: String =
+            "roles: [{name: old, allow: audit}]\nclients: [{name: c, client_id: \(Self.firstID), scopes: [read]}]"
+        let file: String = "roles: [{name: new, allow: audit}]"
+        #expect(try Self.plan(file, on: cluster).changes.map(\.title) == [#"create role "new""#])
+        #expect(
+            try Self.plan(file, on: cluster, prunes: true).changes.map(\.title) == [
+                #"create role "new""#, #"remove role "old""#,
+            ])
+        #expect(
+            try Self.plan("roles: []\nclients: []", on: cluster, prunes: true).changes.map(\.title) == [
+                #"remove client "c""#, #"remove role "old""#,
+            ])
+        #expect(try Self.plan(cluster, on: cluster, prunes: true).changes.isEmpty)
+    }
+
+    @Test("a rule that the file does not list keeps its position, and the listed rules take the file's order")
+    func ruleOrder() throws {
+        let cluster: String = Self.issuer("a", "x", "b")
+        #expect(Self.ruleNames(try Self.plan(Self.issuer("n", "b", "a"), on: cluster)) == ["n", "x", "b", "a"])
+        #expect(
+            Self.ruleNames(try Self.plan(Self.issuer("n", "b", "a"), on: cluster, prunes: true)) == ["n", "b", "a"])
+        #expect(try Self.plan(Self.issuer("n", "b", "a"), on: Self.issuer("n", "x", "b", "a")).changes.isEmpty)
+    }
+
+    @Test("a client is found by its ID, or else by its name")
+    func clients() throws {
+        let cluster: String =
+            "clients: [{name: c, client_id: \(Self.firstID), scopes: [a]}, {name: c, client_id: \(Self.secondID), scopes: [b]}]"
+        #expect(
+            try Self.plan("clients: [{name: c, scopes: [b]}, {name: c, scopes: [a]}]", on: cluster, prunes: true)
+                .changes.isEmpty)
+        let renamed: ConfigurationPlan = try Self.plan(
+            "clients: [{name: d, client_id: \(Self.secondID), scopes: [b]}]", on: cluster)
+        #expect(renamed.changes.map(\.text) == ["update client \"c\"\n    name: c -> d"])
+        #expect(Self.problem { try Self.plan("clients: [{name: c, scopes: [z]}]", on: cluster) }.contains("ambiguous"))
+    }
+
+    @Test("the caller's own client and rule are neither pruned nor stripped of admin")
+    func ownAccess() throws {
+        let client: String = "clients: [{name: c, client_id: \(Self.firstID), scopes: [admin]}]"
+        let asClient: JSON = ["clients": [.string(Self.firstID)]]
+        let kept: ConfigurationPlan = try Self.plan("clients: []", on: client, prunes: true, caller: asClient)
+        #expect(kept.changes.isEmpty && kept.notices.count == 1)
+        #expect(
+            Self.problem { try Self.plan(client.replacing("admin", with: "read"), on: client, caller: asClient) }
+                .contains("your own access"))
+
+        let cluster: String = Self.issuer("me=admin", "other=admin")
+        let signedIn: JSON = ["issuers": ["corp"], "issuer_claims": ["sub": "me", "aud": "a"]]
+        #expect(try Self.plan("issuers: []", on: cluster, prunes: true, caller: signedIn).changes.isEmpty)
+        #expect(Self.ruleNames(try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: signedIn)) == ["me"])
+        #expect(try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: ["issuers": ["corp"]]).changes.isEmpty)
+        for file in [Self.issuer("me"), cluster.replacing("[a]", with: "[b]")] {
+            #expect(Self.problem { try Self.plan(file, on: cluster, caller: signedIn) }.contains("your own access"))
+        }
+    }
+
+    @Test("what the cluster would reject is reported before the first change")
+    func problems() {
+        let cluster: String = Self.issuer() + "\nsettings: {token_seconds_max: 7200}"
+        #expect(
+            Self.problem { try Self.plan(Self.issuer().replacing("//c", with: "//d"), on: cluster) }.contains(
+                "cannot be changed"))
+        #expect(
+            Self.problem { try Self.plan(Self.issuer().replacing("corp", with: "firm"), on: cluster) }.contains(
+                "same issuer URL"))
+        #expect(
+            Self.problem { try Self.plan("settings: {token_seconds_default: 7201}", on: cluster) }.contains(
+                "token_seconds_default"))
+        #expect(
+            Self.problem { try Self.plan("settings: {token_algorithm: RS256}", on: cluster) }.contains("key rotate"))
+    }
+
+    @Test("a revoked, expired or self-renewing certificate is not exported, pruned or trusted again")
+    func unmanagedCertificates() throws {
+        func resource(until: Int64, _ more: JSONObject = [:]) throws -> JSON {
+            let key: PrivateKey = try PrivateKey.generate(.p256)
+            let template: CertificateTemplate = CertificateTemplate(
+                commonName: "c", notBeforeAt: 1, notAfterAt: until, isAuthority: false, usages: [])
+            var object: JSONObject = more
+            object["name"] = object["name"] ?? "c"
+            object["certificate"] = .string(
+                try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key).pem)
+            return .object(object)
+        }
+        let revoked: JSON = try resource(until: Self.now + 1, ["revoked": true])
+        var cluster: ClusterConfiguration = ClusterConfiguration()
+        cluster.configuration.entries[.certificates] = try [
+            revoked, resource(until: Self.now - 1),
+            resource(until: Self.now + 1, ["name": "sensor", "renewable": true]),
+        ].map { ClusterConfiguration.entry(.certificates, $0, now: Self.now) }
+        #expect(ConfigurationText.json(cluster.exported)["certificates"] == .array([]))
+
+        var file: TrustConfiguration = TrustConfiguration()
+        file.entries[.certificates] = try [
+            revoked, resource(until: Self.now - 1), resource(until: Self.now + 1, ["name": "sensor"]),
+        ]
+        .map { ConfigurationEntry(.certificates, $0) }
+        let plan: ConfigurationPlan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
+        #expect(plan.changes.isEmpty && plan.notices.count == 3, "\(plan.notices)")
+    }
+}
