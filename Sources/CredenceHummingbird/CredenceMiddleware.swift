@@ -54,7 +54,7 @@
                 return try await client.verify(
                     headers: request.headers, audience: audience, scopes: scopes, claims: claims)
             } catch let error as CredenceError {
-                logger.error("cannot verify a bearer token", metadata: ["error": "\(error)"])
+                logger.warning("cannot verify a bearer token", metadata: ["error": "\(error)"])
                 guard error.code == .unavailable else { throw HTTPError(.internalServerError) }
                 throw HTTPError(.serviceUnavailable, headers: [.retryAfter: "1"])
             }
