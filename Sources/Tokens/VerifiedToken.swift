@@ -2,6 +2,7 @@ internal import Crypto
 package import JOSE
 internal import Notation
 package import Raft
+internal import Synchronization
 internal import TrustStore
 
 /// A token whose signature was good when it was checked, with its claims in checked types. Whether it
@@ -62,6 +63,8 @@ package final class VerifiedToken: Sendable {
     let strangeKeyID: String?
     /// Unix seconds in which the certificate that signed is valid, both ends included; nil for other methods.
     let certificateValidity: ClosedRange<Int64>?
+    /// The day on which `UseRecorder` last handled this object, in days since 1970. It never affects a verdict.
+    let recordedDay: Atomic<Int64> = Atomic(-1)
 
     /// Lower hexadecimal SHA-256 of the certificate that alone may present the token; nil for one that is not bound, or in
     /// a way that cannot be checked.

@@ -29,6 +29,7 @@ enum Registry {
         Thing(BroadRevocationRecord.self, changes: Revoke.self, WithdrawRevocation.self, ForgetBroadRevocations.self),
         Thing(DescendantRevocationRecord.self, TracingStartRecord.self, changes: RevokeDescendants.self),
         Thing(changes: NoteIssuedToken.self),
+        Thing(UseTrackingRecord.self, changes: NoteUse.self),
         Thing(NamedTokenRecord.self, changes: RecordToken.self, RemoveNamedToken.self),
         Thing(
             TrustedCertificateRecord.self, changes: NewCertificate.self, ChangeCertificate.self, RemoveCertificate.self),

@@ -60,7 +60,7 @@ struct ReferenceTests {
             case .zeroOr(let range): ([0, range.lowerBound, range.upperBound], [-1, 1, range.lowerBound - 1, range.upperBound + 1])
             case .upTo(let other): ([1, settings[other].integerValue ?? 0], [0, (settings[other].integerValue ?? 0) + 1])
             case .oneOf(let values): (values, [0, 2, (values.last ?? 0) + 1])
-            case .words, .issuer: ([], [0])
+            case .words, .issuer, .boolean: ([], [0])
             }
         for number in good { try setting.bounds.check(.integer(number), "x", in: settings) }
         for number in bad { #expect(throws: CommandRefusal.self, "\(number)") { try setting.bounds.check(.integer(number), "x", in: settings) } }

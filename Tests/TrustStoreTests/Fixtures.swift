@@ -277,6 +277,10 @@ enum Fixtures {
                 secondsMax: 60)),
         RemoveRole(name: "shop"),
         ChangeSettings(SettingsChange([.apiAudience: "required", .auditTokens: "all"])),
+        NoteUse(
+            [UsedCredential(.token, "j1"), UsedCredential(.certificate, fingerprint("a")), UsedCredential(client: client(1).id, secretHash: secretHash(1))],
+            on: UTCDay(containing: startSeconds)),
+        ChangeSettings(SettingsChange([.trackUse: false, .useReportSeconds: 60])),
         signInChange,
     ]
 }

@@ -18,10 +18,14 @@ extension Member {
     package func authenticate(
         _ certificate: Certificate, in view: MemberView, asLastKnown: Bool = false
     ) throws(RejectionReason) -> TrustedCertificateRecord {
-        if asLastKnown, let known = try? CertificateVerifier.entry(of: certificate, in: view.tokens, now: time.roughSeconds) { return known }
+        if asLastKnown, let known = try? CertificateVerifier.entry(of: certificate, in: view.tokens, now: time.roughSeconds) {
+            uses.record(known, in: view.tokens, now: time.roughSeconds)
+            return known
+        }
         do throws(RejectionReason) {
             let record = try CertificateVerifier.entry(of: certificate, in: view.tokens, now: try known())
             guard freshness(of: view).isFresh else { throw .memberStale }
+            uses.record(record, in: view.tokens, now: time.roughSeconds)
             return record
         } catch {
             guard error == .unknownCertificate, !freshness(of: view).isFresh else { throw error }
@@ -56,6 +60,7 @@ extension Member {
         do throws(RejectionReason) {
             let verified = try ClientAssertion.verify(assertion, in: view.tokens, path: path, now: try known())
             guard freshness(of: view).isFresh else { throw .memberStale }
+            uses.record(verified.client, in: view.tokens, now: time.roughSeconds)
             return verified
         } catch {
             guard error == .unknownCertificate, !freshness(of: view).isFresh else { throw error }

@@ -22,6 +22,7 @@ extension Member {
         guard OAuthClientID.isValid(id), let record = view.state.oauthClients[id],
             record.secretHashes(at: now).contains(where: { constantTimeEqual($0, hash) })
         else { throw .unknownClient }
+        uses.record(client: id, secretHash: hash, in: view.tokens, now: now)
         return record
     }
 

@@ -26,6 +26,7 @@ package final class Member: Sendable {
     /// The cluster's own imported key, in the version that is known to be everywhere.
     let settledImportedKey = Mutex(LogIndex.zero)
     let backupsRunning = BackupPlace.Register()
+    let uses: UseRecorder = UseRecorder()
     private let onTLSChange = HandlerBox<Bool>()
 
     init(node: Node, storage: StorageThread, directory: DataDirectory) async throws(StartError) {
@@ -70,11 +71,13 @@ package final class Member: Sendable {
     /// Freshness is judged last and at this moment, after the signature, so that time spent on the
     /// signature counts against it. A refusal stays a refusal, but for an unknown key: a member that
     /// is behind may only not know it yet, and must not make its holder throw a good token away.
+    ///
+    /// - Parameter isUse: false if the token is only being examined, for example to revoke it.
     package func verify(
-        _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?
+        _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?, isUse: Bool = true
     ) -> Verdict {
         var at = MonotonicInstant(nanoseconds: 0)
-        return judge(token, in: view, expecting: expecting, cache: cache, at: &at, mayVouch: \.vouches).verdict
+        return judge(token, in: view, expecting: expecting, cache: cache, isUse: isUse, at: &at, mayVouch: \.vouches).verdict
     }
 
     /// As `verify`, with the freshness that it was judged by, for the answer to tell.
@@ -91,19 +94,23 @@ package final class Member: Sendable {
     ///
     /// - Parameter asLastKnown: for what changes nothing and is about this member alone.
     package func authenticate(
-        _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?, asLastKnown: Bool = false
+        _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?, asLastKnown: Bool = false,
+        isUse: Bool = true
     ) -> Verdict {
         if asLastKnown {
             let known = TokenVerifier.verify(copy token, in: view.tokens, now: time.roughSeconds, expecting: expecting, cache: cache)
-            if case .accepted = known { return known }
+            if case .accepted(let verified) = known {
+                if isUse { uses.record(verified, in: view.tokens, now: time.roughSeconds) }
+                return known
+            }
         }
         var at = MonotonicInstant(nanoseconds: 0)
-        return judge(token, in: view, expecting: expecting, cache: cache, at: &at, mayVouch: \.isFresh).verdict
+        return judge(token, in: view, expecting: expecting, cache: cache, isUse: isUse, at: &at, mayVouch: \.isFresh).verdict
     }
 
     private func judge(
-        _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?, at: inout MonotonicInstant,
-        mayVouch: (Freshness) -> Bool
+        _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?, isUse: Bool = true,
+        at: inout MonotonicInstant, mayVouch: (Freshness) -> Bool
     ) -> (verdict: Verdict, freshness: Freshness) {
         // Without the time only what no time would change is said.
         let now = time.seconds
@@ -115,7 +122,9 @@ package final class Member: Sendable {
         guard now != nil || !(verdict.reason?.dependsOnTime ?? true) else { return (.rejected(.clockUnsure), freshness) }
         switch verdict {
         case .accepted(let verified):
-            return (mayVouch(freshness) ? verdict : .rejected(.memberStale, verified), freshness)
+            guard mayVouch(freshness) else { return (.rejected(.memberStale, verified), freshness) }
+            if isUse, let now { uses.record(verified, in: view.tokens, now: now) }
+            return (verdict, freshness)
         case .rejected(.badSignature, nil) where TokenVerifier.isForImportedKeys(copy token):
             // The imported key that made it may be one that this member does not have yet.
             return (freshness.isFresh ? verdict : .rejected(.memberStale), freshness)

@@ -10,11 +10,13 @@ package final class TokenView: Sendable {
     package let state: TrustState
     package let keys: KeyRing
     private let signingKeyLives: [SigningKeyLife]
+    let tracksUse: Bool
 
     /// - Parameter keys: made for this very state; a key stored differently in it is not used.
     package init(state: TrustState, keys: KeyRing) {
         self.state = state
         self.keys = keys
+        tracksUse = state.tracksUse
         signingKeyLives = state.signingKeys.values.map(SigningKeyLife.init)
     }
 

@@ -90,6 +90,8 @@ package struct TrustedCertificateRecord: Sendable, Equatable {
     package var version = LogIndex.zero
     /// Nil for a certificate that somebody entitled put here.
     package var renewal: Renewal?
+    /// A new day does not change `version`.
+    package var lastUsedOn: UTCDay?
     /// The lifetime of each certificate that the holder may get from the cluster CA. Nil if it may get none.
     package var renewsForSeconds: Int64?
     /// Nil until the cluster CA has renewed the certificate.
@@ -140,6 +142,7 @@ extension TrustedCertificateRecord: TableRow {
         visit("previous_names", &previousNames, absent: [], max: PreviousNames.countMax)
         visit("version", &version)
         visit("renewal", &renewal)
+        visit("last_used_on", &lastUsedOn)
         visit("renews_for_seconds", &renewsForSeconds)
         visit("history", &history)
         visit("role_id", &roleID)

@@ -50,6 +50,7 @@ package struct ChangeSettings: AppliedChange {
         if isAboutFreshness { cluster.freshnessSince = step.index }
         if let issuer = settings.values[.issuer]?.stringValue { try Issuer.rename(&cluster, to: issuer, step) }
         step.put(cluster)
+        if !former.trackUse { step.restartUseTracking() }
         step.tokensMayLive(for: cluster.settings.tokenSecondsMax)
         return step.done("")
     }

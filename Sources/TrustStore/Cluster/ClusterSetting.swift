@@ -17,6 +17,8 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case tokenAlgorithm = "token_algorithm"
     case apiAudience = "api_audience"
     case auditTokens = "audit_tokens"
+    case trackUse = "track_use"
+    case useReportSeconds = "use_report_seconds"
     /// No part of `ClusterSettings`, but the cluster's own: each cluster has one from its founding on.
     case issuer
 
@@ -83,6 +85,16 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
                 .words([ClusterSettings.auditStored, ClusterSettings.auditAll]),
                 "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry"
             )
+        case .trackUse:
+            (
+                .boolean,
+                "Whether to record the day on which each stored token, certificate and client secret was last used"
+            )
+        case .useReportSeconds:
+            (
+                .range(1...86_400),
+                "Interval at which members report used credentials to the leader, and at which the leader records them"
+            )
         case .issuer:
             (
                 .issuer,
@@ -94,7 +106,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     /// The feature level that brought it.
     fileprivate var featureLevel: Int64 {
         switch self {
-        case .apiAudience, .auditTokens: 3
+        case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
         case .forgetAfterSeconds, .tokenAlgorithm, .issuer: 2
         default: 1
         }
@@ -110,12 +122,13 @@ package enum SettingBounds: Sendable, Equatable {
     case upTo(ClusterSetting)
     case oneOf([Int64])
     case words([String])
+    case boolean
     case issuer
 
     package var areWords: Bool {
         switch self {
         case .words, .issuer: true
-        case .range, .zeroOr, .upTo, .oneOf: false
+        case .range, .zeroOr, .upTo, .oneOf, .boolean: false
         }
     }
 
@@ -130,6 +143,7 @@ package enum SettingBounds: Sendable, Equatable {
         case .upTo(let setting): "1 to \(setting.rawValue)"
         case .oneOf(let values): list(values.map(String.init))
         case .words(let words): list(words)
+        case .boolean: "true or false"
         case .issuer: "https://HOST or https://HOST:PORT"
         }
     }
@@ -145,6 +159,7 @@ package enum SettingBounds: Sendable, Equatable {
             throw .invalid(field, "must be 0, or from \(range.lowerBound) to \(range.upperBound)")
         case (.oneOf(let values), .integer(let number)) where values.contains(number): break
         case (.words(let words), .string(let word)) where words.contains(word): break
+        case (.boolean, .bool): break
         case (.issuer, .string(let issuer)):
             guard issuer.isEmpty || Issuer.isValid(issuer) else {
                 throw .invalid(field, "must be \(text), without a slash at the end")
@@ -161,6 +176,8 @@ extension ClusterSettings {
         case .tokenAlgorithm: .string(tokenAlgorithm)
         case .apiAudience: .string(apiAudience)
         case .auditTokens: .string(auditTokens)
+        case .trackUse: .bool(trackUse)
+        case .useReportSeconds: .integer(useReportSeconds)
         case .forgetAfterSeconds: .integer(forgetAfterSeconds)
         default: json[setting.rawValue] ?? .null
         }
@@ -200,6 +217,10 @@ package struct SettingsChange: Sendable, Equatable, Record {
                 var policy = values[setting]?.stringValue.flatMap(StalenessPolicy.init)
                 visit(name, &policy)
                 values[setting] = policy.map { .string($0.rawValue) }
+            } else if setting.bounds == .boolean {
+                var flag: Bool? = values[setting]?.boolValue
+                visit(name, &flag, since: setting.featureLevel)
+                values[setting] = flag.map(JSON.bool)
             } else if setting.bounds.areWords {
                 var text = values[setting]?.stringValue
                 visit(name, &text, since: setting.featureLevel)

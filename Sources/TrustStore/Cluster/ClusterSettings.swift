@@ -15,6 +15,8 @@ package struct ClusterSettings: Sendable, Equatable {
     package var tokenAlgorithm = automatic
     package var apiAudience = audienceOptional
     package var auditTokens = auditStored
+    package var trackUse: Bool = true
+    package var useReportSeconds: Int64 = 600
 
     package init() {}
 
@@ -52,6 +54,8 @@ extension ClusterSettings: Record {
         visit("forget_after_seconds", &forgetAfterSeconds, absent: 0)
         visit("api_audience", &apiAudience, absent: Self.audienceOptional)
         visit("audit_tokens", &auditTokens, absent: Self.auditStored)
+        visit("track_use", &trackUse, absent: true)
+        visit("use_report_seconds", &useReportSeconds, absent: 600)
     }
 
     func checkWhole() throws(CommandRefusal) {

@@ -58,6 +58,7 @@ package struct RebuildCluster: AppliedChange {
         record.version = step.index
         step.put(record)
         step.putMeta { $0.statusIndexesUsed += Self.statusIndexesSkipped }
+        step.restartUseTracking()
         if let revokeBefore {
             _ = try Revoke(
                 .everything(before: revokeBefore), reason: "the cluster was rebuilt; later revocations may be lost"

@@ -49,6 +49,7 @@ package struct SetTime: AppliedChange {
         redateRevocations(&step)
         step.redateDescendantRevocations()
         endFormerSecrets(&step)
+        step.redateUses()
         if var cluster = step.state.cluster, let overlap = cluster.formerAuthority, overlap.overlapEndsAt > former {
             cluster.formerAuthority?.overlapEndsAt = overlap.overlapEndsAt - (former - seconds)
             step.put(cluster)

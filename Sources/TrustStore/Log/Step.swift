@@ -35,6 +35,11 @@ struct Step {
     mutating func put(_ record: some Row, origin: RowOrigin? = nil) {
         var record = record
         record.willBeStored(by: index)
+        putKeepingVersion(record, origin: origin)
+    }
+
+    /// For a change that must not invalidate the record's ETag or cached signatures.
+    mutating func putKeepingVersion(_ record: some Row, origin: RowOrigin? = nil) {
         record.put(into: &state)
         note(type(of: record).collection, record.rowKey, RecordEncoder.encode(record), origin)
     }

@@ -87,6 +87,7 @@ package struct NamedTokenRecord: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// Its place in the cluster's status lists.
     package var statusIndex: Int64 = 0
+    package var lastUsedOn: UTCDay?
     /// The role through which it was issued.
     package var roleID: String?
 
@@ -119,6 +120,7 @@ extension NamedTokenRecord: TableRow {
         visit("created_by", &createdBy)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("status_index", &statusIndex)
+        visit("last_used_on", &lastUsedOn)
         visit("certificate_fingerprint", &token.certificateFingerprint)
         visit("origin_claims", &token.originClaims, max: RecordToken.originClaimsBytesMax)
         visit("audiences", &token.audiences, max: StateLimits.audiencesMax)

@@ -63,16 +63,20 @@ package struct OAuthClientRecord: Sendable, Equatable {
     package struct FormerSecret: Sendable, Equatable, Record {
         package var hash: [UInt8] = []
         package var goodUntil: Int64 = 0
+        package var lastUsedOn: UTCDay?
 
         mutating func fields(_ visit: inout some FieldVisitor) {
             visit("hash", &hash)
             visit("good_until", &goodUntil)
+            visit("last_used_on", &lastUsedOn)
         }
     }
 
     var client = NewOAuthClient()
     package var formerSecret: FormerSecret?
     package var secretSince: Int64 = 0
+    /// The last use of the current secret. A new day does not change `version`.
+    package var lastUsedOn: UTCDay?
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
@@ -101,6 +105,7 @@ extension OAuthClientRecord: TableRow {
         client.fields(&visit)
         visit("former_secret", &formerSecret)
         visit("secret_since", &secretSince)
+        visit("last_used_on", &lastUsedOn)
         visit("created_at", &createdAt)
         visit("created_by", &createdBy)
         visit("trace", &trace, absent: IssuanceTrace())
@@ -169,7 +174,10 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         if let secret {
             record.formerSecret =
                 secret.formerSeconds == 0
-                ? nil : .init(hash: record.secretHash, goodUntil: step.now + secret.formerSeconds)
+                ? nil
+                : .init(
+                    hash: record.secretHash, goodUntil: step.now + secret.formerSeconds, lastUsedOn: record.lastUsedOn)
+            record.lastUsedOn = nil
             record.client.secretHash = secret.hash
             record.secretSince = step.now
             // The caller knows the new secret. The previous principals matter only while the old secret is valid.

@@ -73,6 +73,10 @@ extension ConfigCommand {
                 guard body[setting.rawValue] == nil else { throw .usage("\(setting.rawValue) is given twice") }
                 if case .string = ClusterSettings()[setting] {
                     body[setting.rawValue] = .string(String(parts[1]))
+                } else if setting.bounds == .boolean {
+                    let flags: [String: Bool] = ["true": true, "yes": true, "false": false, "no": false]
+                    guard let flag = flags[parts[1].lowercased()] else { throw .usage("\(setting.rawValue) must be true or false") }
+                    body[setting.rawValue] = .bool(flag)
                 } else {
                     body[setting.rawValue] = .integer(try Self.number(String(parts[1]), for: setting.rawValue))
                 }
