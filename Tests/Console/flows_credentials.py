@@ -129,6 +129,44 @@ def clients(desk, cluster):
     assert not stored()
 
 
+@flow("a role is created, narrowed and removed, and the suggested commands do the same", long=True, may_fail=True)
+def roles(desk, cluster):
+    def stored(name):
+        return [role for role in cluster.members[0].get("/1.0/roles") if role["name"] == name]
+
+    def run_shown(page):
+        line = page.run("document.querySelector('.equivalent code').innerText")
+        page.press("Cancel")
+        run_in_shell(cluster, line)
+
+    def limits(name):
+        [role] = stored(name)
+        return [role[field] for field in ("allow", "subjects", "scopes", "audiences", "expires_in_max")]
+
+    fields = {"Subjects": "till/*", "Scopes": "till:* read", "Audiences": "till.example", "Maximum lifetime": "2d"}
+    created = [["tokens"], ["till/*"], ["till:*", "read"], ["till.example"], 172_800]
+    page = desk.admin("roles")
+    page.open_dialog("Create role")
+    page.press("Issue tokens")
+    for label, value in {"Name": "typed", **fields}.items():
+        page.fill(label, value)
+    run_shown(page)
+    assert limits("typed") == created, stored("typed")
+    page.open_dialog("Create role")
+    page.press("Issue tokens")
+    page.submit("Create role", {"Name": "till", **fields})
+    assert limits("till") == created, stored("till")
+    page.press("till")
+    page.sees("role:till")
+    page.open_dialog("Edit")
+    page.press("Read the audit log")
+    page.submit("Save", {"Scopes": "till:read"})
+    assert limits("till") == [["tokens", "audit"], ["till/*"], ["till:read"], ["till.example"], 172_800], stored("till")
+    page.open_dialog("Remove")
+    page.submit("Remove")
+    assert not stored("till")
+
+
 @flow("a key is rotated, imported, retired and deleted", long=True)
 def keys(desk, cluster):
     def stored(algorithm):

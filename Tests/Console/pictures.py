@@ -21,6 +21,9 @@ def populate(cluster):
     post_as(cluster, bob, "/1.0/authorities", {"name": "build-ca", "restricted": True, "certificate": samples.certificate(cluster, "build-ca", is_ca=True)})
     post_as(cluster, bob, "/1.0/certificates/issue", {"name": "backup-host", "days": 26, "certificate_request": samples.signing_request(cluster, "backup-host")})
     post_as(cluster, alice, "/1.0/clients", {"name": "billing", "scopes": ["orders:read", "invoices:write"]})
+    post_as(cluster, alice, "/1.0/roles", {
+        "name": "shop", "allow": ["tokens", "revoke"], "subjects": ["shop/*"], "scopes": ["shop:*"], "audiences": ["shop.example"], "expires_in_max": 30 * DAY})
+    post_as(cluster, alice, "/1.0/roles", {"name": "collector", "allow": ["audit"]})
     service = post_as(cluster, alice, "/1.0/tokens", {"subject": "storefront", "scopes": ["orders:read"], "name": "storefront-prod", "expires_in": 12 * DAY})["token"]
     leaked = post_as(cluster, bob, "/1.0/tokens", {"subject": "ci-runner", "scopes": ["deploy"], "name": "build-4711", "expires_in": DAY})["token"]
     post_as(cluster, alice, "/1.0/revocations", {"token": leaked, "reason": "found in a public build log", "wait": "everywhere"})
@@ -94,7 +97,7 @@ def other_pages(desk, cluster, page, leaked, save):
         if path not in ("tokens", "debugger"):
             desk.go(page, path)
             save(page, path or "overview-warning")
-        if path in ("certificates", "authorities", "clients", "keys", "issuers", "revocations", "members"):
+        if path in ("certificates", "authorities", "clients", "roles", "keys", "issuers", "revocations", "members"):
             desk.go(page, page.run("document.querySelector('tbody th a').hash.slice(2)"))
             save(page, f"{path}-details")
     desk.go(page, f"tokens/{token_id(leaked)}")

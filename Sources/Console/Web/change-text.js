@@ -65,6 +65,9 @@ const sentences = {
   change_oauth_client: 'changed client {client}',
   remove_oauth_client: 'removed client {client}',
 
+  put_role: 'changed role {name}',
+  remove_role: 'removed role {name}',
+
   add_issuer: 'added issuer {issuer}',
   change_issuer: 'changed issuer {issuer}',
   remove_issuer: 'removed issuer {issuer}',
@@ -96,6 +99,7 @@ export const memberNames = status => new Map(status.members?.map(peer => [peer.i
 
 function templateOf(entry) {
   if (isSignIn(entry)) return 'signed in to the console';
+  if (entry.kind === 'put_role' && entry.summary?.role_id) return 'created role {name}';
   const template = entry.kind === 'revoke'
     ? Object.entries(revocationSentences).find(([field]) => entry.summary?.[field])?.[1]
     : sentences[entry.kind];
@@ -115,6 +119,7 @@ export function describeEntry(entry, names) {
   return [
     /^[a-z]/.test(template) && [h('strong', principal(entry.actor?.id, entry.actor?.name)), ' '],
     template.split(/\{(\w+)\}/).map((part, i) => (i % 2 ? field(part) : part)),
+    entry.actor?.role && h('span.muted', ` (role ${entry.actor.role})`),
     Boolean(hasExpiry) && h('span.muted.detail', `, valid until ${dateTime(summary.expires_at * 1000)}`),
     summary.reason && `: “${summary.reason}”`,
     entry.outcome === 'refused' && h('span.bad', ` (rejected: ${humanize(entry.code)})`),

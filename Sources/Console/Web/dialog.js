@@ -89,7 +89,7 @@ export function openDialog(options) {
 /** Shows a message in the dialog. Any button in `content` closes it. */
 export const present = (title, ...content) => show(h('form', { method: 'dialog' }, heading(title), content));
 export const presentResult = (title, ...content) => present(title, content, h('div.actions', h('button.primary', 'Done')));
-const closeDialog = () => dialog.close();
+export const closeDialog = () => dialog.close();
 
 /** A `then` for dialogs that remove the item on the current page. */
 export const returnTo = address => () => {

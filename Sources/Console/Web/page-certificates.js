@@ -63,6 +63,7 @@ async function details(view) {
       Description: certificate.description,
       Access: accessBadge(certificate),
       Projects: certificate.restricted && tags(certificate.projects),
+      'Issued through role': certificate.role && link(address('roles', certificate.role), certificate.role),
       Expires: listed && expiry(listed.ends_at, !listed.renews),
     })),
     pemPanel('Certificate', certificate.certificate),

@@ -57,6 +57,7 @@ async function details(view) {
       'Signing key': token.key_id && link(address('keys', token.key_id), h('code', token.key_id)),
       Created: timestamp(token.created_at),
       'Created by': creator(token),
+      'Issued through role': token.role && link(address('roles', token.role), token.role),
     })),
   ];
 }

@@ -19,6 +19,7 @@ const descriptions = {
   crl_overdue: 'CRL overdue',
   token_revoked: 'token revoked',
   subject_revoked: 'subject revoked',
+  role_changed: 'issuing role narrowed or removed',
   issuer_mismatch: 'wrong issuer',
   audience_mismatch: 'wrong audience',
   insufficient_scope: 'required scope missing',

@@ -10,6 +10,7 @@ export const sections = [
       { name: 'certificates', title: 'Certificates' },
       { name: 'authorities', title: 'Trusted CAs' },
       { name: 'clients', title: 'Clients' },
+      { name: 'roles', title: 'Roles' },
       { name: 'keys', title: 'Keys' },
       { name: 'issuers', title: 'Issuers' },
     ],
@@ -47,6 +48,7 @@ export const address = (name, id) => (name === 'overview' ? '#/' : `#/${name}${i
 /** The address of an item's details, or null if it has none. */
 export function addressOfItem({ kind, id, name }) {
   if (kind === 'member') return address('members', name);
+  if (kind === 'role') return address('roles', name);
   return pageOfKind.has(kind) ? address(pageOfKind.get(kind), id) : null;
 }
 

@@ -63,6 +63,7 @@ enum MetricsEndpoints {
             ("members", state.members.count), ("signing_keys", state.signingKeys.count), ("imported_keys", state.importedKeys.count),
             ("certificates", state.certificates.count), ("named_tokens", state.namedTokens.count), ("revoked_tokens", state.revokedTokens.count),
             ("broad_revocations", state.broadRevocations.count), ("join_tokens", state.joinTokens.count), ("add_tokens", state.addTokens.count),
+            ("roles", state.roles.count),
         ]
         text.add("stored", .gauge, "Number of objects in the replicated state, by kind.", stored.map { ([("kind", $0.0)], Double($0.1)) })
     }

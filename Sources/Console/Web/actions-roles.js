@@ -1,0 +1,108 @@
+// The dialogs that manage roles.
+
+import { patch, path, post, remove } from './api.js';
+import { closeDialog, openDialog, presentResult } from './dialog.js';
+import { h } from './dom.js';
+import { durationText, seconds, words } from './input.js';
+import { cleared, cli } from './shell.js';
+import { number, shortId } from './text.js';
+import { notice } from './widgets.js';
+
+const listedMax = 10;
+const permissions = {
+  tokens: 'Issue tokens',
+  certificates: 'Issue restricted certificates',
+  revoke: 'Revoke subjects, tokens and certificates',
+  audit: 'Read the audit log',
+  backup: 'Download encrypted backups',
+};
+
+const allowed = values => Object.keys(permissions).filter(name => values[name]);
+const issues = values => values.tokens || values.certificates;
+/** Subjects and audiences may contain spaces and commas. */
+const lines = text => text?.split('\n').map(line => line.trim()).filter(Boolean);
+const repeated = text => (text === '' ? cleared(text) : lines(text));
+
+const limitFields = (role = {}) => [
+  ...Object.entries(permissions).map(([name, label]) => ({ name, label, type: 'checkbox', value: role.allow?.includes(name) ?? false })),
+  {
+    name: 'subjects', label: 'Subjects', type: 'textarea', value: role.subjects?.join('\n'), required: true,
+    when: values => issues(values) || values.revoke,
+    hint: 'Token subjects and certificate names, one pattern per line. * matches any characters except /, and ** matches any characters.',
+  },
+  {
+    name: 'scopes', label: 'Scopes', value: role.scopes?.join(' '), when: values => values.tokens,
+    hint: 'Patterns such as shop:*, separated by spaces.',
+  },
+  {
+    name: 'audiences', label: 'Audiences', type: 'textarea', value: role.audiences?.join('\n'), required: true,
+    when: values => values.tokens, hint: 'One pattern per line.',
+  },
+  {
+    name: 'projects', label: 'Projects', value: role.projects?.join(' '), when: values => values.certificates,
+    hint: 'Patterns, separated by spaces.',
+  },
+  {
+    name: 'lifetime', label: 'Maximum lifetime', value: role.expires_in_max ? durationText(role.expires_in_max) : '', when: issues,
+    hint: 'For example 30d. If this is empty, only the cluster’s limits apply.',
+  },
+];
+
+/** Fields that are undefined are left out. */
+const limitsBody = (allow, { subjects, scopes, audiences, projects, lifetime }) => ({
+  allow, subjects: lines(subjects), scopes: words(scopes), audiences: lines(audiences), projects: words(projects),
+  expires_in_max: lifetime === '' ? 0 : seconds(lifetime),
+});
+
+const changedPermissions = (values, changed) => (Object.keys(permissions).some(name => name in changed) ? allowed(values) : undefined);
+
+function presentWarnings({ warnings }) {
+  if (!warnings.length) return closeDialog();
+  presentResult('The role was saved', warnings.map(warning => notice('warn', warning)));
+}
+
+export const createRole = () => openDialog({
+  title: 'Create a role',
+  description: 'Afterwards, give the scope role:NAME to a token, a client or an issuer rule.',
+  fields: [{ name: 'name', label: 'Name', required: true }, ...limitFields()],
+  command: values => cli('role create', {
+    allow: allowed(values).join(','), subject: lines(values.subjects), scope: words(values.scopes).join(','),
+    audience: lines(values.audiences), project: words(values.projects).join(','), 'expires-in-max': values.lifetime,
+  }, values.name),
+  button: 'Create role',
+  submit: (values, key) => post('/roles', { name: values.name, ...limitsBody(allowed(values), values) }, key),
+  then: presentWarnings,
+});
+
+export const editRole = role => openDialog({
+  title: `Edit role ${role.name}`,
+  description: 'Tokens that were issued through this role are rejected if they exceed its new limits.',
+  fields: limitFields(role),
+  command: (values, changed) => cli('role edit', {
+    allow: changedPermissions(values, changed)?.join(','), subject: repeated(changed.subjects), scope: cleared(words(changed.scopes)?.join(',')),
+    audience: repeated(changed.audiences), project: cleared(words(changed.projects)?.join(',')),
+    'expires-in-max': changed.lifetime === '' ? 0 : changed.lifetime,
+  }, role.name),
+  button: 'Save', isEdit: true,
+  submit: (values, key, changed) => patch(path`/roles/${role.name}`, limitsBody(changedPermissions(values, changed), changed), key),
+  then: presentWarnings,
+});
+
+function presentRemainingCertificates({ certificates }) {
+  location.hash = '#/roles';
+  if (!certificates.length) return closeDialog();
+  presentResult('The role was removed',
+    h('p', 'These certificates were issued through it and stay trusted.'),
+    h('ul.bullets',
+      certificates.slice(0, listedMax).map(({ name, fingerprint }) => h('li', h('strong', name), ' ', h('code', shortId(fingerprint)))),
+      certificates.length > listedMax && h('li', `and ${number(certificates.length - listedMax)} more`)));
+}
+
+export const removeRole = ({ name }) => openDialog({
+  title: `Remove role ${name}?`,
+  description: 'Its holders lose its permissions, and all tokens issued through it are rejected. Certificates issued through it stay trusted.',
+  command: () => cli('role remove', {}, name),
+  button: 'Remove', isDestructive: true,
+  submit: (_, key) => remove(path`/roles/${name}`, key),
+  then: presentRemainingCertificates,
+});
