@@ -12,6 +12,7 @@ import sys
 
 def opened(context, port):
     plain = socket.create_connection(("127.0.0.1", port), timeout=30)
+    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     connection = context.wrap_socket(plain)
     connection.sendall(b"GET /healthz HTTP/1.1\r\nHost: member\r\n\r\n")
     if not connection.recv(4096).startswith(b"HTTP/1.1 200"):

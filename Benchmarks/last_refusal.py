@@ -1,16 +1,14 @@
-"""How long after a revocation was answered the last member of a cluster refuses the token.
+"""Measures how long it takes until the last member of a cluster rejects a revoked token.
 
-    last_refusal.py TIMES LEADER SOCKET...
+    last_refusal.py LEADER SOCKET...
 
-Each SOCKET is a member's Unix socket, LEADER the one through which tokens are made and revoked. All members are asked at the same
-moment, again and again, on connections that are open already, until each has refused. Prints one line for each time: the
-milliseconds since the answer, and since the request; then those that another revocation takes with wait=everywhere, through
-LEADER and through the last SOCKET.
+Each SOCKET is a member's Unix socket, and LEADER is the one that issues and revokes the tokens. All members are polled concurrently
+on open connections. Prints three times in milliseconds: since the revocation's response, since its request, and the duration of a
+second revocation with wait=everywhere.
 """
 
 import http.client
 import json
-import secrets
 import selectors
 import socket
 import sys
@@ -36,51 +34,63 @@ def ask(connection, path, body):
 
 
 def main():
-    times, leader, paths = int(sys.argv[1]), Local(sys.argv[2]), sys.argv[3:]
-    sockets = []
-    for path in paths:
+    leader, sockets = Local(sys.argv[1]), []
+    for path in sys.argv[2:]:
         plain = socket.socket(socket.AF_UNIX)
         plain.connect(path)
         sockets.append(plain)
-    for _ in range(times):
-        token = ask(leader, "/1.0/tokens", {"subject": "bench", "scopes": ["read"], "expires_in": 600})["token"]
-        question = f"GET /auth/verify HTTP/1.1\r\nHost: member\r\nAuthorization: Bearer {token}\r\n\r\n".encode()
-        if refusing(sockets, question):
-            sys.exit("a member refuses a token that is good")
-        requested = time.monotonic()
-        ask(leader, "/1.0/revocations", {"token": token, "wait": "committed"})
-        begun = time.monotonic()
-        asked = sockets
-        while asked:
-            refused = refusing(asked, question)
-            asked = [one for one in asked if one not in refused]
-        ended = time.monotonic()
-        waits = [everywhere(leader), everywhere(Local(paths[-1]))]
-        print(*(f"{seconds * 1000:.1f}" for seconds in [ended - begun, ended - requested, *waits]), flush=True)
+    token, request = accepted_token(leader, sockets)
+    requested = time.monotonic()
+    ask(leader, "/1.0/revocations", {"token": token, "wait": "committed"})
+    responded = time.monotonic()
+    polled = sockets
+    while polled:
+        rejected = rejecting(polled, request)
+        polled = [one for one in polled if one not in rejected]
+        if time.monotonic() - responded > 30:
+            sys.exit("a member still accepts a revoked token after 30 s")
+    ended = time.monotonic()
+    print(*(f"{seconds * 1000:.2f}" for seconds in [ended - responded, ended - requested, everywhere(leader, sockets)]))
 
 
-def everywhere(member):
-    """Seconds until a revocation is answered as holding on all members."""
-    begun = time.monotonic()
-    ask(member, "/1.0/revocations", {"token_id": secrets.token_hex(11), "wait": "everywhere"})
-    return time.monotonic() - begun
+def accepted_token(leader, sockets):
+    """A new token that every member accepts, and the request that verifies it."""
+    token = ask(leader, "/1.0/tokens", {"subject": "bench", "scopes": ["read"], "expires_in": 600})["token"]
+    request = f"GET /auth/verify HTTP/1.1\r\nHost: member\r\nAuthorization: Bearer {token}\r\n\r\n".encode()
+    if rejecting(sockets, request):
+        sys.exit("a member rejects a valid token")
+    return token, request
 
 
-def refusing(sockets, question):
-    """Asks all of them at once, and returns those that refuse."""
-    selector, refused = selectors.DefaultSelector(), set()
+def everywhere(leader, sockets):
+    """The duration of a revocation with wait=everywhere, in seconds."""
+    token, request = accepted_token(leader, sockets)
+    began = time.monotonic()
+    ask(leader, "/1.0/revocations", {"token": token, "wait": "everywhere"})
+    duration = time.monotonic() - began
+    if len(rejecting(sockets, request)) < len(sockets):
+        sys.exit("a member accepts a token after its revocation with wait=everywhere")
+    return duration
+
+
+def rejecting(sockets, request):
+    """Sends the request to all members concurrently, and returns those that reject the token."""
+    selector, rejected = selectors.DefaultSelector(), set()
     for one in sockets:
-        one.sendall(question)
+        one.sendall(request)
         selector.register(one, selectors.EVENT_READ)
     left = len(sockets)
     while left:
         for key, _ in selector.select():
-            if not key.fileobj.recv(65536).startswith(b"HTTP/1.1 200"):
-                refused.add(key.fileobj)
+            response = key.fileobj.recv(65536)
+            if response.startswith(b"HTTP/1.1 401"):
+                rejected.add(key.fileobj)
+            elif not response.startswith(b"HTTP/1.1 200"):
+                sys.exit(f"unexpected response: {response[:300]!r}")
             selector.unregister(key.fileobj)
             left -= 1
     selector.close()
-    return refused
+    return rejected
 
 
 main()

@@ -1,54 +1,65 @@
 # shellcheck shell=bash
-# Rows of whole members: what they keep in memory, and how soon they are back. Sourced, never run.
+# The benchmarks for sizing one member: memory and restart. This file is sourced.
 
 connections_held=800
 
 row_memory() {
-    local pid idle
-    step "Memory of an idle member, of its connections, and of revocations"
-    start_member idle "$(bench_port 6)"
-    pid="${pids[idle]}"
-    sleep 5 # what starting needed and no longer does may be given back
-    idle="$(resident_kibibytes "$pid")"
-    limit "memory of an idle member" "$(divide "$idle" 1024 1)" MiB at-most 30
-    limit "private memory of an idle member" "$(divide "$(awk '/^RssAnon/ { print $2 }' "/proc/$pid/status")" 1024 1)" MiB
-    if install_missing python3; then connections_row "$pid"; else cannot "memory of idle TLS connections: python3 is not installed"; fi
-    stop_server idle
-    limit "memory of each of 1,000,000 revocations" "$("$verification" memory 1000000)" bytes at-most 64
+    local side name
+    step "Memory of an idle member and of its connections"
+    for side in "${credence_sides[@]}"; do start_member "$side" "$side-idle"; done
+    # Memory that only the start needed may be released in this time.
+    sleep 5
+    for side in "${credence_sides[@]}"; do
+        name="$side-idle"
+        record "idle member: MiB" "$side" "$(divide "$(resident_kibibytes "$name")" 1024 1)"
+        record "idle member: private MiB" "$side" "$(divide "$(awk '/^RssAnon/ { print $2 }' "/proc/${pids[$name]}/status")" 1024 1)"
+        record_connection_memory "$side" "$name"
+    done
 }
 
-# The first few bring along what all share; only the others are counted.
-connections_row() { # pid
-    local before after said
-    coproc holder { exec python3 Benchmarks/hold_connections.py "$(bench_port 6)" 50 "$connections_held"; }
-    read -r said <&"${holder[0]}" && [ "$said" = few ] || { cannot "memory of idle TLS connections: they could not be opened" && return 0; }
-    before="$(resident_kibibytes "$1")"
-    printf 'go on\n' >&"${holder[1]}"
-    read -r said <&"${holder[0]}" && [ "$said" = all ] || { cannot "memory of idle TLS connections: not all could be opened" && return 0; }
+# The first few connections allocate what all of them share, so they are not counted.
+record_connection_memory() { # side name
+    local before said holder_pid
+    coproc holder { exec python3 Benchmarks/hold_connections.py "${ports[$2]}" 50 "$connections_held"; }
+    holder_pid=$!
+    { read -r said <&"${holder[0]}" && [ "$said" = few ]; } || fail "no connections could be opened to $2"
+    before="$(resident_kibibytes "$2")"
+    printf 'continue\n' >&"${holder[1]}"
+    { read -r said <&"${holder[0]}" && [ "$said" = all ]; } || fail "$connections_held connections could not be opened to $2"
     sleep 2
-    after="$(resident_kibibytes "$1")"
+    record "idle TLS connection: KiB" "$1" "$(divide $(($(resident_kibibytes "$2") - before)) "$connections_held" 1)"
     printf 'end\n' >&"${holder[1]}"
-    limit "memory of each of $connections_held idle TLS connections" "$(divide $((after - before)) "$connections_held" 1)" KiB at-most 20
+    wait "$holder_pid"
 }
+
+microseconds() { say "${EPOCHREALTIME/[.,]/}"; }
 
 row_restart() {
-    local count=1000000 begun ended
-    step "Loading $count revocations, and starting a member that has them"
-    limit "loading $count revocations from rows: s of CPU" "$("$verification" load "$count" | awk '{ printf "%.2f", $1 }')" s
-    # 22 digits with two bits used of the last one: ids as the cluster makes them.
-    openssl rand $((count * 21 / 4 * 3)) | base64 -w 21 | tr '+/' '-_' | sed 's/$/A/' >"$work/ids"
-    start_member large "$(bench_port 7)"
-    begun=$SECONDS
-    ask_member large revoke tokens "$work/ids" --reason "a benchmark" 2>"$work/revoke.out" || {
-        cannot "restart: the revocations failed: $(tail -n 1 "$work/revoke.out")"
-        return 0
-    }
-    limit "revoking $count tokens from a file" "$((SECONDS - begun))" s
-    stop_server large
-    begun="${EPOCHREALTIME/[.,]/}"
-    start_member large "$(bench_port 7)"
-    ended="${EPOCHREALTIME/[.,]/}"
-    limit "from start to ready with $count revocations" "$(divide $((ended - begun)) 1000000 2)" s at-most 1
-    say "The member has $(divide "$(resident_kibibytes "${pids[large]}")" 1024 0) MiB of memory"
-    stop_server large
+    local side name began
+    local -A empty_kibibytes
+    step "Revoking $revocations tokens, and restarting the member that stores them"
+    # The cluster's own IDs have 22 base64url digits, of which the last one carries two bits.
+    openssl rand $(((revocations + 4) * 16)) | base64 --wrap 21 | tr '+/' '-_' | sed -n "1,${revocations}s/\$/A/p" >"$work/ids"
+    for side in "${credence_sides[@]}"; do
+        name="$side-large"
+        start_member "$side" "$name"
+        empty_kibibytes[$side]="$(resident_kibibytes "$name")"
+        began="$(microseconds)"
+        ask_member "$name" revoke tokens "$work/ids" --reason benchmark >"$work/revoke.log" 2>&1 || fail "$(tail -n 1 "$work/revoke.log")"
+        record "revoking $revocations tokens from a file: s" "$side" "$(divide $(($(microseconds) - began)) 1000000 1)"
+        stop_server "$name"
+    done
+    for _ in $(seq "$rounds"); do
+        for side in "${credence_sides[@]}"; do
+            name="$side-large"
+            began="$(microseconds)"
+            start_member "$side" "$name"
+            record "start with $revocations revocations: s until ready" "$side" "$(divide $(($(microseconds) - began)) 1000000 2)"
+            [ "$(revoked_count "$name")" = "$revocations" ] || fail "$name lost revocations in a restart"
+            record "member with $revocations revocations: MiB" "$side" "$(divide "$(resident_kibibytes "$name")" 1024 1)"
+            record "member with $revocations revocations: bytes per revocation" "$side" \
+                "$(divide $((($(resident_kibibytes "$name") - empty_kibibytes[$side]) * 1024)) "$revocations" 0)"
+            stop_server "$name"
+        done
+    done
 }

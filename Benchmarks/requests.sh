@@ -1,111 +1,210 @@
 # shellcheck shell=bash
-# Rows of requests over the network: verification beside servers that answer a constant, and handshakes. Sourced, never run.
+# The benchmarks of single requests: verify, certificate, issue and nginx. This file is sourced.
 
-# The request that wrk sends is padded to the same size on all sides.
-prepare_request() {
-    [ -z "${padding-}" ] || return 0
-    local head padding_bytes
-    head="$(printf 'GET /auth/verify HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nAuthorization: Bearer %s\r\nX-Padding: \r\n\r\n.' "$first_bench_port" "$token")"
-    padding_bytes=$((request_bytes - ${#head} + 1))
-    if [ "$padding_bytes" -gt 0 ]; then
-        padding="$(printf '%*s' "$padding_bytes" '' | tr ' ' x)"
-    else
-        padding=x request_bytes=${#head} # one padding byte stands where the head above has its closing dot
-    fi
+vault_owner_pattern='"user":"([^"]+)"'
+
+present() { # name path credentials active-count
+    CREDENTIALS="$3" ACTIVE="$4" HEADER="${HEADER:-Authorization}" OWNER="${OWNER-X-Auth-Subject}" load present "$1" "${url[$1]}$2"
 }
 
-# Prints: requests, microseconds of processor time, seconds
-round() { # side
-    local before after report
-    before="$(cpu_microseconds "${pids[$1]}")"
-    report="$(taskset -c "$load_cpus" wrk --threads 1 --connections "$connections" --duration "${seconds}s" \
-        -H "Authorization: Bearer $token" -H "X-Padding: $padding" "${url[$1]}")"
-    after="$(cpu_microseconds "${pids[$1]}")"
-    if grep -q -E 'Non-2xx|Socket errors' <<<"$report"; then
-        say "$report" >&2
-        fail "some requests failed; the report of wrk is above"
-    fi
-    sed -n -E 's/^ *([0-9]+) requests in ([0-9.]+)s.*/\1 \2/p' <<<"$report" | {
-        read -r requests took
-        printf '%s %s %s\n' "$requests" "$((after - before))" "$took"
-    }
+# Presents each credential from FIRST on. The last few requests start again at the beginning, so that none is still in flight.
+present_each() { # name path credentials first count
+    FIRST_LINE="$4" COUNT="$(($5 - $4 + 2 * connections))" present "$1" "$2" "$3" "$5"
 }
 
-# By turns, all sides warm before anything counts. Leaves "side requests microseconds seconds" in $work/rounds.
-rounds_of() { # side...
-    local side number
-    prepare_request
-    step "$rounds rounds of $seconds s each, interleaved; $connections keep-alive connections, requests of $request_bytes bytes: $*"
-    for side in "$@"; do
-        answer "$side" --output "$work/body.$side" --dump-header "$work/head.$side"
-        cmp "$work/body" "$work/body.$side" || fail "the body of $side differs"
-        say "$side responds with $(wc -c <"$work/head.$side") bytes of headers and $(wc -c <"$work/body.$side") bytes of body"
-        round "$side" >/dev/null
+issue_in_vault() { # type credentials
+    CREDENTIALS="$2" TOKEN='"client_token":"([^"]+)"' OWNER="$vault_owner_pattern" \
+        BODY='{"type":"'"$1"'","policies":["default"],"ttl":"1h","meta":{"user":"USER"}}' \
+        load issue vault --header "Authorization: Bearer $(cat "$work/vault.token")" "${url[vault]}/v1/auth/token/create"
+}
+
+# ---------------------------------------------------------------- verify
+
+# Presents the new tokens once, unless the member has no cache that can hold them.
+warm_signature_cache() { # side first count
+    local before entries
+    entries="$(metric "$1" credence_signature_cache_entries)"
+    [ -n "$entries" ] && [ "$3" -gt 1 ] || return 0
+    say "Presenting $(($3 - $2)) new tokens to $1"
+    before="$(resident_kibibytes "$1")"
+    present_each "$1" "$verify_path" "$tokens" "$2" "$3"
+    record "first use of a token, up to $3 active: CPU µs per request" "$1" "$load_cpu"
+    record "signature cache, $3 active: bytes per token" "$1" \
+        "$(divide "$(metric "$1" credence_signature_cache_bytes)" "$(metric "$1" credence_signature_cache_entries)" 1)"
+    record "growth of the process, $2 to $3 active: bytes per token" "$1" "$(divide $((($(resident_kibibytes "$1") - before) * 1024)) $(($3 - $2)) 1)"
+}
+
+# Service tokens are the ones that Vault can revoke. Each batch is created into a file of its own, and is then appended.
+add_vault_tokens() { # first count
+    say "Creating $(($2 - $1)) service tokens in Vault"
+    COUNT="$(($2 - $1))" issue_in_vault service "$work/vault.new"
+    awk '{ printf "%-200s\n", $0 }' "$work/vault.new" >>"$work/vault.tokens"
+}
+
+row_verify() {
+    local side sides=("${credence_sides[@]}") count previous=0 has_vault=false
+    need_tokens "$(largest_token_count)"
+    step "Verification over TLS 1.3 with $connections connections"
+    for side in "${credence_sides[@]}"; do start_pinned_member "$side" "$side"; done
+    if start_haproxy; then sides+=(haproxy); fi
+    if start_envoy "${url[credence]}/.well-known/jwks.json"; then sides+=(envoy); fi
+    for side in "${sides[@]}"; do check_rejections "$side" "${url[$side]}$verify_path"; done
+    if start_vault; then
+        has_vault=true
+        expect_status 403 vault "an unknown token" --header "Authorization: Bearer hvs.unknown" "${url[vault]}/v1/auth/token/lookup-self"
+    fi
+    for count in $(tr -s ' ' '\n' <<<"$token_counts" | sort -nu); do
+        if $has_vault && [ "$count" -gt "$vault_tokens_max" ]; then
+            cannot "Vault with $count or more active tokens, because VAULT_TOKENS_MAX is $vault_tokens_max"
+            stop_server vault
+            has_vault=false
+        fi
+        if $has_vault; then add_vault_tokens "$previous" "$count"; fi
+        for side in "${credence_sides[@]}"; do warm_signature_cache "$side" "$previous" "$count"; done
+        for _ in $(seq "$rounds"); do
+            for side in "${sides[@]}"; do
+                present "$side" "$verify_path" "$tokens" "$count"
+                record "verification, $count active: CPU µs per request" "$side" "$load_cpu"
+            done
+            if $has_vault; then
+                OWNER="$vault_owner_pattern" present vault /v1/auth/token/lookup-self "$work/vault.tokens" "$count"
+                record "verification, $count active: CPU µs per request" vault "$load_cpu"
+            fi
+        done
+        previous="$count"
     done
-    : >"$work/rounds"
-    for number in $(seq "$rounds"); do
-        for side in "$@"; do
-            printf '%s %s\n' "$side" "$(round "$side")" >>"$work/rounds"
-            tail -n 1 "$work/rounds" | awk -v n="$number" '{ printf "round %d  %-14s %9.0f requests/s %7.2f us CPU per request\n", n, $1, $2 / $4, $3 / $2 }'
+}
+
+# ---------------------------------------------------------------- certificate
+
+certificate_path=/auth/certificate/client-cert
+
+# Writes the credentials file of a new trusted certificate. Returns 1 if the member has no route for it.
+issue_certificate() { # name
+    local header subject fingerprint
+    ask_member "$1" trust issue --name bench --out "$work/$1-client" --restricted --projects plant >/dev/null 2>&1
+    header="$(certificate_header "$work/$1-client.crt")"
+    subject="$(fetch --header "Client-Cert: $header" --output /dev/null --write-out '%header{x-auth-subject}' "${url[$1]}$certificate_path")" || return 1
+    fingerprint="$(openssl x509 -in "$work/$1-client.crt" -outform DER | sha256sum | cut -d ' ' -f 1)"
+    [ "$subject" = "$fingerprint" ] || fail "$1 named the subject '$subject' for the certificate $fingerprint"
+    expect_status '40[13]' "$1" "an untrusted certificate" --header "Client-Cert: $(certificate_header "$work/server.crt")" "${url[$1]}$certificate_path"
+    say "$fingerprint $header" >"$work/$1.certificates"
+}
+
+certificate_header() { say ":$(openssl x509 -in "$1" -outform DER | base64 --wrap 0):"; } # file
+
+row_certificate() {
+    local side name
+    need_tokens 1
+    need_server_certificate
+    step "A cached certificate and a cached token on the loopback listener, with $connections connections"
+    for side in "${credence_sides[@]}"; do
+        name="$side-certificate"
+        assign_ports "$name-loopback"
+        start_pinned_member "$side" "$name" --listen-loopback "${ports[$name-loopback]}"
+        url["$name"]="http://127.0.0.1:${ports[$name-loopback]}"
+        check_rejections "$name" "${url[$name]}$verify_path"
+        issue_certificate "$name" || cannot "$side does not accept a certificate at $certificate_path"
+    done
+    for _ in $(seq "$rounds"); do
+        for side in "${credence_sides[@]}"; do
+            name="$side-certificate"
+            present "$name" /auth/verify "$tokens" 1
+            record "cached token over plain HTTP: CPU µs per request" "$side" "$load_cpu"
+            [ -e "$work/$name.certificates" ] || continue
+            HEADER=Client-Cert present "$name" "$certificate_path" "$work/$name.certificates" 1
+            record "cached certificate over plain HTTP: CPU µs per request" "$side" "$load_cpu"
         done
     done
 }
 
-requests_each_second() { # side
-    awk -v side="$1" '$1 == side { requests += $2; took += $4 } END { printf "%.0f", requests / took }' "$work/rounds"
+# ---------------------------------------------------------------- issue
+
+# After each round, the server must accept this many of the tokens that it issued.
+issued_checked_max=500
+
+check_issued() { # name path
+    present_each "$1" "$2" "$work/issued" 0 "$((load_count < issued_checked_max ? load_count : issued_checked_max))"
 }
 
-cpu_each_request() { # side
-    awk -v side="$1" '$1 == side { requests += $2; cpu += $3 } END { printf "%.2f", cpu / requests }' "$work/rounds"
+row_issue() {
+    local side name has_vault=false measurement="issuing a token: CPU µs per request"
+    need_tokens 1
+    step "Issuing tokens over TLS 1.3 with $connections connections"
+    for side in "${credence_sides[@]}"; do start_pinned_member "$side" "$side-issue"; done
+    if start_vault; then has_vault=true; fi
+    for _ in $(seq "$rounds"); do
+        for side in "${credence_sides[@]}"; do
+            name="$side-issue"
+            CREDENTIALS="$work/issued" TOKEN='"token":"([^"]+)"' OWNER='"id":"([^"]+)"' \
+                BODY='{"subject":"USER","scopes":["'"$scope"'"],"audience":["'"$audience"'"],"expires_in":3600}' \
+                load issue "$name" --header "Authorization: Bearer $(cat "$work/$name.token")" --header 'Content-Type: application/json' "${url[$name]}/1.0/tokens"
+            record "$measurement" "$side" "$load_cpu"
+            OWNER=X-Auth-Token-Id check_issued "$name" "$verify_path"
+        done
+        if $has_vault; then
+            issue_in_vault batch "$work/issued"
+            record "$measurement" vault "$load_cpu"
+            OWNER="$vault_owner_pattern" check_issued vault /v1/auth/token/lookup-self
+        fi
+    done
 }
 
-row_tls() {
-    local sides=(credence)
-    need_credence
-    if wants tls; then need_nginx && sides+=(nginx); fi
-    if wants hummingbird; then
-        if need_hummingbird; then sides+=(hummingbird); else cannot "hummingbird: it could not be built"; fi
-    fi
-    [ "${#sides[@]}" -gt 1 ] || return 0
-    rounds_of "${sides[@]}"
-    if [ -n "${pids[nginx]-}" ] && wants tls; then
-        compare "/auth/verify over TLS, cached: us of CPU each" "$(cpu_each_request credence)" nginx "$(cpu_each_request nginx)" at-most 1.0
-    fi
-    if [ -n "${pids[hummingbird]-}" ]; then
-        compare "/auth/verify over TLS, cached: requests/s" "$(requests_each_second credence)" Hummingbird "$(requests_each_second hummingbird)" at-least 4
-    fi
+# ---------------------------------------------------------------- nginx
+
+nginx_tokens=1000
+
+# The example configuration, without an access log and without a limit on the requests of a connection.
+start_proxy() { # name member-port sed-script
+    assign_ports "$1"
+    start_nginx "$1" < <(sed -e "s/127.0.0.1:8080/127.0.0.1:${ports[$1]}/; s/127.0.0.1:9000/127.0.0.1:${ports[application]}/; s/127.0.0.1:8451/127.0.0.1:$2/" \
+        -e 's/access_log access.log;/access_log off; keepalive_requests 1000000000;/' -e "$3" cluster/proxies/nginx.conf)
 }
 
-row_loopback() {
-    need_nginx
-    rounds_of credence-clear nginx-clear
-    compare "/auth/verify over plain HTTP on loopback: requests/s" "$(requests_each_second credence-clear)" nginx "$(requests_each_second nginx-clear)" at-least 0.9
+start_application() {
+    assign_ports application
+    start_nginx application <<CONF
+daemon off; pid nginx.pid; events {}
+http {
+    access_log off; client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+    server { listen 127.0.0.1:${ports[application]}; add_header X-Auth-Subject \$http_x_auth_subject; return 200 ok; }
+}
+CONF
 }
 
-# Prints handshakes in a second of the server's processor time. Each connection asks for one page: only then has the
-# server certainly read the client's certificate.
-handshakes() { # side port path
-    local before after report count
-    before="$(cpu_microseconds "${pids[$1]}")"
-    report="$(taskset -c "$load_cpus" openssl s_time -connect "127.0.0.1:$2" -new -tls1_3 -time "$seconds" -www "$3" \
-        -cert "$work/client.crt" -key "$work/client.key" 2>&1)" || { say "$report" >&2 && return 1; }
-    after="$(cpu_microseconds "${pids[$1]}")"
-    count="$(sed -n -E 's/^([0-9]+) connections in [0-9]+ real seconds, [1-9][0-9]* bytes.*/\1/p' <<<"$report" | head -n 1)"
-    [ -n "$count" ] || { say "$report" >&2 && return 1; }
-    awk -v count="$count" -v used="$((after - before))" 'BEGIN { printf "%.0f\n", count * 1000000 / used }'
+start_verifier() { # side name
+    start_pinned_member "$1" "$2-voter"
+    assign_ports "$2"
+    serve "$1" "$2" --listen-loopback "${ports[$2]}" --join "$(ask_member "$2-voter" cluster add "$2" --verifier 2>/dev/null)"
+    await "$2" fetch --header "Authorization: $(head -n 1 "$tokens" | cut -d ' ' -f 2-)" "http://127.0.0.1:${ports[$2]}$verify_path"
 }
 
-row_handshakes() {
-    need_nginx
-    local number side path port ours theirs
-    step "$rounds rounds of $seconds s each, interleaved: new TLS 1.3 connections with a client certificate, one request each"
-    for number in $(seq "$rounds"); do
-        for side in credence nginx; do
-            if [ "$side" = credence ]; then port="$(bench_port 0)" path=/healthz; else port="$(bench_port 4)" path=/; fi
-            handshakes "$side" "$port" "$path" >>"$work/handshakes.$side" || { cannot "handshakes: openssl s_time failed against $side" && return 0; }
-            say "round $number  $side $(tail -n 1 "$work/handshakes.$side") handshakes per CPU second"
+row_nginx() {
+    local side connections=1 alone
+    install_program nginx-light nginx || { cannot "nginx is not installed" && return 0; }
+    need_tokens "$nginx_tokens"
+    step "Latency through nginx on one connection, with and without a local verifier"
+    start_application
+    start_proxy nginx "${ports[application]}" 's|auth_request /credence;|auth_request off;|'
+    for side in "${credence_sides[@]}"; do
+        start_verifier "$side" "$side-verifier"
+        start_proxy "$side-nginx" "${ports[$side-verifier]}" ''
+        check_rejections "$side-nginx" "${url[$side-nginx]}/"
+        present_each "$side-nginx" / "$tokens" 0 "$nginx_tokens"
+    done
+    for _ in $(seq "$rounds"); do
+        OWNER='' present nginx / "$tokens" "$nginx_tokens"
+        alone="$load_median"
+        record_latency nginx
+        for side in "${credence_sides[@]}"; do
+            present "$side-nginx" / "$tokens" "$nginx_tokens"
+            record_latency "$side"
+            record "latency that verification adds to the median: µs" "$side" "$((load_median - alone))"
         done
     done
-    ours="$(median <"$work/handshakes.credence")" theirs="$(median <"$work/handshakes.nginx")"
-    compare "TLS handshakes with a client certificate per CPU second" "$ours" nginx "$theirs" at-least 0.9
+}
+
+record_latency() { # side
+    record "request through nginx: median µs" "$1" "$load_median"
+    record "request through nginx: 99th percentile µs" "$1" "$load_p99"
 }

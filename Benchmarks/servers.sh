@@ -1,17 +1,21 @@
 # shellcheck shell=bash
-# The servers that cluster/bench puts side by side, each started when the first row needs it. Sourced, never run.
-# Needs $work, $nginx and $first_bench_port.
-# shellcheck disable=SC2034 # $url is read by those who source this
+# Starts, queries and stops the processes of cluster/bench. This file is sourced.
+# A side is a column of the results: credence, baseline or one of the alternatives.
+# shellcheck disable=SC2034 # the other files read these variables
 
-declare -A pids=() url=()
-token=''
+declare -A pids=() url=() ports=() side_of=()
+next_port="$first_bench_port"
 
-# Servers have the first processor, the load has the rest; on a machine with one they share it.
+# A measured server runs on the first CPU, and the load generator on the others.
 processors="$(nproc)"
 if [ "$processors" -gt 1 ]; then server_cpus=0 load_cpus="1-$((processors - 1))"; else server_cpus=0 load_cpus=0; fi
+# The prefix of a member's command. A benchmark that measures CPU time sets it locally.
+pin=()
 
-bench_port() { # offset
-    printf '%s' "$((first_bench_port + $1))"
+# Each name keeps its port for the whole run.
+assign_ports() { # name...
+    local name
+    for name in "$@"; do [ -n "${ports[$name]-}" ] || ports[$name]=$((next_port++)); done
 }
 
 stop_server() { # name
@@ -24,126 +28,88 @@ stop_server() { # name
 
 stop_servers() {
     local name
+    for name in "${!pids[@]}"; do kill -TERM "${pids[$name]}" 2>/dev/null || true; done
     for name in "${!pids[@]}"; do stop_server "$name"; done
 }
 
-await() { # url what
+await() { # name command...
     local deadline=$((SECONDS + 60))
-    until curl --silent --insecure --fail --output /dev/null "$1"; do
-        [ "$SECONDS" -lt "$deadline" ] || { tail -n 20 "$work/$2.log" || true; fail "$2 did not start; the end of its log is above"; }
+    until "${@:2}" >/dev/null 2>&1; do
+        if [ "$SECONDS" -ge "$deadline" ] || ! kill -0 "${pids[$1]}" 2>/dev/null; then
+            tail -n 20 "$work/$1.log" || true
+            fail "$1 did not become ready; the end of its log is above"
+        fi
         sleep 0.02
     done
 }
 
-# Before the command of a member that only the first processor runs.
-pin=()
+# Cheaper than curl, which would take CPU time from a start that is being measured.
+is_listening() { : <"/dev/tcp/127.0.0.1/$1"; } # port
 
-# A member in $work/NAME, found again by that name.
-start_member() { # name port serve-option...
-    local name="$1" port="$2"
-    shift 2
-    "${pin[@]}" "$credence" serve --data "$work/$name" --name bench --listen "127.0.0.1:$port" --encrypt-keystore false \
-        --save-token "$work/$name.token" "$@" >>"$work/$name.log" 2>&1 &
-    pids[$name]=$!
-    await_port "$port" "$name"
-    await "https://127.0.0.1:$port/readyz" "$name"
+fetch() { curl --silent --insecure --fail --noproxy '*' "$@"; }
+
+expect_status() { # pattern name what curl-argument...
+    local status
+    status="$(curl --silent --insecure --noproxy '*' --output /dev/null --write-out '%{http_code}' "${@:4}" || true)"
+    [[ "$status" =~ $1 ]] || fail "$2 responded with status $status to $3"
 }
 
-# Without curl: started again and again, it takes a quarter of a processor from the start that is measured.
-await_port() { # port name
-    local deadline=$((SECONDS + 60))
-    until { : <"/dev/tcp/127.0.0.1/$1"; } 2>/dev/null; do
-        [ "$SECONDS" -lt "$deadline" ] || { cat "$work/$2.log"; fail "$2 did not start; its log is above"; }
-        sleep 0.02
-    done
+serve() { # side name serve-option...
+    "${pin[@]}" "${binary[$1]}" serve --data "$work/$2" --name "$2" --encrypt-keystore false --disk-reserve 1 "${@:3}" >>"$work/$2.log" 2>&1 &
+    pids[$2]=$! side_of[$2]="$1"
+}
+
+launch_member() { # side name serve-option...
+    assign_ports "$2"
+    serve "$1" "$2" --listen "127.0.0.1:${ports[$2]}" "${@:3}"
+    url[$2]="https://127.0.0.1:${ports[$2]}"
+}
+
+await_member() { # name
+    await "$1" is_listening "${ports[$1]}"
+    await "$1" fetch "${url[$1]}/readyz"
+}
+
+# Starts a cluster of one member, or restarts it.
+start_member() { # side name serve-option...
+    launch_member "$@" --save-token "$work/$2.token"
+    await_member "$2"
+}
+
+# Starts a member with one request loop on the servers' CPU. It trusts the key of the prepared tokens.
+start_pinned_member() { # side name serve-option...
+    local pin=(taskset -c "$server_cpus")
+    start_member "$@" --request-loops 1
+    ask_member "$2" config set "issuer=$issuer" >/dev/null 2>&1
+    ask_member "$2" key import --kind pem "$signing_key" --kid bench --activate-in 0 >/dev/null 2>&1
+    await "$2" is_key_active "$2"
+}
+
+is_key_active() { # name
+    ask_member "$1" key list --format json | jq --exit-status 'any(.id == "bench" and .state == "active")'
 }
 
 ask_member() { # name command...
-    local name="$1"
-    shift
-    CREDENCE_ADDRESS="unix:$work/$name/credence.sock" "$credence" "$@"
+    "${binary[${side_of[$1]}]}" "${@:2}" --address "unix:$work/$1/credence.sock"
 }
 
-need_credence() {
-    [ -z "${pids[credence]-}" ] || return 0
-    step "Starting credence with one request loop"
-    local pin=(taskset -c "$server_cpus")
-    start_member credence "$(bench_port 0)" --request-loops 1 --listen-loopback "$(bench_port 1)"
-    url[credence]="https://127.0.0.1:$(bench_port 0)/auth/verify"
-    url[credence-clear]="http://127.0.0.1:$(bench_port 1)/auth/verify"
-    pids[credence-clear]="${pids[credence]}"
-    token="$(ask_member credence token create --subject bench --scope read --format json | jq --raw-output .token)"
-    say "The token is signed with $(cut -d . -f 1 <<<"$token" | tr -- '-_' '+/' | { base64 -d 2>/dev/null || true; } | jq --raw-output .alg) and is ${#token} bytes long"
-    answer credence >"$work/body"
+# Prints nothing if the member does not have the metric.
+metric() { # name series
+    fetch --unix-socket "$work/$1/credence.sock" http://localhost/metrics | awk -v series="$2" '$1 == series { printf "%.0f", $2 }'
 }
 
-answer() { # side curl-option...
-    curl --silent --insecure --fail -H "Authorization: Bearer $token" "${@:2}" "${url[$1]}"
+revoked_count() { metric "$1" 'credence_stored{kind="revoked_tokens"}'; } # name
+
+resident_kibibytes() { # name
+    awk '/^VmRSS:/ { print $2 }' "/proc/${pids[$1]}/status"
 }
 
-need_certificates() {
-    local name
-    for name in server client; do
-        [ -e "$work/$name.key" ] || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$name" -days 2 \
-            -keyout "$work/$name.key" -out "$work/$name.crt" 2>/dev/null
-    done
-}
-
-need_nginx() {
-    [ -z "${pids[nginx]-}" ] || return 0
-    need_credence
-    need_certificates
-    step "Starting nginx with one worker"
-    local tls
-    tls="ssl_certificate $work/server.crt; ssl_certificate_key $work/server.key; ssl_protocols TLSv1.3;"
-    cat >"$work/nginx.conf" <<CONF
-daemon off; master_process off; pid $work/nginx.pid; error_log $work/nginx.log;
-events { worker_connections 1024; }
-http {
-    access_log off; keepalive_requests 1000000000; default_type application/json;
-    client_body_temp_path $work/body.tmp; proxy_temp_path $work/proxy.tmp; fastcgi_temp_path $work/fastcgi.tmp;
-    uwsgi_temp_path $work/uwsgi.tmp; scgi_temp_path $work/scgi.tmp;
-    server { listen 127.0.0.1:$(bench_port 2) ssl; $tls location / { return 200 '$(cat "$work/body")'; } }
-    server { listen 127.0.0.1:$(bench_port 3); location / { return 200 '$(cat "$work/body")'; } }
-    server { listen 127.0.0.1:$(bench_port 4) ssl; $tls ssl_verify_client optional_no_ca; location / { return 200 'ok'; } }
-}
-CONF
-    taskset -c "$server_cpus" "$nginx" -e "$work/nginx.log" -p "$work" -c "$work/nginx.conf" >"$work/nginx.out" 2>&1 &
-    pids[nginx]=$!
-    pids[nginx-clear]="${pids[nginx]}"
-    url[nginx]="https://127.0.0.1:$(bench_port 2)/auth/verify"
-    url[nginx-clear]="http://127.0.0.1:$(bench_port 3)/auth/verify"
-    await "${url[nginx]}" nginx
-}
-
-# Answers 1 when it cannot be had.
-need_hummingbird() {
-    [ -z "${pids[hummingbird]-}" ] || return 0
-    build_other ConstantServer || return 1
-    need_credence
-    need_certificates
-    step "Starting Hummingbird on one thread"
-    taskset -c "$server_cpus" Benchmarks/Others/.build/release/ConstantServer "$(bench_port 5)" \
-        "$work/server.crt" "$work/server.key" "$(cat "$work/body")" >"$work/hummingbird.log" 2>&1 &
-    pids[hummingbird]=$!
-    url[hummingbird]="https://127.0.0.1:$(bench_port 5)/auth/verify"
-    await "${url[hummingbird]}" hummingbird
-}
-
-# One of the programs around other people's libraries, in a build of its own.
-build_other() { # product
-    step "Building $1 of Benchmarks/Others"
-    swift build --package-path Benchmarks/Others -c release --product "$1"
-}
-
-# Processor time of a whole process with all its threads, in microseconds.
-cpu_microseconds() { # pid
-    local stat fields
-    stat="$(cat "/proc/$1/stat")"
-    read -ra fields <<<"${stat##*) }"
-    printf '%s' $(((fields[11] + fields[12]) * 1000000 / $(getconf CLK_TCK)))
-}
-
-resident_kibibytes() { # pid
-    awk '/^VmRSS:/ { print $2 }' "/proc/$1/status"
+# Runs a wrk script against a server. Sets load_count, load_rate, load_cpu, load_median and load_p99, as meter.lua describes them.
+# The settings of the script are passed in the environment.
+load() { # script name wrk-argument...
+    local warm_up="${WARM_UP:-0.5}" report
+    report="$(SERVER_PID="${pids[$2]}" DURATION="$seconds" WARM_UP="$warm_up" CONNECTIONS="$connections" SEED="$((SRANDOM >> 1))" \
+        taskset -c "$load_cpus" wrk --threads 1 --connections "$connections" --duration "$((seconds + 60 + ${COUNT:-0} / 100))s" \
+        --script "Benchmarks/$1.lua" "${@:3}")" || fail "$2 gave a wrong response; the reason is above"
+    read -r _ load_count load_rate load_cpu load_median load_p99 < <(grep '^result ' <<<"$report") || fail "$2 stopped responding"
 }

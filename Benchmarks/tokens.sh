@@ -1,69 +1,50 @@
 # shellcheck shell=bash
-# Rows of verification in process: beside the bare algorithm, jwt-kit, and a store that is empty. Sourced, never run.
+# The signing key and the tokens that all servers verify. Both are kept between runs. This file is sourced.
 
-verification=.build/release/Verification
+issuer=https://bench.example audience=reports.example scope=reports
+signing_key="$cache/signing.key" tokens="$cache/tokens"
+verify_path="/auth/verify?scope=$scope&audience=$audience"
 
-# How many signatures OpenSSL's own benchmark verified in a second of processor time, by its output. Columns are counted from the end, by
-# the heading: versions differ in how many there are.
-openssl_rate() {
-    awk '
-        { for (i = 1; i <= NF; i++) if ($i == "verify/s") fromEnd = NF - i; if ($NF ~ /^[0-9.]+$/) rate = $(NF - fromEnd) }
-        END { printf "%.0f\n", rate }'
-}
-
-openssl_name() { # JWS algorithm
-    case "$1" in ES256) say ecdsap256 ;; EdDSA) say ed25519 ;; RS256) say rsa2048 ;; esac
-}
-
-row_verify() {
-    local algorithm number jwt_kit=Benchmarks/Others/.build/release/TokenVerification with_jwt_kit=false
-    if wants jwt-kit; then
-        if build_other TokenVerification; then with_jwt_kit=true; else cannot "jwt-kit: it could not be built"; fi
+need_tokens() { # count
+    local part share makers=() pid
+    # The tokens are valid for 300 days.
+    if [ ! -e "$signing_key" ] || [ -n "$(find "$signing_key" -mtime +200)" ]; then
+        rm -f "$tokens"
+        (umask 077 && openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$signing_key")
     fi
-    if ! wants verify && ! $with_jwt_kit; then return 0; fi
-    step "$rounds rounds: verifying uncached tokens in one thread on CPU $server_cpus"
-    for algorithm in ES256 EdDSA RS256; do
-        "$verification" make "$algorithm" "$work"
-        for number in $(seq "$rounds"); do
-            verify_round "$algorithm" "$number"
-        done
-        compare_verify "$algorithm"
+    if [ -e "$tokens" ] && [ "$(($(stat --format %s "$tokens") / $(head -n 1 "$tokens" | wc -c)))" -ge "$1" ]; then return 0; fi
+    step "Signing $1 tokens into $tokens"
+    share=$((($1 + processors - 1) / processors))
+    for part in $(seq 0 $((processors - 1))); do
+        make_tokens "$audience" "$scope" $((part * share)) "$share" >"$work/tokens.$part" &
+        makers+=($!)
     done
+    for pid in "${makers[@]}"; do wait "$pid" || fail "the tokens could not be signed"; done
+    cat "$work"/tokens.* >"$tokens.new"
+    mv "$tokens.new" "$tokens"
+    rm "$work"/tokens.*
 }
 
-verify_round() { # algorithm number
-    local files=("$work/$1.pem" "$work/$1.tokens") line
-    # Both at once on one processor, whose speed may change by half from one second to the next.
-    taskset -c "$server_cpus" openssl speed -seconds 2 "$(openssl_name "$1")" 2>&1 | {
-        read -r _ # it has signed, and begins to verify
-        taskset -c "$server_cpus" "$verification" verify "$1" "${files[@]}" 0.9 >>"$work/rate.$1.credence"
-        openssl_rate >>"$work/rate.$1.openssl"
-    }
-    line="credence $(tail -n 1 "$work/rate.$1.credence")  openssl speed $(tail -n 1 "$work/rate.$1.openssl")"
-    if $with_jwt_kit; then
-        taskset -c "$server_cpus" "$jwt_kit" "$1" "${files[@]}" 1 >>"$work/rate.$1.jwt-kit"
-        line+="  jwt-kit $(tail -n 1 "$work/rate.$1.jwt-kit")"
-    fi
-    say "round $2  $1  $line"
+make_tokens() { # audience scope first count
+    local python=python3
+    # Debian's package serves only Debian's interpreter, which may not be the first on the PATH.
+    python3 -c 'import cryptography' 2>/dev/null || python=/usr/bin/python3
+    "$python" Benchmarks/make_tokens.py "$signing_key" "$issuer" "$@"
 }
 
-compare_verify() { # algorithm
-    local ours
-    ours="$(median <"$work/rate.$1.credence")"
-    if wants verify; then
-        compare "uncached $1: verifications per CPU second" "$ours" "openssl speed" "$(median <"$work/rate.$1.openssl")" at-least 0.9
-    fi
-    if $with_jwt_kit; then
-        compare "uncached $1: verifications per CPU second" "$ours" jwt-kit "$(median <"$work/rate.$1.jwt-kit")" at-least 2
-    fi
+largest_token_count() { tr -s ' ' '\n' <<<"$token_counts" | sort -n | tail -n 1; }
+
+row_prepare() {
+    need_tokens "$(largest_token_count)"
+    find_vault || true
 }
 
-row_growth() {
-    local way empty full
-    step "Verifying with 1,000,000 revocations and 100,000 certificates stored, alternating with an empty store"
-    taskset -c "$server_cpus" "$verification" growth 0.5 >"$work/growth"
-    while read -r way empty full; do
-        say "$way: empty $empty ns, full $full ns"
-        compare "large store, $(tr - ' ' <<<"$way") token: ns of CPU each" "$full" empty "$empty" at-most 1.1
-    done <"$work/growth"
+# A server that accepted everything would look fast.
+check_rejections() { # name url
+    local valid other
+    valid="$(head -n 1 "$tokens" | cut -d ' ' -f 2-)"
+    other="$(make_tokens other.example "$scope" 0 1 | cut -d ' ' -f 2-)"
+    expect_status 200 "$1" "a valid token" --header "Authorization: $valid" "$2"
+    expect_status 401 "$1" "a wrong signature" --header "Authorization: ${valid%.*}.${other##*.}" "$2"
+    expect_status '40[13]' "$1" "another audience" --header "Authorization: $other" "$2"
 }
