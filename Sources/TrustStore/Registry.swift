@@ -46,6 +46,7 @@ enum Registry {
             RevokedSerialsRecord.self, CommitRevocationList.self, RemoveRevocationList.self
         ),
         Thing(IssuedCertificateRecord.self, changes: IssueCertificate.self, ForgetIssuedCertificates.self),
+        Thing(SupersededCertificateRecord.self, changes: RenewCertificate.self, NoteRenewalConflict.self),
         Thing(ClusterListRecord.self, changes: ClusterListRecord.self),
         Thing(RequestRecord.self),
     ]

@@ -136,7 +136,8 @@ struct PermissionTests {
         }
         #expect([401, 403].contains(answer.status), "\(what)")
         guard operation.needs.count == 1 || operation.needs[1] != "that-token",
-            !["join-token", "cluster-secret", "client-certificate", "console-cookie"].contains(operation.needs[0])
+            !["join-token", "cluster-secret", "client-certificate", "console-cookie", "renewable-certificate"].contains(
+                operation.needs[0])
         else { return false }
         let error =
             (operation.path.hasPrefix("/oauth2/") ? answer.json["error_description"]?.stringValue : answer.error) ?? ""

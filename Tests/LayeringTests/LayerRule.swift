@@ -48,5 +48,6 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
     /// `WordScan` calls `memchr` and `memcmp`.
     static let filesThatMayImportC: Set = [
         "credence/Terminal.swift", "credence/InheritedState.swift", "credence/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
+        "credence/Renewal/StagedFile.swift", "credence/Renewal/RenewalLock.swift", "credence/Renewal/RenewalHook.swift",
     ]
 }

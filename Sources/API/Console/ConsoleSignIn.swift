@@ -136,7 +136,9 @@ struct ConsoleSessions {
         case .token(let token), .certificate(_, let token?):
             mint = MintRequest(subject: token.subject, scopes: [scope])
             guard let line = MintRequest.Client(id: ConsoleSession.client, narrowing: token, at: now),
-                line.parentClients.allSatisfy({ OAuthClientID.isValid($0) || exchange.state.certificates[$0] != nil })
+                line.parentClients.allSatisfy({
+                    OAuthClientID.isValid($0) || exchange.state.certificateEntry(presented: $0) != nil
+                })
             else {
                 throw .badRequest(
                     "this token was derived from other tokens and cannot start a console session; sign in with another token"
@@ -147,7 +149,7 @@ struct ConsoleSessions {
             mint.certificateFingerprint = token.boundThumbprint
             mint.expiresAtMax = token.expiresAt
         case .certificate(let record, nil):
-            guard exchange.state.certificates[record.fingerprint] != nil,
+            guard exchange.state.certificateEntry(presented: record.fingerprint) != nil,
                 let certificate = exchange.request.connection.clientCertificate
             else {
                 throw .badRequest(
@@ -237,7 +239,8 @@ struct ConsoleSessions {
             "token": .string(token.token), "expires_in": .integer(token.expiresAt - token.issuedAt),
             "ends_at": session.expiresAt.map { .string(RFC3339.text($0)) } ?? .null,
             "user": .string(
-                view.state.certificates[session.subject]?.name ?? IDToken.person(session.claimsKept) ?? session.subject),
+                view.state.certificateEntry(presented: session.subject)?.name ?? IDToken.person(session.claimsKept)
+                    ?? session.subject),
             "scopes": .strings(session.scopes.names),
             "cluster": .string(view.state.cluster?.name ?? ""),
         ]
@@ -248,7 +251,8 @@ struct ConsoleSessions {
     /// That nobody is signed in is no error, which a browser would report.
     private func signedOut(refused reason: RejectionReason?) -> Answer {
         var certificate = JSON.null
-        if case .certificate(let record, nil) = exchange.caller, exchange.state.certificates[record.fingerprint] != nil,
+        if case .certificate(let record, nil) = exchange.caller,
+            exchange.state.certificateEntry(presented: record.fingerprint) != nil,
             let scope = ConsoleSession.highestScope(of: exchange.caller)
         {
             certificate = ["name": .string(record.name), "scopes": [.string(scope)]]

@@ -14,7 +14,9 @@ enum DoctorEndpoint {
                 summary: "Run health checks on this member and the cluster, with advice for each problem")
         ) {
             (exchange) async throws(Problem) in
-            exchange.markingAge(.sync(.array(findings(await exchange.member.status(), exchange).map(\.json))))
+            let all: [Finding] =
+                findings(await exchange.member.status(), exchange) + (await certificateFindings(exchange))
+            return exchange.markingAge(.sync(.array(all.map(\.json))))
         }
     ]
 
@@ -35,6 +37,20 @@ enum DoctorEndpoint {
             + diagnosis.issuers(
                 .array(exchange.state.issuers.values.sorted { $0.name < $1.name }.map(IssuerEndpoints.json)))
             + StateFindings.all(in: exchange.state) + diagnosis.hearing(status)
+    }
+
+    private static func certificateFindings(_ exchange: Exchange) async -> [Finding] {
+        guard !exchange.state.certificates.isEmpty else { return [] }
+        let (view, now) = (exchange.view.tokens, exchange.member.time.roughSeconds)
+        do throws(Problem) {
+            return try await exchange.offLoop { RenewalFindings.all(in: view, at: now) }
+        } catch {
+            return [
+                Finding(
+                    check: RenewalFindings.check, outcome: .skipped, detail: error.message,
+                    alarm: "the-doctor-could-not-look")
+            ]
+        }
     }
 
     private static func notReady(_ exchange: Exchange) -> String? {

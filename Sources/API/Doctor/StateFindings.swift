@@ -6,7 +6,9 @@ package enum StateFindings {
     static let warningPercent = 80
     private static let capacityCheck = "capacity"
     private static let issuerNameCheck = "issuer name"
-    package static let checks: [String] = [IssuerURLFinding.check, capacityCheck, issuerNameCheck]
+    package static let checks: [String] = [
+        IssuerURLFinding.check, capacityCheck, issuerNameCheck, RenewalFindings.check, RenewalFindings.expiryCheck,
+    ]
 
     static func all(in state: TrustState) -> [Finding] {
         capacity(TableUsage.all(in: state)) + issuerNames(in: state)

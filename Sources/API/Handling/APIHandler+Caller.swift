@@ -49,7 +49,7 @@ extension APIHandler {
                 return (isUnderAPI ? certificateCaller(call, view) : nil) ?? .untrusted(refused: .audienceMismatch)
             }
             // The very entry that it was accepted by: both come from this view.
-            guard let record = view.state.certificates[accepted.keyID] else { return .untrusted(refused: .unknownCertificate) }
+            guard let record = view.state.certificateEntry(presented: accepted.keyID) else { return .untrusted(refused: .unknownCertificate) }
             return .certificate(record, token: accepted)
         case .rejected(let reason, _):
             // A page that signed in with the token must not go on as whoever's certificate the browser has.

@@ -26,6 +26,8 @@ enum Access: Sendable, Equatable {
         case thatToken = "that-token"
         /// A trusted certificate, on the connection or by an assertion that its key signed; or the secret of a client.
         case client = "client-certificate or client-secret"
+        /// A renewable certificate on the TLS connection.
+        case renewableCertificate = "renewable-certificate"
         /// By which a browser goes on being signed in to the console.
         case consoleCookie = "console-cookie"
     }

@@ -39,6 +39,7 @@ struct EndpointTable: Sendable {
             IssuerEndpoints.all,
             BackChannelLogout.all,
             IssuingEndpoints.all,
+            RenewalEndpoint.all,
             ClientEndpoints.all,
             RoleEndpoints.all,
             PublicEndpoints.all,

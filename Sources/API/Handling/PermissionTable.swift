@@ -113,6 +113,7 @@ enum PermissionTable {
         "PATCH /1.0/certificates/{fingerprint}": .scopeOrRestricted(.admin),
         "DELETE /1.0/certificates/{fingerprint}": .scope(.admin),
         "POST /1.0/certificates/issue": .scope(.admin),
+        "POST /1.0/certificates/renew": .proof(.renewableCertificate),
         "POST /1.0/certificates/explain": .scopeOrUnixSocket(.admin),
 
         "GET /1.0/clients": .scope(.read),
@@ -180,7 +181,7 @@ enum PermissionTable {
 
     /// What proxies ask, by the method of the request that they ask about.
     private static let proxied = Dictionary(
-        uniqueKeysWithValues: [ForwardAuth.path, ForwardAuth.envoyPath].flatMap { path in
+        uniqueKeysWithValues: ([ForwardAuth.path, ForwardAuth.envoyPath] + CertificateAuth.paths).flatMap { path in
             ForwardAuth.methods.map { ("\($0.rawValue) \(path)", Access.open) }
         })
 

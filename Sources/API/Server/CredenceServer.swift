@@ -4,6 +4,7 @@ import HTTP
 package import Logging
 import Raft
 import TLS
+import Tokens
 
 /// One running member with everything it listens on.
 ///
@@ -121,7 +122,9 @@ package final class CredenceServer: Sendable {
                 }
                 Task { await http.replaceTLSContext { member.serverTLS.context } }
             }
-            member.onCertificatesDistrusted { fingerprints in
+            member.onCertificatesDistrusted { distrusted in
+                let fingerprints = member.view.tokens.certificatesToDisconnect(after: distrusted)
+                guard !fingerprints.isEmpty else { return }
                 logger.notice("closing the connections of client certificates that are no longer trusted", metadata: ["count": "\(fingerprints.count)"])
                 Task { await http.endConnections(ofClients: fingerprints) }
             }

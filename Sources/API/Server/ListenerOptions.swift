@@ -11,7 +11,7 @@ package struct ListenerOptions: Equatable, Sendable {
         var settings = HTTPServerSettings()
         settings.trustedProxies = trustedProxies
         settings.allowsTLS12 = allowsTLS12
-        settings.limits.opaqueTargetPrefix = ForwardAuth.envoyPrefix
+        settings.limits.opaqueTargetPrefix = ForwardAuth.envoyRoutesPrefix
         return settings
     }
 }

@@ -6,6 +6,7 @@ final class Workspace {
     let signatures: SignatureCache
     let statusLists = StatusListCache()
     let paths = PathCache()
+    var forwardedCertificates = ForwardedCertificateCache()
     var strangersTold = StrangerLog()
     /// For those who ask about tokens, or try to join, without a credential.
     var strangers: RequestRateLimit

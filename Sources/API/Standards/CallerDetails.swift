@@ -9,7 +9,8 @@ enum CallerDetails {
     /// The projects to which the token is restricted, by an issuer's rule or by its certificate's trust store entry.
     static func projects(of token: VerifiedToken, in view: TokenView) -> [String] {
         let belongsToClient: Bool = token.method == .certificate || token.client == token.subject
-        guard belongsToClient, let entry = view.state.certificates[token.subject], entry.isRestricted else {
+        guard belongsToClient, let entry = view.state.certificateEntry(presented: token.subject), entry.isRestricted
+        else {
             return token.projects
         }
         return entry.projects

@@ -29,9 +29,11 @@ enum ForwardAuth {
 
     static let envoyPath = "/auth/envoy/{path}"
     static let envoyPrefix = Array("/auth/envoy/".utf8)
+    /// Common to the routes for tokens and for certificates, after which Envoy appends its client's target.
+    static let envoyRoutesPrefix = Array("/auth/envoy".utf8)
 
     static func isMeant(by head: HTTPHead) -> Bool {
-        head.hasPath(path) || isOfEnvoy(head)
+        head.hasPath(path) || isOfEnvoy(head) || CertificateAuth.isMeant(by: head) || CertificateAuth.isBound(head)
     }
 
     static func isOfEnvoy(_ head: HTTPHead) -> Bool {
@@ -74,6 +76,7 @@ extension APIHandler {
         let label = requestLabel(head)
         let view = member.view
         do throws(Problem) {
+            if CertificateAuth.isMeant(by: head) { return try CertificateAuth(handler: self, request: request, label: label).reply(from: view) }
             if ForwardAuth.isOfEnvoy(head) { return .now(try vouch(request, try ForwardAuth.question(ofEnvoy: head), view, label)) }
             if head.queryRange == nil && head.range(of: .credenceMinIndex) == nil {
                 return .now(try vouch(request, ForwardAuth.Question(), view, label))
@@ -119,7 +122,7 @@ extension APIHandler {
         let workspace = workspace.value
         var judgedAt = request.requestStart
         let (verdict, freshness) = member.vouch(
-            bytes.extracting(token), in: view, expecting: bound(question.expectation, to: request), cache: workspace.signatures, at: &judgedAt)
+            bytes.extracting(token), in: view, expecting: try bound(question.expectation, to: request), cache: workspace.signatures, at: &judgedAt)
         switch verdict {
         case .accepted(let accepted):
             vouched.addAlone(judgedAt - request.requestStart)
@@ -135,7 +138,13 @@ extension APIHandler {
     }
 
     /// A bound token is good only over TLS with its certificate (RFC 8705 §3).
-    private func bound(_ expectation: Expectation, to request: IncomingRequest) -> Expectation {
+    private func bound(_ expectation: Expectation, to request: IncomingRequest) throws(Problem) -> Expectation {
+        if CertificateAuth.isBound(request.head) {
+            var bound = expectation
+            bound.clientCertificateThumbprint = try ForwardedCertificate.thumbprint(in: request.head, after: CertificateAuth.boundPrefix)
+            bound.isBindingRequired = true
+            return bound
+        }
         guard let certificate = request.connection.clientCertificate else { return expectation }
         var bound = expectation
         bound.clientCertificateThumbprint = certificate.fingerprint

@@ -73,7 +73,7 @@ struct OAuthClientAuthentication {
         let record = try exchange.member.authenticate(
             certificate, sent: sent, in: exchange.view, paths: exchange.workspace.value.paths)
         guard record.type == .client else { throw .unknownCertificate }
-        guard exchange.state.certificates[record.fingerprint] == nil else { return OAuthClient(record) }
+        guard exchange.state.certificateEntry(presented: record.fingerprint) == nil else { return OAuthClient(record) }
         guard exchange.state.featureLevel >= 2,
             let claim = AuthorityClient.claim(certificate, sent: sent, in: exchange.view.tokens)
         else {

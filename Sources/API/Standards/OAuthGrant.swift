@@ -148,7 +148,10 @@ struct OAuthGrant {
                 "subject_token has already been exchanged \(MintRequest.Client.parentsMax) times, which is the limit; start from another token"
             )
         }
-        guard line.parentClients.allSatisfy({ OAuthClientID.isValid($0) || exchange.state.certificates[$0] != nil })
+        guard
+            line.parentClients.allSatisfy({
+                OAuthClientID.isValid($0) || exchange.state.certificateEntry(presented: $0) != nil
+            })
         else {
             throw OAuthError(
                 .invalidRequest,

@@ -48,7 +48,15 @@ enum PublicEndpoints {
                     OpenAPIDocument.tag)
             },
         ] + ForwardAuth.methods.map { verification($0, at: ForwardAuth.path, verifying) }
-        + ForwardAuth.methods.map { verification($0, at: ForwardAuth.envoyPath, verifyingForEnvoy) }
+        + ForwardAuth.methods.map { verification($0, at: ForwardAuth.envoyPath, verifyingForEnvoy) } + certificateChecks
+
+    private static let certificateChecks: [Endpoint] = ForwardAuth.methods.flatMap { method in
+        [
+            verification(method, at: CertificateAuth.path, checkingCertificate),
+            verification(method, at: CertificateAuth.envoyPath, checkingCertificateForEnvoy),
+            verification(method, at: CertificateAuth.boundPath, verifyingBoundToken),
+        ]
+    }
 
     /// In the table for the OpenAPI file; `APIHandler` answers it before it looks here.
     private static func verification(_ method: HTTPRequest.Method, at path: String, _ document: EndpointDocument)
@@ -79,6 +87,26 @@ enum PublicEndpoints {
         summary:
             "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return",
         statuses: [200, 401, 403, 503])
+
+    private static let checkingCertificate = EndpointDocument(
+        id: "certificateAuth", tag: .verification, result: .noJSON,
+        summary: "Check the client certificate that a proxy forwards in the request header that the path names",
+        query: [
+            EndpointDocument.Parameter(name: "project", summary: "Project that a restricted certificate must have.")
+        ],
+        statuses: [200, 401, 403, 503])
+
+    private static let checkingCertificateForEnvoy = EndpointDocument(
+        id: "envoyCertificateAuth", tag: .verification, result: .noJSON,
+        summary:
+            "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project",
+        statuses: [200, 401, 403, 503])
+
+    private static let verifyingBoundToken = EndpointDocument(
+        id: "boundTokenAuth", tag: .verification, result: .noJSON,
+        summary:
+            "Verify the bearer token, which must be bound to the client certificate in the request header that the path names",
+        query: verifying.query, statuses: [200, 401, 403, 503])
 
     static let keySchema: Schema = .component(
         "JWK", "A public key as a JSON Web Key (RFC 7517).",

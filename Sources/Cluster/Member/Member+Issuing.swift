@@ -13,34 +13,60 @@ extension Member {
     /// - Parameter request: proves that whoever made it holds the key; nothing else in it is taken over.
     /// - Returns: the entry of the certificate, of the first one where an `Idempotency-Key` is used again.
     package func issueCertificate(
-        for request: CertificateRequest, name: String, days: Int64, isRestricted: Bool, projects: [String], summary: String,
-        by actor: TrustStore.Actor, requestID: RequestID? = nil
+        for request: CertificateRequest, name: String, lifetimeSeconds: Int64, isRenewable: Bool, isRestricted: Bool, projects: [String],
+        summary: String, by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> TrustedCertificateRecord {
         guard let cluster = view.state.cluster else { throw .noLeader }
-        let certificate = try sign(request, name: name, days: days, cluster)
+        let certificate = try sign(request.publicKey, name: name, lifetimeSeconds: lifetimeSeconds, isRenewable: isRenewable, cluster)
         let entry = NewCertificate(
             fingerprint: certificate.fingerprint, certificate: certificate.der, type: .client, name: name, summary: summary,
             isRestricted: isRestricted, projects: projects)
-        let committed = try await propose(
-            IssueCertificate(entry: entry, serial: certificate.serial, expiresAt: certificate.notAfterAt), by: actor,
-            requestID: requestID)
-        guard let record = view.state.certificates[committed.result.id] else {
+        var change = IssueCertificate(entry: entry, serial: certificate.serial, expiresAt: certificate.notAfterAt)
+        change.renewsForSeconds = isRenewable ? lifetimeSeconds : nil
+        return try issuedEntry(try await propose(change, by: actor, requestID: requestID))
+    }
+
+    /// Signs the next certificate of a renewable entry. The caller has authenticated the holder of the current one.
+    package func renewCertificate(
+        _ record: TrustedCertificateRecord, for key: PublicKey, by actor: TrustStore.Actor, timeout: Duration
+    ) async throws(ProposeError) -> TrustedCertificateRecord {
+        let state = view.state
+        guard let cluster = state.cluster, let lifetime = record.renewsForSeconds, let issued = state.issuedCertificates[record.fingerprint] else {
+            throw .refused(CommandRefusal(.certificateChanged, "the certificate cannot be renewed in its current state"))
+        }
+        // An entry can be renamed to a text that is too long for a common name.
+        let name = (1...Self.commonNameBytesMax).contains(record.name.utf8.count) ? record.name : issued.subject
+        let certificate = try sign(key, name: name, lifetimeSeconds: lifetime, isRenewable: true, cluster)
+        guard certificate.notAfterAt > issued.expiresAt else {
+            throw .keyUnavailable("the cluster CA expires no later than this certificate; an administrator must run `credence cluster rotate-authority`")
+        }
+        let change = RenewCertificate(
+            fingerprint: record.fingerprint, newFingerprint: certificate.fingerprint, certificate: certificate.der,
+            serial: certificate.serial, expiresAt: certificate.notAfterAt)
+        return try issuedEntry(try await propose(change, by: actor, timeout: timeout))
+    }
+
+    private static let commonNameBytesMax = 64
+
+    private func issuedEntry(_ committed: Committed) throws(ProposeError) -> TrustedCertificateRecord {
+        guard let record = view.state.certificateEntry(presented: committed.result.id) else {
             throw .refused(CommandRefusal(.certificateUnknown, "the certificate was issued, but its trust store entry has since been removed"))
         }
         return record
     }
 
     private func sign(
-        _ request: CertificateRequest, name: String, days: Int64, _ cluster: ClusterRecord
+        _ publicKey: PublicKey, name: String, lifetimeSeconds: Int64, isRenewable: Bool, _ cluster: ClusterRecord
     ) throws(ProposeError) -> Certificate {
         let now = time.roughSeconds
         do {
             let authority = try Certificate(der: cluster.caCertificate)
             let key = try PrivateKey(pkcs8: node.identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
             let template = CertificateTemplate(
-                commonName: name, notBeforeAt: Founding.beginning(issuedAt: now),
-                notAfterAt: min(now + days * 86_400, authority.notAfterAt), usages: [.clientAuth])
-            return try Certificate.issue(template, publicKey: request.publicKey, issuer: authority, key: key)
+                commonName: name,
+                notBeforeAt: isRenewable ? now - CertificateRenewalRules.backdatedSeconds(lifetime: lifetimeSeconds) : Founding.beginning(issuedAt: now),
+                notAfterAt: min(now + lifetimeSeconds, authority.notAfterAt), usages: [.clientAuth])
+            return try Certificate.issue(template, publicKey: publicKey, issuer: authority, key: key)
         } catch CryptoError.malformed(.certificateName) {
             throw .refused(CommandRefusal(.invalid, "field \"name\" must be 1 to 64 bytes without control characters, because it becomes the certificate's common name"))
         } catch {

@@ -6,7 +6,7 @@ import JOSE
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, verify and revoke tokens.",
-        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self])
+        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, TokenRenewCommand.self])
 }
 
 extension TokenCommand {

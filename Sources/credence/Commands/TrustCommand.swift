@@ -12,7 +12,7 @@ struct TrustCommand: Noun {
         commandName: "trust", abstract: "Manage the trust store of client certificates (mTLS).",
         subcommands: [
             List.self, Add.self, AddCertificate.self, Show.self, Explain.self, Edit.self, Remove.self, Issue.self,
-            ListTokens.self, RevokeToken.self,
+            CertificateRenewCommand.self, ListTokens.self, RevokeToken.self,
         ])
 
     /// - Parameter certificate: its name, or its fingerprint or the beginning of it.
@@ -206,6 +206,10 @@ extension TrustCommand {
         @Option(
             help: "File with a replacement certificate. The old certificate is no longer trusted.", completion: .file())
         var certificate: String?
+        @Flag(
+            inversion: .prefixedNo,
+            help: "Whether the client can renew this certificate. Only for certificates from the cluster CA.")
+        var renewable: Bool?
         @OptionGroup var conditions: TrustConditions
         @OptionGroup var connection: ConnectionOptions
 
@@ -214,16 +218,21 @@ extension TrustCommand {
             body["name"] = name.map(JSON.string)
             body["description"] = description.map(JSON.string)
             if let certificate { body["certificate"] = .string(try FileArgument.client(certificate)) }
+            body["renewable"] = renewable.map(JSON.bool)
             conditions.write(to: &body)
             guard !body.members.isEmpty else {
                 throw .usage(
-                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --projects or --certificate"
+                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --projects, --renewable, --no-renewable or --certificate"
                 )
             }
             let remote = try connection.remote()
             let target = try await TrustCommand.target(fingerprint, remote)
             if conditions.projects != nil { conditions.warnIfUnrestricted(try await remote.get(target)) }
             _ = try await remote.patch(target, body)
+            // Members before 0.3.0 ignore the field.
+            if renewable == true, certificate == nil, try await remote.get(target)["renewable"] == nil {
+                throw .refused("this member is too old to make a certificate renewable; upgrade the cluster")
+            }
         }
     }
 
@@ -257,6 +266,10 @@ extension TrustCommand {
         @Option(help: "File with a PKCS #10 certificate signing request.", completion: .file()) var csr: String?
         @Option(help: "Validity in days, or a duration of whole days such as \"6 weeks\". Default: 90.") var days:
             String?
+        @Option(help: "Validity as any duration from 30 seconds (30s, 12h, 7d), instead of --days.") var expiresIn:
+            String?
+        @Flag(help: "Let the client renew the certificate with `credence trust renew`, until it is revoked.")
+        var renewable = false
         @Option(help: "Free-text description.") var description: String?
         @Option(
             help:
@@ -316,6 +329,9 @@ extension TrustCommand {
 
         private func issue(_ request: String, _ remote: Remote) async throws(CommandFailure) -> JSON {
             var body: JSONObject = ["name": .string(name), "certificate_request": .string(request)]
+            guard days == nil || expiresIn == nil else { throw .usage("pass only one of --days and --expires-in") }
+            if let expiresIn { body["expires_in"] = .integer(try Lifetime.seconds(expiresIn, option: "--expires-in")) }
+            if renewable { body["renewable"] = true }
             if let days {
                 if let number = Int64(days) {
                     body["days"] = .integer(number)

@@ -90,14 +90,14 @@ struct AuditItem {
             }
         }
         // Who a fingerprint is, as the list shows it.
-        func isNamed(_ value: JSON) -> Bool { value.stringValue.flatMap { state.certificates[$0]?.name.lowercased().contains(text) } ?? false }
+        func isNamed(_ value: JSON) -> Bool { value.stringValue.flatMap { state.certificateEntry(everNamed: $0)?.name.lowercased().contains(text) } ?? false }
         return isIn(.object(summary)) || isIn(actor(state)) || summary.members.contains { isNamed($0.value) }
     }
 
     private func actor(_ state: TrustState) -> JSON {
         guard let actor = command?.actor else { return .null }
         return [
-            "id": .string(actor.id), "name": state.certificates[actor.id].map { .string($0.name) } ?? .null, "method": .string(actor.method),
+            "id": .string(actor.id), "name": state.certificateEntry(everNamed: actor.id).map { .string($0.name) } ?? .null, "method": .string(actor.method),
             "address": actor.address.map(JSON.string) ?? .null, "role": actor.role.map { .string($0.name) } ?? .null,
         ]
     }

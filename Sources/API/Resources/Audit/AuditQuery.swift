@@ -85,7 +85,7 @@ struct AuditQuery: Sendable {
         if let actor {
             // That of a client is its certificate's fingerprint.
             guard let id = item.command?.actor.id,
-                id == actor || id == actorFingerprint || state.certificates[id]?.name == actor
+                id == actor || id == actorFingerprint || state.certificateEntry(everNamed: id)?.name == actor
             else { return false }
         }
         // `revoke` stands for all that is revoked, as `revoke_token` does for one kind of it.

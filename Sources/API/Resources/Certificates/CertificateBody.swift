@@ -17,6 +17,7 @@ struct CertificateBody {
     /// `trust_token`, or `password` as older clients send it.
     let trustToken: String?
     let wantsToken: Bool
+    let isRenewable: Bool?
 
     static let certificateBytesMax = 64 << 10
     static let trustTokenBytesMax = 16 << 10
@@ -33,6 +34,7 @@ struct CertificateBody {
         let password = full(try reader.optionalString("password", max: Self.trustTokenBytesMax))
         trustToken = full(try reader.optionalString("trust_token", max: Self.trustTokenBytesMax)) ?? password
         wantsToken = try reader.optionalBool("token") ?? false
+        isRenewable = try reader.optionalBool("renewable")
     }
 
     /// The certificate in the body, if there is one, fit to be trusted.

@@ -64,6 +64,12 @@ struct CertificateDescription: Sendable {
             .required("certificate", .string, "The certificate in PEM."),
             .required("restricted", .boolean), .required("projects", .strings), .required("description", .string),
             .optional("role", .string, "The role through which the certificate was issued, while that role exists."),
+            .optional("renewable", .boolean, "Whether the holder can renew it. Absent for the certificate of a member."),
+            .optional("renews_for_seconds", .nullable(.integer), "The lifetime of each renewed certificate."),
+            .optional("first_fingerprint", .string, "The fingerprint before the first renewal. Renewals do not change it."),
+            .optional(
+                "previous", .nullable(.object([.required("fingerprint", .string), .required("trusted_until", .time)])),
+                "The certificate that the last renewal replaced."),
             .optional("revoked", .boolean, "Absent for the certificate of a member."),
         ])
 
@@ -76,6 +82,10 @@ struct CertificateDescription: Sendable {
             object["projects"] = .strings(record.projects)
             object["description"] = .string(record.summary)
             object["revoked"] = .bool(isRevoked)
+            object["renewable"] = .bool(record.isRenewable)
+            object["renews_for_seconds"] = record.renewsForSeconds.map(JSON.integer) ?? .null
+            object["first_fingerprint"] = .string(record.firstFingerprint)
+            object["previous"] = record.history.map(Self.previous) ?? .null
             object["role"] = roleName.map(JSON.string)
         case .member(let member):
             object["certificate"] = .string(PEM.encode(label: "CERTIFICATE", member.certificate))
@@ -84,6 +94,10 @@ struct CertificateDescription: Sendable {
             object["description"] = ""
         }
         return .object(object)
+    }
+
+    private static func previous(_ history: RenewalHistory) -> JSON {
+        ["fingerprint": .string(history.previousFingerprint), "trusted_until": .string(RFC3339.text(history.previousTrustedUntil))]
     }
 
     /// The version of the entry, which is the same on every member and changes with every change of it: with it in the
@@ -118,7 +132,7 @@ struct CertificateLookup {
     func certificateOfPath() async throws(Problem) -> CertificateDescription {
         let text = exchange.parameter("fingerprint")
         guard let prefix = FingerprintText.digits(text) else { throw .notFound("Certificate", FingerprintText.hint(for: text)) }
-        if let record = exchange.state.certificates[prefix] { return CertificateDescription(record, in: exchange.view.tokens) }
+        if let record = exchange.state.certificateEntry(everNamed: prefix) { return CertificateDescription(record, in: exchange.view.tokens) }
         // The fingerprints of up to 1,024 members are computed for this.
         let view = exchange.view.tokens
         return try await exchange.offLoop { try Self.certificate(beginningWith: prefix, in: view) }

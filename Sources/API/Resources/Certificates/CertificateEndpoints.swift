@@ -27,6 +27,7 @@ enum CertificateEndpoints {
             return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
         },
         .post("/1.0/certificates", creation, reading: CertificateBody.init) { (exchange, body) async throws(Problem) in
+            guard body.isRenewable != true else { throw .field("renewable", "can be true only for a certificate from POST /1.0/certificates/issue") }
             if let token = body.trustToken { return try await CertificateAddition(exchange: exchange).redeemAddToken(token, body) }
             try exchange.caller.require(.admin, orRole: .certificates, in: exchange.view.tokens)
             return body.wantsToken ? try await CertificateAddition(exchange: exchange).createAddToken(body) : try await CertificateAddition(exchange: exchange).addCertificate(body)
@@ -79,16 +80,19 @@ enum CertificateEndpoints {
         ],
         unknownMembers: .ignored, statuses: [201, 202])
 
+    private static let renewable = EndpointDocument.Field.optional(
+        "renewable", .boolean, "Whether the holder can renew a certificate from the cluster CA. If omitted, it is unchanged.")
+
     private static let proof = EndpointDocument.Field.optional(
         "certificate_request", .string,
         "Required when a non-administrator renews their own certificate: a PKCS #10 request in PEM, signed with the new certificate's key, with the old certificate's fingerprint as its common name.")
 
     private static let replacement = EndpointDocument(
         id: "replaceCertificate", tag: .certificates, result: .empty,
-        summary: "Replace a trust store entry. Omitted fields are cleared, except certificate and name", body: members + [proof],
+        summary: "Replace a trust store entry. Omitted fields are cleared, except certificate, name and renewable", body: members + [renewable, proof],
         unknownMembers: .ignored, statuses: [200, 412])
 
     private static let change = EndpointDocument(
         id: "updateCertificate", tag: .certificates, result: .empty,
-        summary: "Update the given fields of a trust store entry", body: members + [proof], unknownMembers: .ignored, statuses: [200, 412])
+        summary: "Update the given fields of a trust store entry", body: members + [renewable, proof], unknownMembers: .ignored, statuses: [200, 412])
 }

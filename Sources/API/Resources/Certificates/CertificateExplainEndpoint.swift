@@ -62,7 +62,7 @@ enum CertificateExplainEndpoint {
 
         func certificates(in state: TrustState) throws(Problem) -> [Certificate] {
             if let fingerprint = FingerprintText.whole(text) {
-                guard let record = state.certificates[fingerprint],
+                guard let record = state.certificateEntry(presented: fingerprint),
                     let certificate = try? Certificate(der: record.certificate)
                 else {
                     throw .notFound(

@@ -19,7 +19,7 @@ struct CertificateRenewal {
         let isOtherwiseSame =
             (change.name ?? record.name) == record.name
             && (change.isRestricted ?? record.isRestricted) == record.isRestricted
-            && (change.projects ?? record.projects) == record.projects
+            && (change.projects ?? record.projects) == record.projects && change.isRenewable == nil
         guard isOtherwiseSame else { throw Problem(.forbidden, "Only the certificate can be changed") }
         guard let new = change.replacement, new.fingerprint != record.fingerprint else { return }
         guard token == nil else { throw Problem(.forbidden, "Certificate cannot be changed") }

@@ -34,10 +34,12 @@ struct CertificateUpdate {
         let replacement = try body.parsedCertificate(at: exchange.member.time.roughSeconds).map {
             exchange.view.tokens.replacement(of: record, by: $0, isRenewal: isOwn(record))
         }
-        let change = ChangeCertificate(
+        var change = ChangeCertificate(
             fingerprint: record.fingerprint, name: body.name, summary: body.summary ?? (isWhole ? "" : nil),
             isRestricted: body.isRestricted ?? (isWhole ? false : nil), projects: body.projects ?? (isWhole ? [] : nil),
             replacement: replacement)
+        // A client that sends back what it read must also work below the feature level of this field.
+        if body.isRenewable != record.isRenewable { change.isRenewable = body.isRenewable }
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(
                 change, of: record, proof: body.certificateRequest)

@@ -13,14 +13,15 @@ enum IssuingEndpoints {
         .post("/1.0/certificates/issue", issuing, reading: IssueRequest.init) { (received, body) async throws(Problem) in
             let exchange = try await RoleAccess(exchange: received).acting(.certificates) { (role, _) throws(CommandRefusal) in
                 try role.checkCertificate(name: body.name, isRestricted: body.isRestricted, projects: body.projects)
-                try role.checkLifetime(body.days(through: role) * 86_400)
+                try role.checkLifetime(body.lifetimeSeconds(through: role))
             }
             let request = try body.parsed()
             let requestID = try exchange.requestID
             let record: TrustedCertificateRecord
             do throws(ProposeError) {
                 record = try await exchange.member.issueCertificate(
-                    for: request, name: body.name, days: body.days(through: exchange.caller.actingRole), isRestricted: body.isRestricted, projects: body.projects,
+                    for: request, name: body.name, lifetimeSeconds: body.lifetimeSeconds(through: exchange.caller.actingRole),
+                    isRenewable: body.isRenewable, isRestricted: body.isRestricted, projects: body.projects,
                     summary: body.summary, by: exchange.actor, requestID: requestID)
             } catch {
                 throw Problem(error)
@@ -50,6 +51,8 @@ enum IssuingEndpoints {
             .required("name", .string, "Common name of the certificate and name of its trust store entry, at most 64 bytes."),
             .required("certificate_request", .string, "PKCS #10 request in PEM. Only its public key is used."),
             .optional("days", .integer, "Validity in days, \(Member.issuedDaysRange.lowerBound) to \(Member.issuedDaysRange.upperBound). Default: \(Member.issuedDaysDefault)."),
+            .optional("expires_in", .integer, "Validity in seconds, from \(CertificateRenewalRules.lifetimeSecondsRange.lowerBound). Use it instead of days."),
+            .optional("renewable", .boolean, "If true, the holder can renew the certificate. Requires the admin scope."),
             .optional("restricted", .boolean, "If true, the certificate has no administrative access."),
             .optional("projects", .strings, "Projects that a restricted certificate may use."),
             .optional("description", .string, "Free-form description."),
@@ -60,7 +63,8 @@ enum IssuingEndpoints {
 private struct IssueRequest {
     let name: String
     let text: String
-    private let requestedDays: Int64?
+    private let requestedSeconds: Int64?
+    let isRenewable: Bool
     let isRestricted: Bool
     let projects: [String]
     let summary: String
@@ -68,16 +72,20 @@ private struct IssueRequest {
     init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
         name = try reader.string("name", min: 1)
         text = try reader.string("certificate_request", max: CertificateBody.certificateBytesMax)
-        requestedDays = try reader.optionalInteger("days", in: Member.issuedDaysRange)
+        let days = try reader.optionalInteger("days", in: Member.issuedDaysRange)
+        let seconds = try reader.optionalInteger("expires_in", in: CertificateRenewalRules.lifetimeSecondsRange)
+        guard days == nil || seconds == nil else { throw JSONFieldError(field: "expires_in", "cannot be combined with days") }
+        requestedSeconds = seconds ?? days.map { $0 * 86_400 }
+        isRenewable = try reader.optionalBool("renewable") ?? false
         isRestricted = try reader.optionalBool("restricted") ?? false
         projects = try reader.optionalStrings("projects", max: StateLimits.projectsMax) ?? []
         summary = try reader.optionalString("description") ?? ""
     }
 
     /// A role's maximum shortens the default.
-    func days(through role: RoleRecord?) -> Int64 {
+    func lifetimeSeconds(through role: RoleRecord?) -> Int64 {
         let usual = Member.issuedDaysDefault * 86_400
-        return requestedDays ?? max(1, (role?.lifetime(default: usual) ?? usual) / 86_400)
+        return requestedSeconds ?? max(CertificateRenewalRules.lifetimeSecondsRange.lowerBound, role?.lifetime(default: usual) ?? usual)
     }
 
     /// Its own signature is checked, and the strength of its key as that of any certificate to trust.
@@ -104,7 +112,7 @@ extension ClusterListRecord {
 }
 
 /// Builds the responses for issued certificates and CRLs.
-private struct IssuingResponses {
+struct IssuingResponses {
     let exchange: Exchange
 
     func answer(list der: [UInt8]) -> Answer {

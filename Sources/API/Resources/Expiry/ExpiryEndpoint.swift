@@ -27,7 +27,9 @@ enum ExpiryEndpoint {
             let now = exchange.member.time.roughSeconds
             let view = exchange.view
             let cache = exchange.settings.expiries
-            return try await exchange.list { try answer(cache.selection(kind, about, in: view, at: now), page) }
+            return try await exchange.list {
+                try answer(cache.selection(kind, about, in: view, at: now), page, at: now)
+            }
         }
     ]
 
@@ -57,7 +59,7 @@ enum ExpiryEndpoint {
                 "next_after", .nullable(.string), "The value of after for the next page, or null on the last page."),
         ])
 
-    private static func answer(_ selection: ExpirySelection, _ page: Page) throws(Problem) -> JSON {
+    private static func answer(_ selection: ExpirySelection, _ page: Page, at now: Int64) throws(Problem) -> JSON {
         let (found, weeks) = (selection.items, selection.weeks)
         let place = try page.after.map { (text) throws(Problem) in
             guard let place = ExpiringItem.Place(text) else {
@@ -71,7 +73,7 @@ enum ExpiryEndpoint {
         return .object([
             "total": .integer(Int64(found.count)),
             "weeks": .array(weeks.map { [.integer($0.renewed), .integer($0.other)] }),
-            "items": .array(items.map(\.json)),
+            "items": .array(items.map { $0.json(at: now) }),
             "next_after": items.endIndex < found.endIndex ? items.last.map { .string($0.place.text) } ?? .null : .null,
         ])
     }
@@ -96,6 +98,8 @@ struct ExpiringItem: Sendable {
     let endsAt: Int64?
     /// Whether something or somebody puts another in its place before that.
     var isRenewed = false
+    /// For a client certificate. The lifetime is nil unless the certificate is renewable.
+    var renewal: (lifetime: Int64?, hasConflict: Bool)?
 
     func isAbout(_ text: String) -> Bool { name.lowercased().contains(text) || id.lowercased().contains(text) }
 
@@ -106,6 +110,8 @@ struct ExpiringItem: Sendable {
             .required("id", .string), .required("name", .string),
             .required("may", .string, "The access that the item grants."),
             .required("ends_at", .nullable(.time)), .required("renews", .boolean),
+            .optional(
+                "renewal_status", .values(RenewalStatus.allCases.map(\.rawValue)), "Only for client certificates."),
         ])
 
     var json: JSON {
@@ -113,6 +119,14 @@ struct ExpiringItem: Sendable {
             "kind": .string(kind.rawValue), "id": .string(id), "name": .string(name), "may": .string(may),
             "ends_at": endsAt.map { .string(RFC3339.text($0)) } ?? .null, "renews": .bool(isRenewed),
         ]
+    }
+
+    func json(at now: Int64) -> JSON {
+        guard let renewal, var object = json.objectValue else { return json }
+        let status = RenewalStatus(
+            lifetime: renewal.lifetime, hasConflict: renewal.hasConflict, expiresAt: endsAt ?? .max, at: now)
+        object["renewal_status"] = .string(status.rawValue)
+        return .object(object)
     }
 
     /// Where it stands in the list. What does not end comes last.
@@ -209,7 +223,9 @@ final class ExpiryCache: Sendable {
             ExpiringItem(
                 kind: .certificate, id: record.fingerprint, name: record.name,
                 may: may(record.type, isRestricted: record.isRestricted),
-                endsAt: CertificateEnd.seconds(ofDER: record.certificate), isRenewed: record.renewal != nil)
+                endsAt: CertificateEnd.seconds(ofDER: record.certificate),
+                isRenewed: record.renewal != nil || record.isRenewable,
+                renewal: (record.renewsForSeconds, record.history?.conflictAt != nil))
         }
     }
 

@@ -1,0 +1,79 @@
+import Crypto
+import HashTreeCollections
+import Tokens
+import TrustStore
+
+/// Whether a client certificate renews itself or needs an administrator.
+enum RenewalStatus: String, Sendable, CaseIterable {
+    case manual, automatic
+    /// It is renewable, but its holder has used up half of the time in which it should renew.
+    case overdue
+    /// The previous certificate tried to renew with another key.
+    case conflict
+
+    init(_ record: TrustedCertificateRecord, expiresAt: Int64, at now: Int64) {
+        self.init(
+            lifetime: record.renewsForSeconds, hasConflict: record.history?.conflictAt != nil, expiresAt: expiresAt,
+            at: now)
+    }
+
+    /// - Parameter lifetime: nil for a certificate that is not renewable.
+    init(lifetime: Int64?, hasConflict: Bool, expiresAt: Int64, at now: Int64) {
+        if hasConflict {
+            self = .conflict
+        } else if let lifetime {
+            self = expiresAt - now < lifetime / 6 ? .overdue : .automatic
+        } else {
+            self = .manual
+        }
+    }
+}
+
+/// The doctor's check of client certificates. It reads every entry, so it must not run on a request loop.
+enum RenewalFindings {
+    static let check = "client certificates"
+    static let expiryCheck = "expiring client certificates"
+    static let namesMax = 5
+    /// The same period as in the console's overview.
+    private static let expiryWarningSeconds: Int64 = 7 * 86_400
+
+    static func all(in view: TokenView, at now: Int64) -> [Finding] {
+        var names: [RenewalStatus: [String]] = [:]
+        var expiring: [String] = []
+        for record in view.state.certificates.values where !view.isRevoked(record) {
+            guard let expiresAt = CertificateEnd.seconds(ofDER: record.certificate) else { continue }
+            let status = RenewalStatus(record, expiresAt: expiresAt, at: now)
+            guard status != .manual || expiresAt >= now else { continue }
+            names[status, default: []].append(record.name)
+            if status == .manual, expiresAt - now < expiryWarningSeconds { expiring.append(record.name) }
+        }
+        let warnings = [
+            warning(
+                "renewed with one key and then requested with another", names[.conflict],
+                advice:
+                    "Two parties may hold the private key. Run `credence access revoke NAME` and issue a new certificate."
+            ),
+            warning(
+                "renewable, but overdue or expired", names[.overdue],
+                advice: "Check the timer that runs `credence trust renew` on the client."),
+            warning(
+                "not renewable, and expiring within 7 days", expiring, check: expiryCheck,
+                advice: "Issue a new certificate, or run `credence trust edit NAME --renewable`."),
+        ].compactMap(\.self)
+        guard warnings.isEmpty, !names.isEmpty else { return warnings }
+        let detail =
+            "\(names[.automatic]?.count ?? 0) renewed automatically, \(names[.manual]?.count ?? 0) renewed manually"
+        return [Finding(check: check, outcome: .good, detail: detail)]
+    }
+
+    private static func warning(_ problem: String, _ names: [String]?, check: String = Self.check, advice: String)
+        -> Finding?
+    {
+        guard let names, !names.isEmpty else { return nil }
+        let more = names.count > namesMax ? " and \(names.count - namesMax) more" : ""
+        return Finding(
+            check: check, outcome: .warning,
+            detail: "\(problem): \(names.sorted().prefix(namesMax).joined(separator: ", "))\(more)", advice: advice,
+            alarm: "a-client-certificate-needs-attention")
+    }
+}

@@ -1,0 +1,144 @@
+import Cluster
+import Crypto
+import EventLoop
+import HTTP
+import HTTPTypes
+import HashTreeCollections
+import Tokens
+import TrustStore
+
+/// Forward auth for client certificates. The proxy performs the TLS handshake and asks on every request whether the
+/// certificate is still trusted.
+struct CertificateAuth {
+    static let path = "/auth/certificate/{header}"
+    static let envoyPath = "/auth/envoy-certificate/{path}"
+    /// `ForwardAuth` serves this one, because its verdict is about a token.
+    static let boundPath = "/auth/bound/{header}"
+    static let paths: [String] = [path, envoyPath, boundPath]
+
+    static let boundPrefix = Array("/auth/bound/".utf8)
+    private static let prefix = Array("/auth/certificate/".utf8)
+    private static let envoyPrefix = Array("/auth/envoy-certificate/".utf8)
+    /// An unknown parameter is an error, so that a misspelled `project` does not skip the check.
+    private static let parameters: Set<String> = ["project", "consistency"]
+
+    let handler: APIHandler
+    let request: IncomingRequest
+    let label: RequestLabel
+
+    static func isMeant(by head: HTTPHead) -> Bool {
+        let path = head.bytes[head.pathRange]
+        return path.starts(with: prefix) || path.starts(with: envoyPrefix)
+    }
+
+    static func isBound(_ head: HTTPHead) -> Bool { head.bytes[head.pathRange].starts(with: boundPrefix) }
+
+    func reply(from view: MemberView) throws(Problem) -> Reply {
+        let head = request.head
+        if head.bytes[head.pathRange].starts(with: Self.envoyPrefix) {
+            return .now(try answer(header: .clientCert, project: try Self.envoyProject(head), view))
+        }
+        let header = try ForwardedCertificate.header(namedBy: head, after: Self.prefix)
+        let query = head.queryRange == nil ? .none : try QueryParameters(head)
+        try query.requireOnly(Self.parameters)
+        let (project, conditions) = (try query.value("project"), try Conditions(head, query))
+        if conditions.areMet(by: view) { return .now(try answer(header: header, project: project, view)) }
+        if !request.connection.isUnix { try handler.limitStrangers(request) }
+        return .later {
+            do throws(Problem) {
+                try await handler.wait(for: conditions)
+                return try answer(header: header, project: project, handler.member.view)
+            } catch {
+                return handler.encode(error, for: request, label: label, caller: nil, view: handler.member.view)
+            }
+        }
+    }
+
+    private static func envoyProject(_ head: HTTPHead) throws(Problem) -> String? {
+        let values = head.values(of: .credenceProject)
+        guard values.count <= 1 else { throw .badRequest("header Credence-Project is given more than once") }
+        guard values.first != "" else { throw .badRequest("header Credence-Project must not be empty") }
+        return values.first
+    }
+
+    private func answer(header: HTTPField.Name, project: String?, _ view: MemberView) throws(Problem)
+        -> OutgoingResponse
+    {
+        let workspace = handler.workspace.value
+        guard let value = try ForwardedCertificate.value(of: header, in: request.head) else {
+            throw Self.problem(.unauthorized, detail: "no certificate in header \(header.rawName)")
+        }
+        let cached = workspace.forwardedCertificates.certificate(for: value)
+        // Not 400: Caddy sends the text of its placeholder for a client without a certificate.
+        guard let certificate = cached ?? ForwardedCertificate.der(in: value).flatMap({ try? Certificate(der: $0) })
+        else {
+            throw Self.problem(.unauthorized, detail: "no readable certificate in header \(header.rawName)")
+        }
+        guard !Self.isOfMember(certificate, in: view.state) else {
+            throw refusal(.insufficientScope, certificate, "it belongs to a member")
+        }
+        let verdict: (record: TrustedCertificateRecord, authority: String?, freshness: Freshness)
+        do throws(RejectionReason) {
+            verdict = try handler.member.vouch(certificate: certificate, in: view, paths: workspace.paths)
+        } catch {
+            throw refusal(error, certificate, error.rawValue)
+        }
+        if cached == nil { workspace.forwardedCertificates.insert(certificate, for: value) }
+        let record = verdict.record
+        guard record.type == .client else { throw refusal(.insufficientScope, certificate, "it may only read metrics") }
+        if let project, record.isRestricted, !record.projects.contains(where: { $0.utf8.elementsEqual(project.utf8) }) {
+            throw refusal(.insufficientScope, certificate, "it is restricted to other projects")
+        }
+        handler.vouched.addAlone(.now() - request.requestStart)
+        var fields = handler.commonFields(view, label: label, verdict.freshness)
+        Self.appendFields(record, authority: verdict.authority, to: &fields)
+        if let warning = StalenessWarning(verdict.freshness) { fields += warning.line }
+        return OutgoingResponse(status: .ok, preencodedFields: fields)
+    }
+
+    /// Every member certificate has a URI name, so most clients need no search.
+    private static func isOfMember(_ certificate: Certificate, in state: TrustState) -> Bool {
+        certificate.uriNames.contains { $0.hasPrefix("credence://") }
+            && state.members.values.contains { $0.certificate == certificate.der }
+    }
+
+    /// Every header is sent even if it is empty, so that a proxy always replaces a client's header of that name.
+    private static func appendFields(_ record: TrustedCertificateRecord, authority: String?, to bytes: inout [UInt8]) {
+        bytes += "X-Auth-Subject: ".utf8
+        bytes += record.fingerprint.utf8
+        bytes += "\r\nX-Auth-Name: ".utf8
+        HeaderText.append(record.name, to: &bytes)
+        bytes += "\r\nX-Auth-Projects: ".utf8
+        for (position, project) in record.projects.enumerated() where record.isRestricted {
+            if position > 0 { bytes.append(UInt8(ascii: " ")) }
+            HeaderText.append(project, to: &bytes)
+        }
+        bytes += "\r\nX-Auth-Authority: ".utf8
+        bytes += (authority ?? "").utf8
+        bytes += "\r\nX-Auth-Method: certificate\r\n".utf8
+    }
+
+    private func refusal(_ reason: RejectionReason, _ certificate: Certificate, _ why: String) -> Problem {
+        handler.settings.counters.refused(reason, since: request.requestStart)
+        guard !reason.isOfMember else { return Problem(ofMember: reason) }
+        return Self.problem(
+            reason == .insufficientScope ? .forbidden : .unauthorized,
+            detail: "certificate \(certificate.fingerprint): \(why)")
+    }
+
+    /// Only the log gets the reason.
+    private static func problem(_ status: HTTPResponse.Status, detail: String) -> Problem {
+        var problem = Problem(
+            status,
+            status == .forbidden
+                ? "this client certificate has no access here" : "a trusted client certificate is required")
+        problem.detail = detail
+        problem.fields[.wwwAuthenticate] = "ClientCertificate"
+        return problem
+    }
+}
+
+extension HTTPField.Name {
+    fileprivate static let clientCert = Self("Client-Cert")!
+    fileprivate static let credenceProject = Self("Credence-Project")!
+}

@@ -1,0 +1,51 @@
+import ArgumentParser
+internal import Glibc
+
+/// The command that tells an application about a renewed credential.
+struct RenewalHook: ParsableArguments {
+    @Option(
+        name: .customLong("then"),
+        help: ArgumentHelp(
+            "Shell command to run after a renewal, such as 'systemctl reload app'. If it fails, the next run repeats it.",
+            valueName: "command"))
+    var command: String?
+
+    /// The hook's output goes to standard error, so that it does not mix with `--format json`.
+    func run() throws(CommandFailure) {
+        guard let command, !command.isEmpty else { return }
+        guard let process = Self.spawn(command) else {
+            throw .refused("the credential was renewed, but /bin/sh could not be started for --then")
+        }
+        var status: Int32 = 0
+        var waited: pid_t
+        repeat { waited = unsafe waitpid(process, &status, 0) } while waited < 0 && errno == EINTR
+        guard waited != process || status != 0 else { return }
+        let signal = status & 0x7F
+        let outcome = signal == 0 ? "exit code \((status >> 8) & 0xFF)" : "signal \(signal)"
+        throw .refused(
+            "the credential was renewed, but the --then command failed (\(outcome)); the next run repeats it")
+    }
+
+    private static func spawn(_ command: String) -> pid_t? {
+        var actions = unsafe posix_spawn_file_actions_t()
+        guard unsafe posix_spawn_file_actions_init(&actions) == 0 else { return nil }
+        defer { unsafe posix_spawn_file_actions_destroy(&actions) }
+        var attributes = posix_spawnattr_t()
+        guard unsafe posix_spawnattr_init(&attributes) == 0 else { return nil }
+        defer { unsafe posix_spawnattr_destroy(&attributes) }
+        // A child inherits blocked and ignored signals, and this process has both.
+        var (none, pipe) = (sigset_t(), sigset_t())
+        unsafe sigemptyset(&none)
+        unsafe sigemptyset(&pipe)
+        unsafe sigaddset(&pipe, SIGPIPE)
+        guard unsafe posix_spawnattr_setsigmask(&attributes, &none) == 0,
+            unsafe posix_spawnattr_setsigdefault(&attributes, &pipe) == 0,
+            unsafe posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF)) == 0,
+            unsafe posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO) == 0
+        else { return nil }
+        var arguments: [UnsafeMutablePointer<CChar>?] = unsafe [strdup("sh"), strdup("-c"), strdup(command), nil]
+        defer { for position in unsafe arguments.indices { unsafe free(arguments[position]) } }
+        var process = pid_t()
+        return unsafe posix_spawn(&process, "/bin/sh", &actions, &attributes, &arguments, environ) == 0 ? process : nil
+    }
+}
