@@ -56,7 +56,7 @@ extension KindOfCaller {
 
     /// All kinds there are, made by an operator of this member.
     static func all(of served: ServedMember) async throws -> [KindOfCaller] {
-        try await [tokens(served), certificates(served), others(served)].flatMap(\.self)
+        try await [tokens(served), certificates(served), others(served), roleHolders(served)].flatMap(\.self)
     }
 
     private static func tokens(_ served: ServedMember) async throws -> [KindOfCaller] {
@@ -89,6 +89,20 @@ extension KindOfCaller {
             try await served.betweenQuestions()
         }
         return kinds + [withToken("an expired token", expiring)]
+    }
+
+    /// One holder for each permission. A role's permission appears in `holds` as `role:PERMISSION`.
+    private static func roleHolders(_ served: ServedMember) async throws -> [KindOfCaller] {
+        var older = withToken("a token that is older than its role", try await served.mint("o", ["role:tokens"]))
+        older.challenge = tooLittle
+        var kinds = [older]
+        for name in ["tokens", "certificates", "revoke", "audit", "backup"] {
+            let role: JSON = ["name": .string(name), "allow": [.string(name)], "subjects": ["**"], "audiences": ["**"]]
+            _ = try await served.operate("POST", "/1.0/roles", role)
+            kinds.append(
+                withToken("a role that allows \(name)", try await served.mint("h", ["role:\(name)"]), ["role:\(name)"]))
+        }
+        return kinds + [try await withSecret("a client with a role", ["role:revoke"], ["role:revoke"], served)]
     }
 
     private static func trusted(_ served: ServedMember, _ more: JSONObject = [:]) async throws -> TestClient {

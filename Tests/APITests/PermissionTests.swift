@@ -21,6 +21,8 @@ struct PermissionTests {
         let path: String
         /// `x-credence-scope`, part by part.
         let needs: [String]
+        /// `x-credence-role`.
+        var role: String?
 
         /// Nobody's name: what is let through then finds nothing.
         let target: String
@@ -40,6 +42,7 @@ struct PermissionTests {
             case _ where method == "GET" || method == "DELETE": (nil, [])
             case "/oauth2/token": ("grant_type=client_credentials", form)
             case "/oauth2/revoke", "/oauth2/introspect": ("token=somebody.elses.token", form)
+            case "/1.0/certificates": (#"{"type":"client","token":true,"name":"nobody","restricted":true}"#, [])
             case "/1.0/cluster/bootstrap": (#"{"proof":"AA","server_name":"n9"}"#, [])
             case "/1.0/cluster/join":
                 (
@@ -60,7 +63,10 @@ struct PermissionTests {
                 (operation.value["x-credence-needs"] ?? operation.value["x-credence-scope"])?.stringValue?.split(
                     separator: " "
                 ).map(String.init) ?? []
-            return Operation(method: operation.name.uppercased(), path: path.name, needs: needs.filter { $0 != "or" })
+            var found = Operation(
+                method: operation.name.uppercased(), path: path.name, needs: needs.filter { $0 != "or" })
+            found.role = operation.value["x-credence-role"]?.stringValue
+            return found
         }
     }.filter { !$0.path.hasPrefix("/auth/") && !$0.path.hasPrefix("/rpc/") }
 
@@ -130,7 +136,9 @@ struct PermissionTests {
             return false
         }
         let holds = kind.secret == nil || operation.path.hasPrefix("/oauth2/") ? kind.holds : []
-        if operation.needs == ["none"] || !holds.isDisjoint(with: operation.needs) {
+        if operation.needs == ["none"] || !holds.isDisjoint(with: operation.needs)
+            || holds.contains("role:\(operation.role ?? "")")
+        {
             #expect(![401, 403].contains(answer.status), "\(what)")
             return true
         }
@@ -234,6 +242,24 @@ struct PermissionTests {
                 "POST /ui/sign-in: read", "DELETE /ui/sign-in: console-cookie", "POST /ui/sign-in-provider: none",
                 "POST /oidc/backchannel-logout: none",
                 "POST /ui/sign-in-answer: none",
+            ])
+    }
+
+    @Test("roles open only the operations that are listed here")
+    func roles() {
+        let opened = Dictionary(grouping: Self.operations.filter { $0.role != nil }) { $0.role ?? "" }
+            .mapValues { Set($0.map { "\($0.method) \($0.path)" }) }
+        #expect(
+            opened == [
+                "tokens": ["POST /1.0/tokens", "GET /1.0/tokens", "GET /1.0/tokens/{id}"],
+                "certificates": [
+                    "POST /1.0/certificates/issue", "POST /1.0/certificates", "GET /1.0/certificates",
+                    "GET /1.0/certificates/{fingerprint}", "DELETE /1.0/certificates/{fingerprint}",
+                    "GET /1.0/operations", "GET /1.0/operations/{id}", "DELETE /1.0/operations/{id}",
+                ],
+                "revoke": ["POST /1.0/revocations", "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke"],
+                "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
+                "backup": ["GET /1.0/snapshot"],
             ])
     }
 

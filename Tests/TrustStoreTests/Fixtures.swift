@@ -307,6 +307,9 @@ struct Log {
         apply(RemoveMember(member, keepUntil: Fixtures.startSeconds + Fixtures.hour))
     }
 
+    /// Fills a table much faster than commands do. The record is not added to `rows`.
+    mutating func insert(_ record: some Row) { record.put(into: &state) }
+
     mutating func nextRequest() -> RequestID {
         requests += 1
         return RequestID(high: 7, low: requests)

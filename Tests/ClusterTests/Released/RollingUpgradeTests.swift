@@ -7,6 +7,7 @@ extension ClusterTests {
     @Suite("Rolling upgrade from each release", .needsFakeTime, .needsReleasedBinaries)
     struct RollingUpgradeTests {
         /// The member that holds the level at first.
+        private static let roleCreation = ["role", "create", "collector", "--allow", "audit"]
         private static let holding = ["--hold-feature-level", "true"]
 
         @Test(
@@ -99,6 +100,11 @@ extension ClusterTests {
                 #expect(early.status == 201, "\(early.summary)")
             }
             #expect(try await !isBackupAudited(on: first), "released members would stop at that entry")
+            for (member, words) in [(first, last.name), (last, "does not support roles")] {
+                let refused = try await member.operate(Self.roleCreation)
+                #expect(refused.exitCode == 1 && refused.errorOutput.contains(words), "\(refused.transcript)")
+                #expect(refused.errorOutput.contains("upgrade"), "\(refused.transcript)")
+            }
             try await takeSnapshot(last, under: load)
             try await replace(members[1], by: Binary.path, in: cluster, under: load)
             try await lead(last, of: cluster)
@@ -118,6 +124,9 @@ extension ClusterTests {
             }
             try await expectChanges(by: [first], in: cluster)
             #expect(try await makeClient(on: last).status == 201)
+            _ = try await eventually("a role is created") {
+                try await first.operate(Self.roleCreation).exitCode == 0 ? true : nil
+            }
             _ = try await eventually("a backup is audited") { try await isBackupAudited(on: first) ? true : nil }
         }
 
