@@ -29,7 +29,7 @@ enum AccessReport {
             .required("created_at", .time), .required("created_by", .string),
             .required("created_by_name", .nullable(.string)),
             .required("expires_at", .nullable(.time)),
-        ])
+        ] + LastUseFields.clientProperties)
 
     private static func json(of item: AccessItem, in state: TrustState) -> JSON {
         var object: JSONObject = [
@@ -43,6 +43,7 @@ enum AccessReport {
         object["created_by"] = .string(item.createdBy)
         object["created_by_name"] = state.certificates[item.createdBy].map { .string($0.name) } ?? .null
         object["expires_at"] = item.expiresAt.map { .string(RFC3339.text($0)) } ?? .null
+        LastUseFields.add(ofKind: item.kind.rawValue, id: item.id, in: state, to: &object)
         return .object(object)
     }
 

@@ -11,10 +11,15 @@ enum EventType: String, Sendable, CaseIterable {
     case logging
     /// The leader, the members and this member's readiness.
     case cluster
+    /// The log entries that record the use of credentials. They are sent only on request.
+    case usage
+
+    /// The types whose events come from log entries, and can be replayed.
+    static let ofLog: Set<EventType> = [.lifecycle, .usage]
 
     var neededScope: StandardScope {
         switch self {
-        case .lifecycle, .logging: .admin
+        case .lifecycle, .logging, .usage: .admin
         case .cluster: .read
         }
     }

@@ -18,7 +18,7 @@ struct EventAccess {
     private func refusal(of type: EventType) -> Problem? {
         do throws(Problem) {
             switch type {
-            case .lifecycle: try caller.require(type.neededScope, orRole: .audit, in: view)
+            case .lifecycle, .usage: try caller.require(type.neededScope, orRole: .audit, in: view)
             case .logging, .cluster: try caller.require(type.neededScope)
             }
             return nil

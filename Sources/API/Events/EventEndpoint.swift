@@ -22,10 +22,10 @@ enum EventEndpoint {
     private static func open(_ exchange: Exchange, _ currentAccess: @escaping @Sendable () -> EventAccess) async throws(Problem) -> Answer {
         let query = try EventQuery(exchange.query, exchange.request.head)
         let access = EventAccess(caller: exchange.caller, view: exchange.view.tokens)
-        let types = query.types ?? access.permittedTypes
+        let types = query.types ?? access.permittedTypes.subtracting([.usage])
         if let problem = access.refusal(of: types) { throw problem }
         let accept = try handshake(exchange.request.head)
-        if let after = query.after, types.contains(.lifecycle), after > exchange.member.view.index {
+        if let after = query.after, !types.isDisjoint(with: EventType.ofLog), after > exchange.member.view.index {
             try await requireReached(after, by: exchange)
             // What was waited for may have told this member that the caller may listen no longer.
             if let problem = currentAccess().refusal(of: types) { throw problem }

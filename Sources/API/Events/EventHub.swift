@@ -163,7 +163,7 @@ package final class EventHub: Sendable {
             // A snapshot took the place of what lies between.
             let heard = state.heardThrough
             state.heardThrough = changes.through
-            guard state.hears(.lifecycle) else { return nil }
+            guard EventType.ofLog.contains(where: state.hears) else { return nil }
             if let heard, changes.first.rawValue > heard.rawValue + 1 {
                 state.missed = state.missed.adding(clamping: changes.first.rawValue - heard.rawValue - 1)
             }
@@ -187,9 +187,9 @@ package final class EventHub: Sendable {
         }
         let location = location
         let events = commands.compactMap { LifecycleEvent.event($0.index, $0.command, $0.outcome, location: location) }
-        for queue in queues(hearing: .lifecycle) {
-            for event in events { queue.offer(event) }
-            if missed > 0 { queue.miss(missed) }
+        for listener in state.withLock({ Array($0.listeners.values) }) where !listener.types.isDisjoint(with: EventType.ofLog) {
+            for event in events where listener.types.contains(event.type) { listener.queue.offer(event) }
+            if missed > 0 { listener.queue.miss(missed) }
         }
         let loop: EventLoop? = state.withLock { state in
             guard state.inbox.isEmpty, state.missed == 0 else { return state.loop }

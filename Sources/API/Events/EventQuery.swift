@@ -47,7 +47,7 @@ extension HTTPField.Name {
 
 extension EndpointDocument.Parameter {
     static let events = [
-        Self(name: "type", summary: "Comma-separated event types: lifecycle, logging, cluster. Default: all types that the caller may see. logging requires the admin scope, and lifecycle requires the admin scope or a role that allows audit."),
+        Self(name: "type", summary: "Comma-separated event types: lifecycle, logging, cluster, usage. Default: all types that the caller may see, except usage. usage requires the same access as lifecycle. logging requires the admin scope, and lifecycle requires the admin scope or a role that allows audit."),
         Self(name: "after", schema: .integer, summary: "Index of the last entry already received. Later entries are replayed from the audit log first. The Last-Event-ID header has the same effect. Default: only new events."),
     ]
 }

@@ -49,13 +49,13 @@ final class EventStream {
         cursor = after ?? member.view.index
         through = cursor
         saidAt = settings.now()
-        place.hear(types.subtracting([.lifecycle]))
+        place.hear(types.subtracting(EventType.ofLog))
     }
 
     func next() async -> Output {
         if !isOpened {
             isOpened = true
-            return .opened(types.contains(.lifecycle) ? cursor : nil)
+            return .opened(types.isDisjoint(with: EventType.ofLog) ? nil : cursor)
         }
         while !Task.isCancelled {
             let output = await step()
@@ -93,13 +93,13 @@ final class EventStream {
 
     /// The next stretch of the audit record; nil once the queue has all that follows.
     private func missedEntries() async -> Result<EventQueue.Taken?, AuditError> {
-        guard types.contains(.lifecycle) else { return .success(nil) }
+        guard !types.isDisjoint(with: EventType.ofLog) else { return .success(nil) }
         if cursor >= through {
             guard !isLive else { return .success(nil) }
             through = member.view.index
             if cursor >= through {
                 // What is applied after this view was looked at is told: by then this place hears of it.
-                place.hear([.lifecycle])
+                place.hear(types)
                 isLive = true
                 through = member.view.index
             }
@@ -129,7 +129,7 @@ final class EventStream {
             return .failure(.busy)
         }
         cursor = last
-        return .success(EventQueue.Taken(events: events, missed: 0))
+        return .success(EventQueue.Taken(events: events.filter { types.contains($0.type) }, missed: 0))
     }
 }
 

@@ -32,7 +32,8 @@ enum LifecycleEvent {
         metadata["role"] = actor.role.map { .string($0.name) }
         if outcome == nil { metadata["outcome"] = "unknown" }
         return Event(
-            .lifecycle, index: index, time: command.stampedAtMilliseconds, location: location, metadata: metadata)
+            command.change is NoteUse ? .usage : .lifecycle, index: index, time: command.stampedAtMilliseconds,
+            location: location, metadata: metadata)
     }
 
     /// Nil also for the log's own entries, and for what only a newer binary can read.

@@ -9,7 +9,8 @@ struct IssuerKeyRefresh {
     /// As it goes on once a token's issuer has been asked for the key that signed it, where nobody here knows that.
     func knowingKey(of token: [UInt8]) async throws(Problem) -> Exchange {
         let verdict = exchange.member.authenticate(
-            token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
+            token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures,
+            isUse: false)
         guard verdict.reason?.suggestsNewIssuerKey == true,
             let issuer = TokenVerifier.issuerOfUnknownKey(token.span, in: exchange.view.tokens)
         else { return exchange }

@@ -106,7 +106,7 @@ enum OAuthEndpoints {
         // One that is no good for want of its key would be good as soon as that is fetched.
         let exchange = try await IssuerKeyRefresh(exchange: exchange).knowingKey(of: bytes)
         let verdict = exchange.member.authenticate(
-            bytes.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
+            bytes.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures, isUse: false)
         let known: VerifiedToken?
         switch verdict {
         case .accepted(let token): known = token

@@ -35,6 +35,7 @@ const sentences = {
 
   record_token: 'created token {name} for {subject}',
   note_issued_token: 'issued token {token_id} for {subject}',
+  note_use: 'recorded the credentials that were used on {day}',
   remove_named_token: 'revoked token {token_id}',
   revoke_token: 'revoked token {token_id}',
   revoke_tokens: 'revoked {count} tokens',
@@ -89,7 +90,7 @@ const revocationSentences = {
 };
 
 const routineKinds = new Set([
-  'leader_began', 'voters_changed', 'note_issued_token', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
+  'leader_began', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
   'publish_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'note_issuer_fetch', 'ask_for_issuer_keys',
 ]);
 

@@ -59,14 +59,15 @@ export function pager(view, cursor, next) {
  * Reads one page of a list that the API pages but does not search.
  *
  * @param {string[]} searched the fields to search; the first is the item's ID
+ * @param {object} [filter] query parameters that the API filters by
  * @returns {Promise<{ items: object[], next: string | null }>}
  */
-export async function searchPages(route, view, searched) {
+export async function searchPages(route, view, searched, filter = {}) {
   const text = (view.query.get('about') ?? '').toLowerCase(), limit = text ? scanPageSize : rowsMax + 1;
   const matches = item => searched.some(field => item[field]?.toLowerCase().includes(text));
   const found = [];
   for (let after = view.query.get('after'); found.length <= rowsMax;) {
-    const page = await get(route, { after, limit });
+    const page = await get(route, { ...filter, after, limit });
     found.push(...page.filter(matches));
     if (page.length < limit) break;
     after = page.at(-1)[searched[0]];

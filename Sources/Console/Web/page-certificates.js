@@ -9,6 +9,7 @@ import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
 import { expiryChart } from './expiry-chart.js';
 import { invitationPanel, readInvitations } from './invitations.js';
+import { lastUse } from './last-use.js';
 import { pager, rowsMax, searchForm, table } from './listing.js';
 import { address } from './routes.js';
 import { count, shortId } from './text.js';
@@ -37,6 +38,7 @@ async function all(view) {
         Fingerprint: item => h('code.unbroken', shortId(item.id)),
         Access: item => accessBadge({ type: item.may, restricted: item.may !== 'admin' }),
         Expires: item => expiry(item.ends_at, !item.renews),
+        'Last used': lastUse,
         Renewal: item => (item.renews ? 'By the client' : 'Manual'),
       }, about ? 'No certificates match your search.' : 'No client certificates are trusted yet.'),
       pager(view, 'after', page.next_after)),
@@ -64,6 +66,7 @@ async function details(view) {
       Access: accessBadge(certificate),
       Projects: certificate.restricted && tags(certificate.projects),
       'Issued through role': certificate.role && link(address('roles', certificate.role), certificate.role),
+      'Last used': isClient && lastUse(certificate),
       Expires: listed && expiry(listed.ends_at, !listed.renews),
     })),
     pemPanel('Certificate', certificate.certificate),

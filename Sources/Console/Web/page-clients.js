@@ -5,6 +5,7 @@ import { createClient, editClient, removeClient, rotateClientSecret } from './ac
 import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
+import { lastUse, unusedField, unusedQuery, usedOn } from './last-use.js';
 import { pager, searchForm, searchPages, table } from './listing.js';
 import { address } from './routes.js';
 import { msUntil, principal } from './text.js';
@@ -14,18 +15,19 @@ import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widg
 export default view => (view.id ? details(view) : all(view));
 
 async function all(view) {
-  const { items, next } = await searchPages('/clients', view, ['client_id', 'name']);
+  const { items, next } = await searchPages('/clients', view, ['client_id', 'name'], unusedQuery(view));
   return [
     pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret.', changeButton('Create client', createClient, 'primary')),
     panel(null, null,
-      searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }),
+      searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }, unusedField),
       table(items, {
         Name: client => link(address('clients', client.client_id), client.name),
         'Client ID': client => h('code', client.client_id),
         Scopes: client => tags(client.scopes),
         'Secret created': client => timestamp(client.secret_since),
+        'Last used': lastUse,
         Actions: client => changeButton('Edit', () => editClient(client), 'small'),
-      }, view.query.has('about') ? 'No clients match your search.' : 'There are no clients yet.'),
+      }, view.query.has('about') || view.query.has('unused') ? 'No clients match your search.' : 'There are no clients yet.'),
       pager(view, 'after', next)),
   ];
 }
@@ -40,6 +42,8 @@ async function details(view) {
       'Client ID': h('code', client.client_id),
       Scopes: tags(client.scopes),
       'Secret created': timestamp(client.secret_since),
+      'Last used': lastUse({ ...client, previous_secret_last_used_on: null }),
+      'Previous secret last used': usedOn(client.previous_secret_last_used_on),
       'Previous secret valid until': overlapEnd && msUntil(overlapEnd) > 0 && timestamp(overlapEnd),
       Created: timestamp(client.created_at),
       'Created by': principal(client.created_by, client.created_by_name),

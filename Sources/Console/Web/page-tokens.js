@@ -6,6 +6,7 @@ import { createToken } from './actions-tokens.js';
 import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
+import { lastUse, unusedField, unusedQuery } from './last-use.js';
 import { pager, searchForm, searchPages, table } from './listing.js';
 import { address } from './routes.js';
 import { msUntil, principal } from './text.js';
@@ -24,21 +25,22 @@ function status(token) {
 }
 
 async function all(view) {
-  const { items, next } = await searchPages('/tokens', view, ['id', 'name', 'subject']);
+  const { items, next } = await searchPages('/tokens', view, ['id', 'name', 'subject'], unusedQuery(view));
   return [
     pageHeader(view.title, 'Tokens that have a name or the admin scope, oldest first. Other tokens are not stored.',
       changeButton('Revoke access', revokeAccess), changeButton('Create token', createToken, 'primary')),
     panel(null, null,
-      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject or ID' }),
+      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject or ID' }, unusedField),
       table(items, {
         Name: token => link(address('tokens', token.id), token.name || token.id),
         Subject: token => token.subject,
         Scopes: token => tags(token.scopes),
         Status: status,
         Expires: token => expiry(token.expires_at),
+        'Last used': lastUse,
         'Created by': creator,
         Actions: token => isActive(token) && changeButton('Revoke', () => revokeToken(token), 'small'),
-      }, view.query.has('about') ? 'No tokens match your search.' : 'No tokens are stored.'),
+      }, view.query.has('about') || view.query.has('unused') ? 'No tokens match your search.' : 'No tokens are stored.'),
       pager(view, 'after', next)),
   ];
 }
@@ -54,6 +56,7 @@ async function details(view) {
       Subject: token.subject,
       Scopes: tags(token.scopes),
       Expires: expiry(token.expires_at),
+      'Last used': lastUse(token),
       'Signing key': token.key_id && link(address('keys', token.key_id), h('code', token.key_id)),
       Created: timestamp(token.created_at),
       'Created by': creator(token),

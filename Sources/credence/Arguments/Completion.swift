@@ -17,7 +17,7 @@ struct NamesCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {
-        case members, tokens, certificates, authorities, issuers, roles, keys, settings
+        case members, tokens, clients, certificates, authorities, issuers, roles, keys, settings
     }
 
     /// Somebody waits at a prompt.
@@ -30,6 +30,7 @@ struct NamesCommand: Verb {
             case .tokens: ("/1.0/tokens?limit=1000", "name")
             case .certificates: ("/1.0/certificates?recursion=1&limit=1000&filter=type%20eq%20client", "name")
             case .authorities: ("/1.0/authorities?recursion=1", "name")
+            case .clients: ("/1.0/clients?limit=1000", "name")
             case .issuers: (IssuerCommand.path, "name")
             case .roles: (RoleCommand.path, "name")
             case .keys: ("/1.0/keys", "id")

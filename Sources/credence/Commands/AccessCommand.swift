@@ -123,7 +123,7 @@ struct Access {
             .init("KIND", "kind"), .init("NAME", "name"),
             .init("ID") { $0["id"]?.stringValue.map { .string(String($0.prefix($0.count == 64 ? 12 : 64))) } },
             .init("SUBJECT", "subject"), .init("SCOPES", "scopes"), .init("STATE", "state"), Table.maker,
-            .init("EXPIRES", "expires_at"),
+            .init("EXPIRES", "expires_at"), LastUseColumn.column,
         ]
     }
 }

@@ -59,26 +59,31 @@ extension ClientCommand {
 
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List OAuth 2 clients.")
+        @Option(help: ListFilter.scopeHelp) var scope: String?
+        @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             connection.format.show(
-                try await connection.remote().list(ClientCommand.path, id: "client_id"),
+                try await ListFilter(scope: scope, unusedFor: unusedFor).list(
+                    ClientCommand.path, id: "client_id", at: connection),
                 columns: [
                     .init("ID", "client_id"), .init("NAME", "name"), .init("SCOPES", "scopes"),
                     .init("SECRET SINCE", "secret_since", heading: "SECRET CREATED"),
                     .init("FORMER SECRET UNTIL", "former_secret_until", heading: "OLD SECRET EXPIRES"),
+                    LastUseColumn.column,
                 ])
         }
     }
 
     struct Show: Verb {
         static let configuration = CommandConfiguration(abstract: "Show an OAuth 2 client.")
-        @Argument(help: "Client ID.") var id: String
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            connection.format.show(try await connection.remote().get(ClientCommand.target(id)))
+            let remote: Remote = try connection.remote()
+            connection.format.show(try await remote.get(ClientArgument.target(id, remote)))
         }
     }
 
@@ -86,7 +91,7 @@ extension ClientCommand {
         static let configuration = CommandConfiguration(
             abstract: "Change a client's name or scopes.",
             discussion: "Existing tokens with a scope that the client no longer has are rejected.")
-        @Argument(help: "Client ID.") var id: String
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @Option(help: "New name.") var name: String?
         @Option(
             name: [.customLong("scope"), .customLong("scopes")],
@@ -99,13 +104,14 @@ extension ClientCommand {
             body["name"] = name.map(JSON.string)
             if !scopes.isEmpty { body["scopes"] = ClientCommand.names(scopes) }
             guard !body.members.isEmpty else { throw .usage("nothing to change; pass --name or --scope") }
-            _ = try await connection.remote().patch(ClientCommand.target(id), body)
+            let remote: Remote = try connection.remote()
+            _ = try await remote.patch(ClientArgument.target(id, remote), body)
         }
     }
 
     struct Rotate: Verb {
         static let configuration = CommandConfiguration(abstract: "Generate a new secret for a client and print it.")
-        @Argument(help: "Client ID.") var id: String
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @Option(
             help:
                 "How long the previous secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: it stops working immediately."
@@ -115,19 +121,20 @@ extension ClientCommand {
         func perform() async throws(CommandFailure) {
             var body = JSONObject()
             if let overlap { body["overlap_seconds"] = .integer(try Lifetime.seconds(overlap, option: "--overlap")) }
-            ClientCommand.show(
-                try await connection.remote().post(ClientCommand.target(id) + "/secret", body), connection)
+            let remote: Remote = try connection.remote()
+            ClientCommand.show(try await remote.post(ClientArgument.target(id, remote) + "/secret", body), connection)
         }
     }
 
     struct Remove: Verb {
         static let configuration = CommandConfiguration(
             abstract: "Delete a client and invalidate all tokens issued to it.", aliases: ["revoke"])
-        @Argument(help: "Client ID.") var id: String
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            _ = try await connection.remote().delete(ClientCommand.target(id))
+            let remote: Remote = try connection.remote()
+            _ = try await remote.delete(ClientArgument.target(id, remote))
         }
     }
 }

@@ -10,15 +10,15 @@ struct EventsCommand: Verb {
         commandName: "events", abstract: "Stream cluster events, one per line, until interrupted.",
         discussion: "If the connection drops, the command reconnects and replays the missed changes from the audit log.")
 
-    @Option(help: "Comma-separated event types: lifecycle, cluster, logging. The logging type requires the admin scope. The lifecycle type requires the admin scope or a role that allows audit.")
+    @Option(help: "Comma-separated event types: lifecycle, cluster, logging, usage. usage needs the same access as lifecycle. The logging type requires the admin scope. The lifecycle type requires the admin scope or a role that allows audit.")
     var type = "lifecycle,cluster"
     @Option(help: "Start with the changes after this log index. Default: start with the next change.") var followFrom: UInt64?
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
-        let known: Set = ["lifecycle", "cluster", "logging"]
+        let known: Set = ["lifecycle", "cluster", "logging", "usage"]
         guard type.split(separator: ",", omittingEmptySubsequences: false).allSatisfy({ known.contains(String($0)) }) else {
-            throw .usage("--type must be a comma-separated list of lifecycle, cluster and logging")
+            throw .usage("--type must be a comma-separated list of lifecycle, cluster, logging and usage")
         }
         guard connection.format == .json || connection.format == .table || connection.format == .yaml else {
             throw .usage("--format must be table, json or yaml; events cannot be printed as CSV")
@@ -152,7 +152,7 @@ enum EventLine {
         var parts = [text(event["timestamp"]), text(event["location"]), text(event["type"])]
         switch event["type"]?.stringValue {
         case "logging": parts += [text(metadata?["level"]), text(metadata?["message"])]
-        case "lifecycle", "cluster": parts += [text(metadata?["action"]), text(metadata?["source"])]
+        case "lifecycle", "cluster", "usage": parts += [text(metadata?["action"]), text(metadata?["source"])]
         case "lagged": parts.append("\(text(metadata?["missed"])) events were missed")
         default: parts.append(text(metadata?["reason"]))
         }

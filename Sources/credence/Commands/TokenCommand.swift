@@ -137,14 +137,19 @@ extension TokenCommand {
 
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List stored tokens. Only named tokens and tokens with the admin scope are stored.")
+        @Option(help: "List only tokens with this subject (sub).") var subject: String?
+        @Option(help: ListFilter.scopeHelp) var scope: String?
+        @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
+        @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            let filter: ListFilter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor)
             connection.format.show(
-                try await connection.remote().list("/1.0/tokens"),
+                try await filter.list("/1.0/tokens", at: connection),
                 columns: [
                     .init("NAME", "name"), .init("ID", "id"), .init("SUBJECT", "subject"), .init("SCOPES", "scopes"),
-                    .init("EXPIRES", "expires_at"), .init("REVOKED", "revoked"), Table.maker,
+                    .init("EXPIRES", "expires_at"), .init("REVOKED", "revoked"), Table.maker, LastUseColumn.column,
                 ])
         }
     }

@@ -50,17 +50,21 @@ struct TrustConditions: ParsableArguments {
 extension TrustCommand {
     struct List: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "List trusted certificates, including those of members.")
+            abstract: "List trusted certificates, including those of members.",
+            discussion: "A filter omits the certificates of members.")
+        @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
+        @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             connection.format.show(
-                try await connection.remote().list("/1.0/certificates?recursion=1", id: "fingerprint"),
+                try await ListFilter(expiresBefore: expiresBefore, unusedFor: unusedFor).list(
+                    "/1.0/certificates?recursion=1", id: "fingerprint", at: connection),
                 columns: [
                     .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } },
                     .init("TYPE", "type"), .init("NAME", "name"), .init("RESTRICTED", "restricted"),
                     .init("PROJECTS", "projects"),
-                    .init("DESCRIPTION", "description"), .init("REVOKED", "revoked"),
+                    .init("DESCRIPTION", "description"), .init("REVOKED", "revoked"), LastUseColumn.column,
                 ])
         }
     }

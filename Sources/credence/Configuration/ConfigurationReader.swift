@@ -56,8 +56,10 @@ struct ConfigurationReader {
     private mutating func readSettings(_ section: YAML, into result: inout TrustConfiguration) {
         guard !section.isNull else { return }
         for (name, node) in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
-            let isText: Bool = ClusterSetting(rawValue: name)?.bounds.areWords == true
-            let type: ResourceField.ValueType = isText ? .text : name.contains("_seconds") ? .seconds : .integer
+            let bounds: SettingBounds? = ClusterSetting(rawValue: name)?.bounds
+            let type: ResourceField.ValueType =
+                bounds == .boolean
+                ? .boolean : bounds?.areWords == true ? .text : name.contains("_seconds") ? .seconds : .integer
             result.settings[name] = value(node, name, type)
             result.settingLines[name] = node.place.line
         }

@@ -13,8 +13,8 @@ enum SettingReference {
         ]
         for setting in ClusterSetting.allCases {
             let value = usual[setting]
-            let type = value.stringValue == nil ? "integer" : "string"
-            lines.append("| `\(setting.rawValue)` | \(type) | \(setting == .issuer ? "the first address of the first member" : Table.cell(value)) | \(setting.bounds.text) | \(setting.summary). |")
+            let type = setting.bounds == .boolean ? "boolean" : value.stringValue == nil ? "integer" : "string"
+            lines.append("| `\(setting.rawValue)` | \(type) | \(setting == .issuer ? "the first address of the first member" : value.stringValue ?? value.encodedString) | \(setting.bounds.text) | \(setting.summary). |")
         }
         lines += [
             "", "The suffixes `_seconds` and `_milliseconds` give the unit of a setting. Settings of a single member, such as its listen address and log level, are options of",

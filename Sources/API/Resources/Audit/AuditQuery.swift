@@ -88,6 +88,8 @@ struct AuditQuery: Sendable {
                 id == actor || id == actorFingerprint || state.certificateEntry(everNamed: id)?.name == actor
             else { return false }
         }
+        // The raw form is for verifying the hash chain, which needs every entry.
+        if kind == nil, !isRaw, item.kind == NoteUse.kindName { return false }
         // `revoke` stands for all that is revoked, as `revoke_token` does for one kind of it.
         if let kind, item.kind != kind, !item.kind.hasPrefix(kind + "_") { return false }
         if let about, !item.mentions(about, state) { return false }
@@ -120,7 +122,8 @@ extension EndpointDocument.Parameter {
         Self(
             name: "kind",
             summary:
-                "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke)."),
+                "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Entries of the kind note_use are returned only if this parameter selects them, or with raw."
+        ),
         Self(
             name: "since",
             summary:

@@ -22,12 +22,14 @@ struct CertificateDescription: Sendable {
     let isRevoked: Bool
     /// The role through which it was issued, while that role exists.
     private(set) var roleName: String?
+    private var lastUse: LastUse?
 
     init(_ record: TrustedCertificateRecord, in view: TokenView) {
         owner = .entry(record)
         fingerprint = record.fingerprint
         isRevoked = view.isRevoked(record)
         roleName = record.roleID.flatMap { view.state.roles[$0]?.name }
+        lastUse = UseTracking(view.state)?.lastUse(of: record)
     }
 
     init(_ member: MemberRecord) {
@@ -71,7 +73,7 @@ struct CertificateDescription: Sendable {
                 "previous", .nullable(.object([.required("fingerprint", .string), .required("trusted_until", .time)])),
                 "The certificate that the last renewal replaced."),
             .optional("revoked", .boolean, "Absent for the certificate of a member."),
-        ])
+        ] + LastUseFields.properties)
 
     var json: JSON {
         var object: JSONObject = ["fingerprint": .string(fingerprint), "name": .string(name), "type": .string(type)]
@@ -82,6 +84,7 @@ struct CertificateDescription: Sendable {
             object["projects"] = .strings(record.projects)
             object["description"] = .string(record.summary)
             object["revoked"] = .bool(isRevoked)
+            LastUseFields.add(lastUse, to: &object)
             object["renewable"] = .bool(record.isRenewable)
             object["renews_for_seconds"] = record.renewsForSeconds.map(JSON.integer) ?? .null
             object["first_fingerprint"] = .string(record.firstFingerprint)

@@ -11,11 +11,13 @@ enum CertificateEndpoints {
             let filter = try CertificateFilter(try exchange.query.value("filter"))
             let isRecursive = try exchange.isRecursive
             let page = try Page(exchange.query)
+            let narrowing = try CredentialFilter(
+                exchange.query, supporting: CredentialFilter.Parameter.ofCertificates, state: exchange.state, now: exchange.member.time.roughSeconds)
             // Incus clients expect the whole list.
             let limit = exchange.query.isGiven("limit") ? page.limit : .max
             return try await exchange.list {
                 let certificates = CertificateLookup(exchange: exchange).certificates(filter, after: page.after)
-                return .array(certificates.prefix(limit).map { isRecursive ? $0.json : .string($0.url) })
+                return .array(certificates.lazy.filter { narrowing.admits($0) }.prefix(limit).map { isRecursive ? $0.json : .string($0.url) })
             }
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(
@@ -59,7 +61,8 @@ enum CertificateEndpoints {
             .recursion, EndpointDocument.Parameter(name: "filter", summary: "Filter expression, such as \"type eq client and name eq ci\"."),
             .init(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: all."),
             .init(name: "after", summary: "Fingerprint of the last item of the previous page."),
-        ])
+        ] + CredentialFilter.Parameter.ofCertificates.map(\.document),
+        statuses: [200, 400, 409])
 
     private static let members: [EndpointDocument.Field] = [
         .optional("name", .string, "Display name. Default: the certificate's common name."),

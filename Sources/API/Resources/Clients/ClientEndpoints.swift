@@ -16,14 +16,20 @@ enum ClientEndpoints {
             path,
             EndpointDocument(
                 id: "listClients", tag: .clients, result: .array(schema),
-                summary: "List OAuth clients that authenticate with a secret", query: EndpointDocument.Parameter.page)
+                summary: "List OAuth clients that authenticate with a secret",
+                query: EndpointDocument.Parameter.page + CredentialFilter.Parameter.ofClients.map(\.document),
+                statuses: [200, 400, 409])
         ) {
             (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let state = exchange.state
             let previous = try page.previous { state.oauthClients[$0] }
+            let filter = try CredentialFilter(
+                exchange.query, supporting: CredentialFilter.Parameter.ofClients, state: state,
+                now: exchange.member.time.roughSeconds)
             return try await exchange.list {
-                .array(state.clientsByCreation(after: previous).prefix(page.limit).map(json))
+                let clients = state.clientsByCreation(after: previous).lazy.filter { filter.admits($0) }
+                return .array(clients.prefix(page.limit).map { json($0, in: state) })
             }
         },
         .get(
@@ -33,7 +39,7 @@ enum ClientEndpoints {
                 summary: "Get an OAuth client")
         ) { (exchange) throws(Problem) in
             let client = try named(exchange)
-            return Answer.sync(json(client)).with(.eTag, VersionCondition.tag(client.version))
+            return Answer.sync(json(client, in: exchange.state)).with(.eTag, VersionCondition.tag(client.version))
         },
         .post(path, creation, reading: NewClientBody.init) { (exchange, body) async throws(Problem) in
             let requestID = try exchange.requestID
@@ -53,7 +59,8 @@ enum ClientEndpoints {
                 _ = try await exchange.propose(
                     condition.applied(to: ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)))
             }
-            return .sync(exchange.member.view.state.oauthClients[client.id].map(json) ?? .object([:]))
+            let state = exchange.member.view.state
+            return .sync(state.oauthClients[client.id].map { json($0, in: state) } ?? .object([:]))
         },
         .post(path + "/{id}/secret", rotation, reading: SecretRotationBody.init) {
             (exchange, body) async throws(Problem) in
@@ -133,9 +140,9 @@ enum ClientEndpoints {
             .required("secret_since", .time),
             .required("created_at", .time), .required("created_by", .string),
             .optional("former_secret_until", .time, "The time until which the previous secret is valid."),
-        ])
+        ] + LastUseFields.clientProperties)
 
-    private static func json(_ client: OAuthClientRecord) -> JSON {
+    private static func json(_ client: OAuthClientRecord, in state: TrustState) -> JSON {
         var json: JSONObject = [
             "client_id": .string(client.id), "name": .string(client.name), "scopes": .strings(client.scopes),
             "secret_since": .string(RFC3339.text(client.secretSince)),
@@ -143,6 +150,7 @@ enum ClientEndpoints {
             "created_by": .string(client.createdBy),
         ]
         json["former_secret_until"] = client.formerSecret.map { .string(RFC3339.text($0.goodUntil)) }
+        LastUseFields.add(ofClient: UseTracking(state)?.lastUse(of: client), to: &json)
         return .object(json)
     }
 }

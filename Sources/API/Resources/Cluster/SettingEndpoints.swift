@@ -34,7 +34,9 @@ enum SettingEndpoints {
         summary:
             "Update the given settings atomically. With If-Match set to the ETag from a GET, the request fails if the settings have changed since",
         body: ClusterSetting.allCases.map { setting in
-            .optional(setting.rawValue, setting.bounds.areWords ? .string : .integer, "\(setting.summary).")
+            .optional(
+                setting.rawValue, setting.bounds.areWords ? .string : setting.bounds == .boolean ? .boolean : .integer,
+                "\(setting.summary).")
         }, statuses: [200, 412])
 
     /// Of `If-Match`. The log looks once more, so that of two who saw the same settings one wins.
@@ -52,7 +54,9 @@ enum SettingEndpoints {
     private static let schema: Schema = .component(
         "Settings", "The cluster settings.",
         ClusterSetting.allCases.map { setting in
-            .required(setting.rawValue, setting.bounds.areWords ? .string : .integer, "\(setting.summary).")
+            .required(
+                setting.rawValue, setting.bounds.areWords ? .string : setting.bounds == .boolean ? .boolean : .integer,
+                "\(setting.summary).")
         })
 
     private static func json(_ state: TrustState) -> JSON {

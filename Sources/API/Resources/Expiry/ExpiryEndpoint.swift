@@ -28,7 +28,7 @@ enum ExpiryEndpoint {
             let view = exchange.view
             let cache = exchange.settings.expiries
             return try await exchange.list {
-                try answer(cache.selection(kind, about, in: view, at: now), page, at: now)
+                try answer(cache.selection(kind, about, in: view, at: now), page, in: view.state, at: now)
             }
         }
     ]
@@ -59,7 +59,9 @@ enum ExpiryEndpoint {
                 "next_after", .nullable(.string), "The value of after for the next page, or null on the last page."),
         ])
 
-    private static func answer(_ selection: ExpirySelection, _ page: Page, at now: Int64) throws(Problem) -> JSON {
+    private static func answer(_ selection: ExpirySelection, _ page: Page, in state: TrustState, at now: Int64)
+        throws(Problem) -> JSON
+    {
         let (found, weeks) = (selection.items, selection.weeks)
         let place = try page.after.map { (text) throws(Problem) in
             guard let place = ExpiringItem.Place(text) else {
@@ -73,7 +75,7 @@ enum ExpiryEndpoint {
         return .object([
             "total": .integer(Int64(found.count)),
             "weeks": .array(weeks.map { [.integer($0.renewed), .integer($0.other)] }),
-            "items": .array(items.map { $0.json(at: now) }),
+            "items": .array(items.map { $0.json(in: state, at: now) }),
             "next_after": items.endIndex < found.endIndex ? items.last.map { .string($0.place.text) } ?? .null : .null,
         ])
     }
@@ -112,7 +114,7 @@ struct ExpiringItem: Sendable {
             .required("ends_at", .nullable(.time)), .required("renews", .boolean),
             .optional(
                 "renewal_status", .values(RenewalStatus.allCases.map(\.rawValue)), "Only for client certificates."),
-        ])
+        ] + LastUseFields.clientProperties)
 
     var json: JSON {
         [
@@ -121,8 +123,10 @@ struct ExpiringItem: Sendable {
         ]
     }
 
-    func json(at now: Int64) -> JSON {
-        guard let renewal, var object = json.objectValue else { return json }
+    func json(in state: TrustState, at now: Int64) -> JSON {
+        var object: JSONObject = json.objectValue ?? [:]
+        LastUseFields.add(ofKind: kind.rawValue, id: id, in: state, to: &object)
+        guard let renewal else { return .object(object) }
         let status = RenewalStatus(
             lifetime: renewal.lifetime, hasConflict: renewal.hasConflict, expiresAt: endsAt ?? .max, at: now)
         object["renewal_status"] = .string(status.rawValue)

@@ -24,7 +24,8 @@ enum RevocationConfirmation {
             counts = (try? await exchange.offLoop { count(ids) }) ?? count(ids)
         case .token(let bytes):
             let verdict = exchange.member.verify(
-                bytes.span, in: view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
+                bytes.span, in: view, expecting: Expectation(), cache: exchange.workspace.value.signatures, isUse: false
+            )
             if case .accepted = verdict { object["confirmed"] = 0 } else { object["confirmed"] = 1 }
             return .object(object)
         default: return answer

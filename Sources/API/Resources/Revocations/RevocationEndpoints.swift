@@ -279,7 +279,7 @@ struct RevocationRequest: Sendable {
     /// A token that is not genuine has no id to revoke: what stands in it is anybody's writing.
     private func genuine(_ token: [UInt8], _ exchange: Exchange) throws(Problem) -> VerifiedToken {
         let verdict = exchange.member.verify(
-            token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures)
+            token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures, isUse: false)
         switch verdict {
         case .accepted(let verified), .rejected(_, let verified?): return verified
         case .rejected(let reason, nil):

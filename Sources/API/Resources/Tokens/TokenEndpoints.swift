@@ -19,9 +19,10 @@ enum TokenEndpoints {
             let visible = visibleRoles(exchange)
             let previous = try page.previous { view.state.namedTokens[$0] }
             let wanted = try exchange.query.value("name_or_id")
+            let filter = try CredentialFilter(exchange.query, supporting: CredentialFilter.Parameter.ofTokens, state: view.state, now: now)
             return try await exchange.list {
                 let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous)
-                return .array(tokens.lazy.filter { visible.includes($0.roleID) }.prefix(page.limit).map { json($0, in: view, at: now) })
+                return .array(tokens.lazy.filter { visible.includes($0.roleID) && filter.admits($0) }.prefix(page.limit).map { json($0, in: view, at: now) })
             }
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, result: schema, summary: "Get a stored token's record")) {
@@ -86,10 +87,10 @@ enum TokenEndpoints {
             .required("created_by_name", .nullable(.string), "The name of the certificate in created_by, if it is one."),
             .required("expires_at", .time), .required("revoked", .boolean),
             .required("role", .nullable(.string), "The role through which the token was issued, while that role exists."),
-        ])
+        ] + LastUseFields.properties)
 
     private static func json(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> JSON {
-        .object([
+        var object: JSONObject = [
             "id": .string(token.id), "name": .string(token.name), "subject": .string(token.subject),
             "scopes": .strings(token.scopes), "key_id": .string(token.keyID),
             "created_at": .string(RFC3339.text(token.createdAt)), "created_by": .string(token.createdBy),
@@ -97,13 +98,17 @@ enum TokenEndpoints {
             "expires_at": .string(RFC3339.text(token.expiresAt)),
             "role": token.roleID.flatMap { view.state.roles[$0] }.map { .string($0.name) } ?? .null,
             "revoked": .bool(token.expiresAt > now && !StatusList.isGood(token, in: view, at: now)),
-        ])
+        ]
+        LastUseFields.add(UseTracking(view.state)?.lastUse(of: token), to: &object)
+        return .object(object)
     }
 
     private static let listing = EndpointDocument(
         id: "listTokens", tag: .tokens, result: .array(schema),
         summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope",
-        query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")])
+        query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")]
+            + CredentialFilter.Parameter.ofTokens.map(\.document),
+        statuses: [200, 400, 409])
 
     private static let creation = EndpointDocument(
         id: "createToken", tag: .tokens, result: issuedSchema,

@@ -1,0 +1,101 @@
+import Crypto
+import Intake
+import Tokens
+import TrustStore
+
+/// The query parameters that narrow the lists of tokens, certificates and OAuth clients.
+struct CredentialFilter: Sendable {
+    enum Parameter: String, CaseIterable {
+        case subject, name, scope
+        case expiresBefore = "expires_before"
+        case unusedSince = "unused_since"
+
+        static let ofTokens: [Parameter] = [.subject, .scope, .expiresBefore, .unusedSince]
+        static let ofCertificates: [Parameter] = [.expiresBefore, .unusedSince]
+        static let ofClients: [Parameter] = [.name, .scope, .unusedSince]
+
+        var document: EndpointDocument.Parameter { EndpointDocument.Parameter(name: rawValue, summary: summary) }
+
+        private var summary: String {
+            switch self {
+            case .subject: "Return only tokens with exactly this subject."
+            case .name: "Return only clients with exactly this name."
+            case .scope: "Return only items that grant this scope. For example, admin also grants read."
+            case .expiresBefore:
+                "Return only items that expire before this time: an RFC 3339 time, a UTC date, Unix seconds, or a duration from now such as 30d."
+            case .unusedSince:
+                "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
+            }
+        }
+    }
+
+    private let values: [Parameter: String]
+    private let expiresBefore: Int64?
+    private let unusedSince: UTCDay?
+    private let tracking: UseTracking?
+
+    /// A filter that cannot be applied is rejected, because the caller may go on to revoke everything in the list.
+    init(_ query: QueryParameters, supporting supported: [Parameter], state: TrustState, now: Int64) throws(Problem) {
+        var values: [Parameter: String] = [:]
+        for parameter in Parameter.allCases where query.isGiven(parameter.rawValue) {
+            guard supported.contains(parameter) else {
+                throw .badRequest("query parameter \(parameter.rawValue) is not supported by this list")
+            }
+            guard let value: String = try query.value(parameter.rawValue) else {
+                throw .badRequest("query parameter \(parameter.rawValue) must not be empty")
+            }
+            values[parameter] = value
+        }
+        self.values = values
+        expiresBefore = try values[.expiresBefore].map { (text) throws(Problem) in try Self.time(text, now: now) }
+        unusedSince = try values[.unusedSince].map { (text) throws(Problem) in try Self.day(text, in: state) }
+        tracking = UseTracking(state)
+    }
+
+    func admits(_ token: NamedTokenRecord) -> Bool {
+        matches(.subject, token.subject) && grantsScope(token.scopes) && expiresInTime(token.expiresAt)
+            && isUnused(tracking?.lastUse(of: token))
+    }
+
+    func admits(_ client: OAuthClientRecord) -> Bool {
+        matches(.name, client.name) && grantsScope(client.scopes) && isUnused(tracking?.lastUse(of: client))
+    }
+
+    /// Any filter omits the certificates of members, which the cluster manages automatically.
+    func admits(_ certificate: CertificateDescription) -> Bool {
+        guard case .entry(let record) = certificate.owner else { return values.isEmpty }
+        return isUnused(tracking?.lastUse(of: record))
+            && expiresInTime(CertificateEnd.seconds(ofDER: record.certificate) ?? .max)
+    }
+
+    private func matches(_ parameter: Parameter, _ text: String) -> Bool {
+        values[parameter].map { $0 == text } ?? true
+    }
+
+    private func grantsScope(_ scopes: [String]) -> Bool { values[.scope].map { ScopeSet(scopes).permits($0) } ?? true }
+
+    private func expiresInTime(_ time: @autoclosure () -> Int64) -> Bool { expiresBefore.map { time() < $0 } ?? true }
+
+    private func isUnused(_ use: LastUse?) -> Bool { unusedSince.map { use?.isUnused(since: $0) ?? false } ?? true }
+
+    private static func time(_ text: String, now: Int64) throws(Problem) -> Int64 {
+        do throws(TimeText.Flaw) {
+            return try TimeText.seconds(text, now: now, .future).lowerBound
+        } catch {
+            throw .badRequest("query parameter expires_before\(error == .unreadable ? "" : ":") \(error)")
+        }
+    }
+
+    private static func day(_ text: String, in state: TrustState) throws(Problem) -> UTCDay {
+        guard let day: UTCDay = UTCDay(text) else {
+            throw .badRequest("query parameter unused_since must be a date in the format YYYY-MM-DD")
+        }
+        guard state.featureLevel >= UseTracking.featureLevel else {
+            throw .conflict("the cluster tracks the use of credentials only after every member runs 0.3.0 or later")
+        }
+        guard state.tracksUse else {
+            throw .conflict("the cluster does not track the use of credentials; set track_use=true to start tracking")
+        }
+        return day
+    }
+}
