@@ -230,6 +230,21 @@ def settings(desk, cluster):
     assert cluster.members[0].get("/1.0/cluster/settings") == {**before, "nbf_leeway_seconds": 7}
 
 
+@flow("a certificate is shown as renewing automatically once it is made renewable")
+def renewable(desk, cluster):
+    first = cluster.members[0]
+    issued = first.post("/1.0/certificates/issue", {"name": "meter", "certificate_request": samples.signing_request(cluster, "meter")})
+    page = desk.admin(f"certificates/{issued['fingerprint']}")
+    page.sees("Manual")
+    page.open_dialog("Edit")
+    page.press("Renewable")
+    page.submit("Save")
+    page.sees("Automatic")
+    assert certificates_named(cluster, "meter")[0]["renewable"]
+    desk.go(page, "certificates?about=meter")
+    page.sees("Automatic")
+
+
 @flow("the suggested renewal command grants no more than the expiring certificate has")
 def renewal(desk, cluster):
     first, name = cluster.members[0], "../build's $(agent)"

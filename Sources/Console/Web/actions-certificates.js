@@ -6,6 +6,7 @@ import { openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { optional, wholeNumber } from './input.js';
 import { encodeInvitation } from './invitations.js';
+import { renewableField } from './renewal-status.js';
 import { presentSecret } from './secret.js';
 import { cleared, cli, fileName } from './shell.js';
 import { copyable } from './widgets.js';
@@ -29,12 +30,14 @@ export const issueCertificate = () => openDialog({
     nameField,
     { name: 'request', label: 'Certificate signing request (PEM)', type: 'textarea', required: true },
     { name: 'days', label: 'Lifetime in days', value: '90', required: true },
+    renewableField(false),
     ...accessFields(),
   ],
-  command: values => cli('trust issue', { name: values.name, csr: 'FILE', days: values.days, ...accessOptions(values) }),
+  command: values => cli('trust issue', { name: values.name, csr: 'FILE', days: values.days, renewable: values.renewable, ...accessOptions(values) }),
   button: 'Issue certificate',
   submit: (values, key) => post('/certificates/issue', {
-    name: values.name, certificate_request: values.request, days: wholeNumber(values.days), ...accessBody(values),
+    name: values.name, certificate_request: values.request, days: wholeNumber(values.days), renewable: values.renewable,
+    ...accessBody(values),
   }, key),
   then: (issued, { name }) => presentResult(`Certificate ${name} issued`, h('p', 'Give it to the owner of the private key.'), copyable(issued.certificate)),
 });
@@ -55,6 +58,7 @@ export const editCertificate = certificate => openDialog({
     { ...nameField, value: certificate.name },
     { name: 'description', label: 'Description', value: certificate.description },
     ...accessFields(certificate),
+    renewableField(certificate.renewable),
     {
       name: 'certificate', label: 'Replacement certificate (PEM)', type: 'textarea',
       hint: 'Optional. The current certificate is no longer trusted after it is replaced.',
@@ -62,18 +66,22 @@ export const editCertificate = certificate => openDialog({
   ],
   command: (_, changed) => cli('trust edit', {
     name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed), certificate: changed.certificate && 'FILE',
+    renewable: changed.renewable === true, 'no-renewable': changed.renewable === false,
   }, certificate.fingerprint),
   button: 'Save', isEdit: true,
   submit: (_, key, changed) => patch(path`/certificates/${certificate.fingerprint}`, {
     name: changed.name, description: changed.description, certificate: optional(changed.certificate), ...accessChanges(changed),
+    renewable: changed.renewable,
   }, key),
   // A replacement has a different fingerprint, and so a different address.
   then: (_, values) => returnTo(values.certificate ? '#/certificates' : location.hash)(),
 });
 
-export const removeCertificate = ({ fingerprint, name }) => openDialog({
+export const removeCertificate = ({ fingerprint, name, renewable, previous }) => openDialog({
   title: `Remove certificate ${name}?`,
-  description: 'Members stop trusting it and the tokens signed with its key. It can be added again later. If its key was compromised, revoke it instead.',
+  description: renewable || previous
+    ? 'Members stop trusting it and the tokens signed with its key. Its current and previous certificates are also revoked.'
+    : 'Members stop trusting it and the tokens signed with its key. It can be added again later. If its key was compromised, revoke it instead.',
   command: () => cli('trust remove', {}, fingerprint),
   button: 'Remove', isDestructive: true,
   submit: (_, key) => remove(path`/certificates/${fingerprint}`, key),

@@ -46,6 +46,8 @@ const sentences = {
 
   add_certificate: 'added certificate {name}',
   issue_certificate: 'issued certificate {name}',
+  renew_certificate: 'renewed certificate {fingerprint}',
+  note_renewal_conflict: 'tried to renew the superseded certificate {fingerprint} with another key',
   change_certificate: 'changed certificate {fingerprint}',
   remove_certificate: 'removed certificate {fingerprint}',
   forget_issued_certificates: 'cleaned up the records of expired certificates',

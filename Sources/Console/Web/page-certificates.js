@@ -11,6 +11,7 @@ import { expiryChart } from './expiry-chart.js';
 import { invitationPanel, readInvitations } from './invitations.js';
 import { lastUse } from './last-use.js';
 import { pager, rowsMax, searchForm, table } from './listing.js';
+import { renewalAdvice, renewalBadge } from './renewal-status.js';
 import { address } from './routes.js';
 import { count, shortId } from './text.js';
 import { badge, detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags } from './widgets.js';
@@ -39,7 +40,7 @@ async function all(view) {
         Access: item => accessBadge({ type: item.may, restricted: item.may !== 'admin' }),
         Expires: item => expiry(item.ends_at, !item.renews),
         'Last used': lastUse,
-        Renewal: item => (item.renews ? 'By the client' : 'Manual'),
+        Renewal: renewalBadge,
       }, about ? 'No certificates match your search.' : 'No client certificates are trusted yet.'),
       pager(view, 'after', page.next_after)),
     invitationPanel('add_token', enrollments),
@@ -47,7 +48,7 @@ async function all(view) {
 }
 
 async function details(view) {
-  const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, revoked } = certificate;
+  const certificate = await get(path`/certificates/${view.id}`), { fingerprint, name, revoked, previous } = certificate;
   // Only this list has the expiry date. It leaves out expired and revoked certificates.
   const listed = (await get('/expiries', { kind: 'certificate', about: fingerprint })).items.find(item => item.id === fingerprint);
   const isClient = certificate.type !== 'server';
@@ -68,6 +69,8 @@ async function details(view) {
       'Issued through role': certificate.role && link(address('roles', certificate.role), certificate.role),
       'Last used': isClient && lastUse(certificate),
       Expires: listed && expiry(listed.ends_at, !listed.renews),
+      Renewal: listed && h('span', renewalBadge(listed), ' ', renewalAdvice(listed)),
+      'Previous certificate': previous && h('span', h('code', shortId(previous.fingerprint)), ', trusted until ', expiry(previous.trusted_until)),
     })),
     pemPanel('Certificate', certificate.certificate),
   ];
