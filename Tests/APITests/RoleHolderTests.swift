@@ -42,7 +42,12 @@ struct RoleHolderTests {
                     response.status == 403 && response.error.hasPrefix("role shop: ") && response.error.contains(words),
                     "\(response)")
             }
-            #expect(try await kit.reason(kit.token(by: holder, ["expires_in": .integer(30 * Self.day)])) == nil)
+            let longest: String = try await kit.token(by: holder, ["expires_in": .integer(30 * Self.day)])
+            #expect(try await kit.reason(longest) == nil)
+            let signOut: Reception = try await served.send(
+                "POST", "/oauth2/revoke", body: "token=\(longest)", token: longest,
+                fields: ["Content-Type: application/x-www-form-urlencoded"])
+            #expect(signOut.status == 200, "a token can revoke itself: \(signOut)")
             let call: JSON = ["jsonrpc": "2.0", "id": 1, "method": "Filecoin.AuthNew", "params": [["read"]]]
             let response: Reception = try await served.send("POST", "/rpc/v1", call, token: holder)
             #expect(
@@ -257,7 +262,7 @@ struct RoleHolderTests {
             let holder: String = try await kit.holder(of: RoleKit.plant)
             let refused: [JSONObject] = [
                 ["restricted": false], ["restricted": .null], ["projects": ["plant", "office"]], ["name": "laptop"],
-                ["days": 11],
+                ["days": 11], ["renewable": true],
             ]
             for changes in refused {
                 #expect(try await kit.issueCertificate(by: holder, changes).status == 403, "\(changes)")

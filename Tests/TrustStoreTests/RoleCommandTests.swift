@@ -143,7 +143,8 @@ struct RoleCommandTests {
             RevokeTokens([.init(id: "unknown", expiresAt: nil)], reason: nil),
             Self.issued("a") { $0.entry.isRestricted = false }, Self.issued("a") { $0.entry.type = .metrics },
             Self.issued("a") { $0.entry.projects = ["p1", "other"] }, Self.issued("a") { $0.expiresAt += 60 },
-            Self.issued("a").entry, RemoveCertificate(fingerprint: Fixtures.fingerprint("f"), expectedVersion: nil),
+            Self.issued("a") { $0.renewsForSeconds = 60 }, Self.issued("a").entry,
+            RemoveCertificate(fingerprint: Fixtures.fingerprint("f"), expectedVersion: nil),
             Revoke(.certificate(fingerprint: Fixtures.fingerprint("e")), reason: nil),
             Revoke(.subject("shop/a", before: nil), reason: SignOuts.reason(issuer: "portal")),
             RecordBackup(memberName: "m1", backupIndex: 1, keyProtection: .passphrase),
@@ -194,6 +195,13 @@ struct RoleCommandTests {
         #expect(log.apply(revocation("shop/last"), by: holder).refusal == nil)
         #expect(log.apply(revocation("shop/more"), by: holder).refusal == .limitReached)
         #expect(log.apply(revocation("shop/last"), by: holder, after: 2_000).refusal == nil, "this needs no new entry")
+        log.apply(Self.issued("a"), by: holder)
+        let replacement: ChangeCertificate.Replacement = ChangeCertificate.Replacement(
+            fingerprint: Fixtures.fingerprint("b"), certificate: [1],
+            formerUntil: Fixtures.startSeconds + Fixtures.hour, allowance: .until(0))
+        #expect(
+            log.apply(ChangeCertificate(fingerprint: Fixtures.fingerprint("a"), replacement: replacement)).refusal
+                == .limitReached)
         #expect(log.apply(revocation("shop/more")).refusal == nil)
     }
 

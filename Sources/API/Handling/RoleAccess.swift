@@ -48,6 +48,16 @@ struct RoleAccess {
         return change
     }
 
+    /// Any token may revoke itself. The tokens of a role must not fill the administrators' reserve in that way.
+    func checkRoom(for change: RevokeToken, revokingOwn token: VerifiedToken) throws(Problem) {
+        guard !isAdministrator, exchange.view.tokens.comesFromRole(token) else { return }
+        do throws(CommandRefusal) {
+            try RoleQuota.check(change, in: exchange.state, at: exchange.member.time.roughSeconds)
+        } catch {
+            throw Problem(error)
+        }
+    }
+
     /// Which records the caller may see on a route that `scope` opens completely.
     func visibleRoles(_ permission: RolePermission, unless scope: StandardScope) -> VisibleRoles {
         guard !exchange.caller.holds(scope) else { return .all }

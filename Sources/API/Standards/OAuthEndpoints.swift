@@ -124,8 +124,9 @@ enum OAuthEndpoints {
             let change = access.revocation(of: known, reason: nil)
             _ = try await access.acting(.revoke, making: [change]).propose(change)
         } else if let known {
-            _ = try await exchange.propose(
-                RevokeToken(tokenID: known.tokenID, expiresAt: known.expiresAt, reason: nil))
+            let change = RevokeToken(tokenID: known.tokenID, expiresAt: known.expiresAt, reason: nil)
+            try RoleAccess(exchange: exchange).checkRoom(for: change, revokingOwn: known)
+            _ = try await exchange.propose(change)
         }
         return Answer(status: .ok, body: .plain([], contentType: "application/json"))
     }

@@ -245,6 +245,10 @@ package struct ChangeCertificate: AppliedChange {
             // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
             if replacement.allowance == nil { (record.trace, record.roleID) = (step.trace, nil) }
             try step.checkMayBeTrusted(replacement.fingerprint)
+            // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
+            if record.roleID != nil, replacement.formerUntil != nil {
+                try RoleQuota.Table.broadRevocations.checkRoom(in: step.state, at: step.now)
+            }
             record.entry.fingerprint = replacement.fingerprint
             record.entry.certificate = replacement.certificate
             record.tokenHash = nil
