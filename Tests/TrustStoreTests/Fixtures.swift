@@ -282,7 +282,20 @@ enum Fixtures {
             on: UTCDay(containing: startSeconds)),
         ChangeSettings(SettingsChange([.trackUse: false, .useReportSeconds: 60])),
         signInChange,
-    ]
+    ] + renewals
+
+    /// Each of these is granted, if they are applied in order and 20 seconds apart.
+    static var renewals: [any Change] {
+        var renewable = issued("d", through: startSeconds + 50)
+        renewable.renewsForSeconds = 30
+        var stopping = ChangeCertificate(fingerprint: fingerprint("e"))
+        stopping.isRenewable = false
+        return [
+            renewable,
+            RenewCertificate(fingerprint: fingerprint("d"), newFingerprint: fingerprint("e"), certificate: [5], serial: [6], expiresAt: startSeconds + 70),
+            NoteRenewalConflict(fingerprint: fingerprint("d")), stopping,
+        ]
+    }
 }
 
 /// A log being applied, with the rows that a member would have stored on the way.

@@ -210,6 +210,10 @@ struct ReplayTests {
                 repeats += transition.isRepeat ? 1 : 0
             }
         }
+        // A renewal needs a renewable certificate in the second half of its lifetime, which random commands do not reach.
+        var renewing = Log.founded()
+        renewing.apply(RaiseFeatureLevel(TrustState.featureLevel))
+        for change in Fixtures.renewals where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
         #expect(granted.isSuperset(of: Fixtures.allBodies.map(\.kind)))
         #expect(refusals.count >= 15, "\(refusals)")
         #expect(repeats > 100)
