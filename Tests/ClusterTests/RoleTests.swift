@@ -98,7 +98,10 @@ extension ClusterTests {
                         "token", "create", "--scope", "shop:read", "--audience", GuardedPages.audience, "--name",
                         "cart", "--subject",
                     ]
-                    #expect(try await run(create + ["billing"], as: user).exitCode == 1)
+                    let refused: Command = try await run(create + ["billing"], as: user)
+                    #expect(
+                        refused.exitCode == 1 && refused.errorOutput.hasSuffix("is not among shop/*\n"),
+                        "\(refused.transcript)")
                     let token: String = try succeed(await run(create + ["shop/cart"], as: user))
                     try succeed(await run(["token", "revoke", "cart", "--wait", "everywhere"], as: user))
                     #expect(try await member.verdict(on: token)["reason"] == "token_revoked")

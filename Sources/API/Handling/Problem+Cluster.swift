@@ -135,14 +135,14 @@ extension Problem {
         case .invalid(let field): self.init(field)
         case .tooLarge, .traceTooLong: self = .badRequest("\(error)")
         case .noActiveKey: self = .conflict("\(error); create one with POST /1.0/keys")
-        case .roleForbids(let message): self = Problem(.forbidden, message)
+        case .roleForbids(let message): self = Problem(roleRefusal: message)
         case .dead: self = .conflict("\(error)")
         case .noCluster, .signingFailed, .logAhead: self = .unavailable("\(error)")
         }
     }
 
     init(_ refusal: CommandRefusal) {
-        self.init(refusal.code.status, RefusalWording.text(for: refusal))
+        self = refusal.code == .roleForbids ? Problem(roleRefusal: refusal.message) : Problem(refusal.code.status, RefusalWording.text(for: refusal))
         isNewest = true
     }
 

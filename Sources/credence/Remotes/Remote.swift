@@ -176,6 +176,7 @@ struct Remote {
     func advice(_ response: ClientResponse) -> String {
         guard response.status == .forbidden || response.status == .unauthorized else { return "" }
         let challenge = response.fields[.wwwAuthenticate] ?? ""
+        if challenge.contains("limits of the role") { return "" }
         if challenge.contains("insufficient_scope") {
             return login.map { "; you are signed in as \(Table.printable($0.user)), and an administrator can grant you more scopes with `credence issuer rule add`" }
                 ?? "; use a token with the required scope"
