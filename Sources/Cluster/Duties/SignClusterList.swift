@@ -81,6 +81,8 @@ enum ClusterList {
             if let serial = known[fingerprint] { entries.append(RevocationListDraft.Entry(serial: serial, revokedAt: record.createdAt)) }
         }
         var listed = Set(entries.map(\.serial))
+        entries += renewalEntries(of: state).filter { !listed.contains($0.serial) }
+        listed = Set(entries.map(\.serial))
         for removed in state.removedMembers.values {
             let serials = (SerialNumber.octets(ofCertificate: removed.certificate).map { [$0] } ?? []) + removed.formerCertificates.map(\.serial)
             for serial in serials where listed.insert(serial).inserted {
@@ -88,6 +90,20 @@ enum ClusterList {
             }
         }
         return entries.sorted { $0.serial.lexicographicallyPrecedes($1.serial) }
+    }
+
+    /// Revoking any certificate of a renewed entry revokes its current and its previous one.
+    private static func renewalEntries(of state: TrustState) -> [RevocationListDraft.Entry] {
+        var times: [[UInt8]: Int64] = [:]
+        for record in state.certificateRevocations {
+            guard case .certificate(let fingerprint) = record.target, let entry = state.certificateEntry(everNamed: fingerprint),
+                let history = entry.history
+            else { continue }
+            for issued in [entry.fingerprint, history.previousFingerprint].compactMap({ state.issuedCertificates[$0] }) {
+                times[issued.serial] = min(times[issued.serial] ?? .max, record.createdAt)
+            }
+        }
+        return times.map { RevocationListDraft.Entry(serial: $0.key, revokedAt: $0.value) }
     }
 
     private static func memberSerials(_ state: TrustState) -> [String: [UInt8]] {
