@@ -39,7 +39,7 @@ extension CredenceClient {
         public let projects: [String]
         /// True if the certificate is revoked.
         public let isRevoked: Bool
-        /// The role through which the certificate was issued, if any.
+        /// The role through which the certificate was issued, as long as that role exists.
         public let role: String?
         /// When the certificate was last used.
         public let usage: Usage
@@ -91,11 +91,17 @@ extension CredenceClient {
 
     /// Lists the trusted certificates, including those of the members.
     ///
-    /// - Parameter unusedSince: Lists only the certificates that have not been used since this day, in UTC.
+    /// - Parameter unusedSince: Lists only the certificates that have not been used since this day, in UTC. If the
+    ///   cluster does not track use, the iteration throws ``CredenceError/Code/conflict``.
     public func certificates(unusedSince: Date? = nil) -> PagedList<TrustedCertificate> {
         PagedList(
             api: api, path: "/1.0/certificates", query: [("recursion", "1"), Usage.filter(unusedSince)],
-            cursor: { $0.fingerprint }, read: { try $0.metadata([CertificateBody].self).map(\.entry) })
+            cursor: { $0.fingerprint },
+            read: { response in
+                let page: [TrustedCertificate] = try response.metadata([CertificateBody].self).map(\.entry)
+                try Usage.checkFilter(unusedSince, appliedTo: page.map(\.usage))
+                return page
+            })
     }
 
     /// Removes a certificate from the trust store.

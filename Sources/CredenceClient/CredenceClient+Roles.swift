@@ -115,7 +115,7 @@ extension CredenceClient {
 
     /// Removes a role, which invalidates the tokens that were issued through it.
     ///
-    /// The certificates that it issued stay trusted. You can find them by ``TrustedCertificate/role``.
+    /// The certificates that it issued stay trusted. To find them, check ``TrustedCertificate/role`` first.
     public func removeRole(named name: String) async throws {
         try await api.send(MemberRequest(.change, .delete, Self.path(ofRole: name))) { response in
             if !response.isRepeatedRemoval { try response.requireSuccess() }

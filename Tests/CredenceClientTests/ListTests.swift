@@ -39,6 +39,12 @@ struct ClientListTests {
                 == .unavailable)
     }
 
+    @Test("A member that ignores unused_since does not make every credential look unused")
+    func ignoredFilter() async throws {
+        let list = try FakeCluster(replies: Self.certificates(0..<1)).client().certificates(unusedSince: .now)
+        #expect(try await failure { try await list.first { _ in true } }.code == .unavailable)
+    }
+
     @Test("Stored tokens have their last use, and can be filtered by it")
     func storedTokens() async throws {
         let cluster = FakeCluster(
@@ -46,11 +52,11 @@ struct ClientListTests {
                 """
                 [{"id":"t1","name":"ci","subject":"s","scopes":["r"],"created_at":"2027-01-15T08:00:00Z",
                 "created_by":"uid:0","expires_at":"2028-01-15T08:00:00Z","revoked":true,"role":"shop",
-                "last_used_on":"2027-01-15","use_tracked_since":null,"future":1}]
+                "last_used_on":"2027-01-15","use_tracked_since":"2027-01-01","future":1}]
                 """))
         let list = try cluster.client().storedTokens(unusedSince: Date(timeIntervalSince1970: 1_800_000_000))
         let token = try #require(try await list.first { _ in true })
-        #expect(token.name == "ci" && token.isRevoked && token.role == "shop" && token.usage.trackedSince == nil)
+        #expect(token.name == "ci" && token.isRevoked && token.role == "shop" && token.usage.trackedSince != nil)
         #expect(token.usage.lastUsedOn == Date(timeIntervalSince1970: 1_800_000_000 - 8 * 3_600))
         #expect(cluster.calls.map(\.line) == ["GET /1.0/tokens?unused_since=2027-01-15&limit=1000"])
     }

@@ -38,7 +38,7 @@ extension CredenceClient {
         public let expiresAt: Date
         /// True if the token was revoked and has not expired yet.
         public let isRevoked: Bool
-        /// The role through which the token was issued, if any.
+        /// The role through which the token was issued, as long as that role exists.
         public let role: String?
         /// When the token was last used.
         public let usage: Usage
@@ -75,11 +75,16 @@ extension CredenceClient {
 
     /// Lists the stored tokens, oldest first. Tokens without a name or the admin scope are not stored.
     ///
-    /// - Parameter unusedSince: Lists only the tokens that have not been used since this day, in UTC.
+    /// - Parameter unusedSince: Lists only the tokens that have not been used since this day, in UTC. If the
+    ///   cluster does not track use, the iteration throws ``CredenceError/Code/conflict``.
     public func storedTokens(unusedSince: Date? = nil) -> PagedList<StoredToken> {
         PagedList(
             api: api, path: "/1.0/tokens", query: [Usage.filter(unusedSince)], cursor: { $0.id },
-            read: { try $0.metadata([StoredTokenBody].self).map(\.token) })
+            read: { response in
+                let page: [StoredToken] = try response.metadata([StoredTokenBody].self).map(\.token)
+                try Usage.checkFilter(unusedSince, appliedTo: page.map(\.usage))
+                return page
+            })
     }
 }
 
