@@ -12,7 +12,7 @@ struct IndexedListTests {
             let clients: [TestClient] = try (0..<5).map { try TestClient($0 < 3 ? "ci" : "db") }
             for client in clients {
                 _ = try await served.operate(
-                    "POST", "/1.0/certificates", ["certificate": .string(client.certificate.pem)])
+                    "POST", "/1.0/certificates", ["type": "client", "certificate": .string(client.certificate.pem)])
             }
             func fingerprints(_ query: String) async throws -> [String] {
                 let list: JSON = try await served.operate("GET", "/1.0/certificates?recursion=1&\(query)")
