@@ -33,7 +33,9 @@ struct AuditTimeSearchTests {
         }
         let beforeSetting: [Probe?] = entries(1, 0..<10) + entries(1, 50..<60)
         var log: [Probe?] = beforeSetting + entries(1, 5..<30) + entries(2, 20..<40)
-        log += Array(repeating: nil, count: 9) + entries(2, 45..<50) + entries(3, 0..<0) + entries(5, 42..<70)
+        log +=
+            Array(repeating: nil, count: 9) + entries(2, 45..<50) + entries(3, 0..<0) + entries(5, 42..<70)
+            + entries(6, 10..<65)
         for start in Int64(0)..<72 {
             for times in [start...start, start...start + 9, start...Int64.max] {
                 let expected: [Int] = (1...log.count).filter { log[$0 - 1]?.seconds.map(times.contains) == true }

@@ -34,6 +34,26 @@ struct TableIndexTests {
         #expect(Array(state.records(NamedTokenRecord.byExpiry, below: 20)) == byExpiry.filter { $0.expiresAt < 20 })
     }
 
+    @Test("obsolete tokens are those that have expired or whose role is gone")
+    func obsoleteTokens() {
+        var log = Log.founded()
+        log.apply(RaiseFeatureLevel(TrustState.featureLevel))
+        for id in ["r1", "r3"] {
+            log.apply(PutRole(name: id, newID: id, limits: RoleLimits(allow: [.revoke], subjects: ["shop/*"])))
+        }
+        var state: TrustState = log.state
+        #expect(state.roles.count == 2)
+        var expected: Set<String> = []
+        for number in 0..<200 {
+            var record = NamedTokenRecord(token: Fixtures.named("t\(number)"))
+            record.token.expiresAt = Int64(number)
+            record.roleID = number % 5 == 0 ? nil : "r\(number % 5)"
+            record.put(into: &state)
+            if number <= 20 || number % 5 == 2 || number % 5 == 4 { expected.insert(record.id) }
+        }
+        #expect(RoleQuota.obsoleteTokens(in: state, at: 20) == expected)
+    }
+
     @Test("a renamed certificate is found only by its new name, also after a restart")
     func certificates() throws {
         var log = Log.founded()

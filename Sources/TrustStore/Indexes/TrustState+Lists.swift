@@ -3,10 +3,11 @@ import HashTreeCollections
 // The indexes of stored tokens, OAuth clients and certificates, and the ordered lists that they provide. The sequences are lazy.
 
 extension NamedTokenRecord {
-    static let indexes: [TableIndex<Self>] = [byCreation, byName, byExpiry]
+    static let indexes: [TableIndex<Self>] = [byCreation, byName, byExpiry, byRole]
     static let byCreation = TableIndex<Self>("tokens by creation") { IndexRank($0.createdAt) }
     static let byName = TableIndex<Self>("tokens by name") { IndexRank(hashing: $0.name) }
     static let byExpiry = TableIndex<Self>("tokens by expiry") { IndexRank($0.expiresAt) }
+    static let byRole = TableIndex<Self>("tokens by role") { $0.roleID.map(IndexRank.init(hashing:)) }
 }
 
 extension OAuthClientRecord {

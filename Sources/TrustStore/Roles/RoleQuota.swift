@@ -28,8 +28,7 @@ package enum RoleQuota {
     /// Removes the records that `check` does not count.
     static func makeRoom(for change: any Change, in step: inout Step) {
         guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.share else { return }
-        let (roles, now) = (step.state.roles, step.now)
-        step.removeAll(NamedTokenRecord.self) { isObsolete($0, roles: roles, at: now) }
+        for id in obsoleteTokens(in: step.state, at: step.now).sorted() { step.remove(NamedTokenRecord.self, id) }
     }
 
     /// For the doctor and the metrics. Empty while there are no roles.
@@ -42,11 +41,20 @@ package enum RoleQuota {
         }
     }
 
-    /// Such a token can never be accepted again, because the ID of a role is never reused.
-    fileprivate static func isObsolete(
-        _ token: NamedTokenRecord, roles: TreeDictionary<String, RoleRecord>, at now: Int64
-    ) -> Bool {
-        token.expiresAt <= now || token.roleID.map { !roles.keys.contains($0) } ?? false
+    /// The IDs of tokens that have expired or whose role was removed. They can never be accepted again, because the ID of a role is
+    /// never reused.
+    static func obsoleteTokens(in state: TrustState, at now: Int64) -> Set<String> {
+        var ids: Set<String> = Set(state.records(NamedTokenRecord.byExpiry, below: now + 1).map(\.id))
+        var previous: IndexRank = IndexRank(.min)
+        // Visits one token of each role.
+        while let token: NamedTokenRecord = state.records(NamedTokenRecord.byRole, from: { previous < $0.rank })
+            .makeIterator().next(), let roleID: String = token.roleID
+        {
+            previous = IndexRank(hashing: roleID)
+            guard !state.roles.keys.contains(roleID) else { continue }
+            ids.formUnion(state.records(NamedTokenRecord.byRole, at: previous).filter { $0.roleID == roleID }.map(\.id))
+        }
+        return ids
     }
 
     private static func additions(of change: any Change, in state: TrustState) -> [(Table, Int)] {
@@ -100,9 +108,7 @@ extension RoleQuota.Table {
 
     func checkRoom(for added: Int = 1, in state: TrustState, at now: Int64) throws(CommandRefusal) {
         guard count(in: state) + added > share else { return }
-        let roles: TreeDictionary<String, RoleRecord> = state.roles
-        if self == .storedTokens,
-            state.namedTokens.values.count(where: { !RoleQuota.isObsolete($0, roles: roles, at: now) }) + added <= share
+        if self == .storedTokens, count(in: state) - RoleQuota.obsoleteTokens(in: state, at: now).count + added <= share
         {
             return
         }
