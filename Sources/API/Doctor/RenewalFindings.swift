@@ -51,14 +51,14 @@ enum RenewalFindings {
             warning(
                 "renewed with one key and then requested with another", names[.conflict],
                 advice:
-                    "Two parties may hold the private key. Run `credence access revoke NAME` and issue a new certificate."
+                    "Two parties may hold the private key. Run credence access revoke NAME and issue a new certificate."
             ),
             warning(
                 "renewable, but overdue or expired", names[.overdue],
-                advice: "Check the timer that runs `credence trust renew` on the client."),
+                advice: "Check the timer that runs credence trust renew on the client."),
             warning(
                 "not renewable, and expiring within 7 days", expiring, check: expiryCheck,
-                advice: "Issue a new certificate, or run `credence trust edit NAME --renewable`."),
+                advice: "Issue a new certificate, or run credence trust edit NAME --renewable."),
         ].compactMap(\.self)
         guard warnings.isEmpty, !names.isEmpty else { return warnings }
         let detail =

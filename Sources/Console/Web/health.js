@@ -56,8 +56,7 @@ export function assessHealth(findings, status, expiringCount) {
   };
 }
 
-/** The overview has its own alerts for expiring certificates, each with a command. */
-export const needsAttention = finding => ['warning', 'failure'].includes(finding.outcome) && finding.check !== 'expiring client certificates';
+export const needsAttention = finding => finding.outcome === 'warning' || finding.outcome === 'failure';
 
 function quorumLost({ unreachable, needed }, online, isRejecting) {
   const located = unreachable.map(peer => (peer.addresses[0] ? `${peer.name} (${peer.addresses[0]})` : peer.name));

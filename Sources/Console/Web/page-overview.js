@@ -22,9 +22,12 @@ const listedMax = 5;
 /** @param {import('./router.js').View} view */
 export default async view => {
   const { state } = view;
-  const [findings, status, ...lists] = await settle(get('/doctor'), clusterStatus(), ...requestLists(view));
+  const [reported, status, ...lists] = await settle(get('/doctor'), clusterStatus(), ...requestLists(view));
   const [expiries, audit] = state.lists = lists.map((result, i) => keepLastGood(result, state.lists?.[i]));
   const expiring = expiries.expiring ?? [];
+  // The alerts for expiring certificates say more than the doctor's finding. They can be missing if many other items expire sooner.
+  const isCovered = finding => finding.check === 'expiring client certificates' && expiring.some(item => item.kind === 'certificate');
+  const findings = reported instanceof Error ? reported : reported.filter(finding => !isCovered(finding));
   const health = assessHealth(findings, status, expiring.length);
   const alerts = [
     ...findingAlerts(findings instanceof Error ? [] : findings, status.members ?? [], health),
@@ -89,7 +92,7 @@ function upcoming(items) {
   if (!shown.length) return empty('Nothing expires in the next 30 days.');
   return h('ul.rows', shown.map(item => h('li',
     h('span', h('span.muted', `${kindLabel(item.kind)} `), itemLink(addressOfItem(item), item.name || shortId(item.id))),
-    h('span.muted', { title: `${dateTime(item.ends_at)} UTC` }, relative(item.ends_at), item.renews && ', renewed automatically'))));
+    h('span.muted', { title: `${dateTime(item.ends_at)} UTC` }, relative(item.ends_at), item.renews && (item.renewal_status === 'overdue' ? ', renewal overdue' : ', renewed automatically')))));
 }
 
 function recent(entries, status) {
