@@ -1,13 +1,13 @@
 """Asks a member as Envoy and ingress-nginx do, by our own examples for them: each function reads the example and says what
 such a proxy sends for a request of its client, and which fields of the answer it passes on.
 
-Reads {"proxy", "file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields"}]}; prints the answers."""
+Reads {"proxy", "file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields", "certificate"}]}; prints the answers."""
 import http.client
 import json
 import re
 import ssl
 import sys
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 import yaml
 
@@ -19,6 +19,7 @@ def envoy(text):
     from envoy.extensions.filters.http.header_mutation.v3 import header_mutation_pb2
     from envoy.extensions.filters.http.router.v3 import router_pb2  # noqa: F401, named by the file
     from envoy.extensions.filters.network.http_connection_manager.v3 import http_connection_manager_pb2
+    from envoy.extensions.transport_sockets.tls.v3 import tls_pb2  # noqa: F401, named by the mTLS example
     from google.protobuf import json_format
 
     bootstrap = json_format.ParseDict(yaml.safe_load(text), bootstrap_pb2.Bootstrap())
@@ -63,6 +64,8 @@ question, kept = {"envoy": envoy, "ingress": ingress}[given["proxy"]](text)
 answers = []
 for request in given["requests"]:
     method, url, fields = question(request["method"], request["target"], request["fields"])
+    # Envoy replaces this placeholder with the client's certificate as percent-encoded PEM.
+    fields = {name: value.replace("%DOWNSTREAM_PEER_CERT%", quote(request.get("certificate", ""))) for name, value in fields.items()}
     place = urlsplit(url)
     kind = http.client.HTTPSConnection if place.scheme == "https" else http.client.HTTPConnection
     # ingress-nginx does not look at the certificate either.

@@ -1,0 +1,47 @@
+"""A TLS client that keeps connections open and resumes sessions between steps.
+
+Reads {"port", "directory", "steps"} and prints one result for each request. A step is one of:
+  {"run": SHELL_COMMAND}
+  {"connection": NAME, "certificate": BASE, "resume": NAME, "target": TEXT, "headers": {NAME: VALUE}}
+A request opens its connection unless one of that name exists. It never reconnects."""
+import http.client
+import json
+import os
+import socket
+import ssl
+import subprocess
+import sys
+
+given = json.load(sys.stdin)
+os.chdir(given["directory"])
+connections = {}
+
+
+def connect(step):
+    if "resume" in step:
+        earlier = connections[step["resume"]]
+        context, session = earlier.context, earlier.session
+    else:
+        context, session = ssl.create_default_context(cafile="server.crt"), None
+        if "certificate" in step:
+            context.load_cert_chain(step["certificate"] + ".crt", step["certificate"] + ".key")
+    plain = socket.create_connection(("127.0.0.1", given["port"]), timeout=30)
+    return context.wrap_socket(plain, server_hostname="localhost", session=session)
+
+
+results = []
+for number, step in enumerate(given["steps"]):
+    if "run" in step:
+        subprocess.run(["bash", "-euc", step["run"]], check=True, stdout=sys.stderr)
+        continue
+    name = step.get("connection", number)
+    if name not in connections:
+        connections[name] = connect(step)
+    connection = connections[name]
+    lines = [f"GET {step.get('target', '/page')} HTTP/1.1", f"Host: localhost:{given['port']}"]
+    lines += [f"{header}: {value}" for header, value in step.get("headers", {}).items()]
+    connection.sendall("\r\n".join(lines + ["", ""]).encode())
+    response = http.client.HTTPResponse(connection)
+    response.begin()
+    results.append({"status": response.status, "body": response.read().decode(), "resumed": connection.session_reused})
+print(json.dumps(results))
