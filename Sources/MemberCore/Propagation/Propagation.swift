@@ -174,9 +174,6 @@ struct Propagation {
         removals.update(context.state, reports, now: context.now)
     }
 
-    /// Records that a removed member has connected and was notified of its removal.
-    mutating func notified(removedMember member: MemberID) { removals.notified(member) }
-
     /// Forgets all other peers.
     mutating func retain(_ peers: Set<MemberID>, _ context: MemberContext) {
         owedReports = owedReports.filter { peers.contains($0.key) }

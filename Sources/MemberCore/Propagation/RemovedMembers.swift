@@ -12,19 +12,14 @@ struct RemovedMembers {
     }
 
     private var removals: [MemberID: Removal] = [:]
-    /// The removed members that have connected since, and were notified of their removal.
-    private var notified: Set<MemberID> = []
 
     /// After a restart, every removal counts as new, because the monotonic clock cannot show when it was applied.
     mutating func update(_ state: TrustState, _ reports: ReportTable, now: MonotonicInstant) {
         removals = removals.filter { state.removedMembers[$0.key] != nil }
-        notified = notified.filter { state.removedMembers[$0] != nil }
         for id in state.removedMembers.keys where removals[id] == nil {
             removals[id] = Removal(seenAt: now, appliedIndex: reports.latest(of: id)?.report.appliedIndex ?? .zero)
         }
     }
-
-    mutating func notified(_ member: MemberID) { notified.insert(member) }
 
     /// Returns a report for each removed member that contains only its applied index.
     func reports(now: MonotonicInstant) -> [RelayedReport] {
@@ -48,14 +43,14 @@ struct RemovedMembers {
     /// Returns the removed members that `wait=everywhere` must still account for.
     ///
     /// Under the policy `refuse`, a member counts until it is stale, because its notification may have been lost. If it
-    /// may use an older bound or policy, the longest possible bound applies. Under the policy `serve`, a member counts
-    /// until it has been notified.
+    /// may use an older bound or policy, the longest possible bound applies. Under the policy `serve`, a member always
+    /// counts, because it never becomes stale and does not acknowledge the notification.
     func thatMayAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> [Propagation.Progress] {
         let settingsIndex = state.cluster?.freshnessSince ?? .zero
         return state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }.compactMap { removed in
             guard state.settings.stalenessPolicy == .refuse else {
                 // A member that a recovery left behind is no longer part of this cluster.
-                if removed.isLeftBehind || notified.contains(removed.id) { return nil }
+                if removed.isLeftBehind { return nil }
                 return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
             }
             let removal = removals[removed.id] ?? Removal(seenAt: now, appliedIndex: .zero)

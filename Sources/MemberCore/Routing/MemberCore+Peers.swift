@@ -11,7 +11,6 @@ extension MemberCore {
     package func identify(publicKey: [UInt8]) -> Result<Peer, PeerObjection> {
         if let peer = discovery.peer(withKey: publicKey, context) { return .success(peer) }
         let removed = context.state.removedMember(publicKey: publicKey)
-        if let removed, !removed.isLeftBehind { propagation.notified(removedMember: removed.id) }
         return .failure(Discovery.objection(toFormerMember: removed))
     }
 
