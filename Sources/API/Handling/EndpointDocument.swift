@@ -1,10 +1,10 @@
 /// What the OpenAPI file says about an endpoint beyond its path, method and access.
 struct EndpointDocument: Sendable {
     /// The `operationId`, from which client generators derive method names. It is permanent once released.
-    var id: String = ""
-    var tag: OperationTag?
+    var id: String
+    var tag: OperationTag
     /// The JSON of a successful response: the envelope's `metadata` under `/1.0`, and the whole body elsewhere.
-    var result: Schema?
+    var result: Schema
     var summary: String
     var query: [Parameter] = []
     /// The members of the JSON body; nil when the endpoint reads none.
@@ -18,6 +18,8 @@ struct EndpointDocument: Sendable {
     var error: Schema?
     /// The media type of a successful response that is not JSON.
     var plainType: String?
+    /// A media type that the caller may request with `Accept` instead of JSON.
+    var alternativeType: String?
     /// Of an answer that goes on for as long as somebody listens.
     var streamType: String?
     /// Who may use it, where `PermissionTable` has no row.

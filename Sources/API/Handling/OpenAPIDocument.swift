@@ -41,7 +41,7 @@ package enum OpenAPIDocument {
     static var components: [(name: String, definition: JSONObject)] {
         let bodies: [Schema] = EndpointTable.all.endpoints.flatMap { endpoint in
             let responses = OperationResponses(endpoint: endpoint)
-            return responses.statuses.compactMap { responses.body(of: $0)?.schema }
+            return responses.statuses.flatMap(responses.bodies).map(\.schema)
         }
         return (bodies + [Envelope.untypedSchema]).flatMap(\.components)
     }
@@ -65,7 +65,7 @@ package enum OpenAPIDocument {
     private static func operation(_ endpoint: Endpoint) -> JSON {
         var operation: JSONObject = [
             "operationId": .string(endpoint.document.id),
-            "tags": .strings([endpoint.document.tag?.rawValue].compactMap(\.self)),
+            "tags": .strings([endpoint.document.tag.rawValue]),
             "summary": .string(endpoint.document.summary),
             "x-credence-scope": .string(endpoint.access.documentedScope),
             "security": security(endpoint.access),
@@ -77,7 +77,7 @@ package enum OpenAPIDocument {
         if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }
         var responses = JSONObject()
         let declared = OperationResponses(endpoint: endpoint)
-        for status in declared.statuses.sorted() { responses[String(status)] = response(status, declared.body(of: status)) }
+        for status in declared.statuses.sorted() { responses[String(status)] = response(status, declared.bodies(of: status)) }
         operation["responses"] = .object(responses)
         return .object(operation)
     }
@@ -130,14 +130,16 @@ package enum OpenAPIDocument {
         }
     }
 
-    private static func response(_ status: Int, _ body: OperationResponses.Body?) -> JSON {
-        let description: JSON = .string(meanings[status] ?? "Error")
-        guard let body else { return ["description": description] }
-        var schema: JSONObject = body.schema.json
-        if body.schema == .noJSON {
-            schema = body.mediaType.hasPrefix("text/") ? ["type": "string"] : ["type": "string", "format": "binary"]
+    private static func response(_ status: Int, _ bodies: [OperationResponses.Body]) -> JSON {
+        var response: JSONObject = ["description": .string(meanings[status] ?? "Error")]
+        var content = JSONObject()
+        for body in bodies {
+            var schema: JSONObject = body.schema == .noJSON ? ["type": "string"] : body.schema.json
+            if body.schema == .noJSON, !body.mediaType.hasPrefix("text/") { schema["format"] = "binary" }
+            content[body.mediaType] = ["schema": .object(schema)]
         }
-        return ["description": description, "content": .object([body.mediaType: ["schema": .object(schema)]])]
+        if !content.isEmpty { response["content"] = .object(content) }
+        return .object(response)
     }
 
     private static let meanings = [

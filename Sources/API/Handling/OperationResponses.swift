@@ -13,7 +13,8 @@ struct OperationResponses {
 
     /// The statuses that the endpoint declares, and those that any endpoint of its kind may return.
     var statuses: Set<Int> {
-        var statuses: Set<Int> = Set(endpoint.document.statuses).union([400, 503])
+        // Any unauthenticated request that waits for an index or for the leader is rate-limited.
+        var statuses: Set<Int> = Set(endpoint.document.statuses).union([400, 429, 503])
         if case .forwardAuth = endpoint.work { return statuses }
         // Cross-site requests are rejected even where no credential is required.
         if !endpoint.isPublicDocument { statuses.insert(403) }
@@ -24,21 +25,26 @@ struct OperationResponses {
             statuses.insert(409)
         }
         if endpoint.document.body != nil { statuses.formUnion([413, 415]) }
-        if [.open, .proof(.joinToken), .proof(.client)].contains(endpoint.access), !endpoint.isPublicDocument {
-            statuses.insert(429)
-        }
+        // The console can be turned off.
+        if endpoint.document.tag == .console { statuses.insert(404) }
         return statuses
     }
 
-    /// Returns nil if a response with this status has no body.
-    func body(of status: Int) -> Body? {
+    /// One body for each media type. The list is empty if a response with this status has no body.
+    func bodies(of status: Int) -> [Body] {
+        let alternative: String? = (200...202).contains(status) ? endpoint.document.alternativeType : nil
+        return [usualBody(of: status), alternative.map { Body(mediaType: $0, schema: .noJSON) }].compactMap(\.self)
+    }
+
+    private func usualBody(of status: Int) -> Body? {
         let document: EndpointDocument = endpoint.document
         switch status {
         case 200...202:
             if let type: String = document.plainType ?? document.streamType {
                 return Body(mediaType: type, schema: .noJSON)
             }
-            guard let result: Schema = document.result, result != .noJSON else { return nil }
+            let result: Schema = document.result
+            guard result != .noJSON else { return nil }
             let isEnveloped: Bool = endpoint.isUnderAPI || endpoint.path.segments.isEmpty
             return .json(isEnveloped ? Envelope.schema(of: result, operationID: document.id) : result)
         // Forest and Lotus also send no body.

@@ -28,7 +28,7 @@ struct RenewalEndpoint {
         summary:
             "Renew the client certificate of this TLS connection. The body may also be the request itself (\(requestType)). With Accept: \(chainType), the response is the certificate in PEM",
         body: [.required("certificate_request", .string, "PKCS #10 request in PEM. Only its public key is used.")],
-        statuses: [200, 409, 429])
+        statuses: [200, 409, 429], alternativeType: chainType)
 
     let exchange: Exchange
 
