@@ -60,7 +60,7 @@ extension ClusterTests {
             let table = Files.text("\(DocumentationPage.root)/docs/operating/alarms.md")
             var count = 0
             for path in try Files.all(below: "\(DocumentationPage.root)/Sources") where path.hasSuffix(".swift") {
-                for message in Self.literals(in: Files.text(path), after: ["logger.error(", "logger.critical("]) {
+                for message in Self.literals(in: Files.text(path), after: ["logger.error(", "logger.critical(", "effects.logError(", "effects.logCritical("]) {
                     count += 1
                     #expect(table.contains(message), "\(path) logs “\(message)”")
                 }

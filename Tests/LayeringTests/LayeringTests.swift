@@ -59,18 +59,18 @@ struct LayeringTests {
     }
 
     /// Only a release build goes wrong where it does not.
-    @Test("whoever is not the member's actor asks it for a value, and throws once that is back (Node+Outcome)")
+    @Test("whoever is not the member's actor asks it for a value, and throws once that is back (MemberDriver.outcome)")
     func actorErrorsAreValues() throws {
         let files = try sources.files(of: "Cluster")
         // Those of the actor's functions that are its caller's to run, and ask it for values themselves.
         let declaration = /nonisolated func (\w+)/
         let nonisolated = Set(files.flatMap(\.lines).compactMap { $0.firstMatch(of: declaration).map { String($0.1) } })
-        let call = /try\?? await node\.(\w+)[ (]/
+        let call = /try\?? await driver\.(\w+)[ (]/
         for file in files {
             for (before, line) in zip([""] + file.lines, file.lines) {
                 guard let asked = line.firstMatch(of: call).map({ String($0.1) }), asked != "outcome", !nonisolated.contains(asked)
                 else { continue }
-                #expect(line.contains("isolated Node)") || before.contains("isolated Node)"), "\(file.name): \(line)")
+                #expect(line.contains("isolated MemberDriver)") || before.contains("isolated MemberDriver)"), "\(file.name): \(line)")
             }
         }
     }

@@ -8,6 +8,7 @@ import Testing
 import TrustStore
 
 @testable import Cluster
+@testable import MemberCore
 
 /// A leader whose duties are asked at chosen times; what they propose is applied.
 private struct Leader {
@@ -27,7 +28,7 @@ private struct Leader {
     init() throws {
         founding = try Founding(
             id: MemberID(high: 1, low: 1), name: "m1", advertise: ["10.0.0.1:8443"], now: Self.start)
-        duties = Duties(since: now, term: Term(1))
+        duties = Duties(term: Term(1))
         try apply(founding.command)
         try apply(RaiseFeatureLevel(TrustState.featureLevel))
     }
@@ -35,7 +36,7 @@ private struct Leader {
     mutating func apply(_ change: any Change) throws {
         index = index.next
         let proposal = TrustStore.Proposal(
-            requestID: .random(), proposedAfter: LogIndex(index.rawValue - 1), actor: Node.system, change: change)
+            requestID: .random(), proposedAfter: LogIndex(index.rawValue - 1), actor: .system, change: change)
         let transition = state.applying(Command(proposal, stampedAtMilliseconds: time * 1_000), at: index)
         if case .refused(let refusal) = transition.outcome { throw refusal }
         state = transition.state
@@ -156,7 +157,7 @@ struct DutyTests {
         var leader = try Leader()
         let most = RenewCertificates.readAtOnceMax
         for number in 2...2 * most + 1 { try leader.join(MemberID(high: 1, low: UInt64(number))) }
-        let counts = try [Self.day * 300, Duties.period, Duties.period, .seconds(61)].map { duration in
+        let counts = try [Self.day * 300, Leadership.dutyPeriod, Leadership.dutyPeriod, .seconds(61)].map { duration in
             try leader.names(after: duration).count { $0 == "renew_member_certificate" }
         }
         #expect(counts == [most, most, 1, 0])

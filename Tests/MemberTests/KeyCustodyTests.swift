@@ -11,7 +11,7 @@ struct KeyCustodyTests {
     private static let now: Int64 = 1_800_000_000
 
     private func applied(_ body: any Change, to state: TrustState, at index: UInt64) throws -> TrustState {
-        let proposal = TrustStore.Proposal(requestID: .random(), proposedAfter: LogIndex(index - 1), actor: Node.system, change: body)
+        let proposal = TrustStore.Proposal(requestID: .random(), proposedAfter: LogIndex(index - 1), actor: .system, change: body)
         let transition = state.applying(Command(proposal, stampedAtMilliseconds: Self.now * 1_000), at: LogIndex(index))
         guard case .done = transition.outcome else { throw CryptoError.authenticationFailed }
         return transition.state

@@ -59,30 +59,6 @@ struct LineageTests {
         #expect(lineages.judge(Lineage(counter: 4, nonce: 2), of: late) == .rollback)
     }
 
-    @Test("a counter is not said before the disk holds it: a member killed in between comes back with what it said")
-    func durableBeforeSaid() throws {
-        let home = try TestDirectory()
-        try PrivateFile.makeDirectory(home.path)
-        var file = try LineageFile(path: "\(home.path)/lineage.json")
-        file.grow()
-        #expect(file.durableCounter == 0)
-        let written = file
-        try written.write()
-        file.grow()
-        file.wrote(written)
-        #expect(file.counter == 2 && file.durableCounter == 1)
-        // Killed here: the second growth never reached the disk.
-        let restarted = try LineageFile(path: file.path)
-        #expect(restarted.durableCounter == file.durableCounter)
-
-        // An older write that is reported late takes nothing back.
-        try file.write()
-        file.wrote(file)
-        file.wrote(written)
-        #expect(file.durableCounter == 2)
-        withExtendedLifetime(home) {}
-    }
-
     @Test("a run that is told of a later one, or of another with its own counter, knows that it is the copy")
     func told() {
         let own = Lineage(counter: 5, nonce: 1)
@@ -120,16 +96,15 @@ struct LineageTests {
         #expect(lineages[Self.member] == Lineage(counter: 7, nonce: 1))
     }
 
-    @Test("a fence is remembered by the directory, and the first reason stays")
+    @Test("a counter and a fence are remembered by the directory")
     func fenced() throws {
         let home = try TestDirectory()
         try PrivateFile.makeDirectory(home.path)
         var file = try LineageFile(path: "\(home.path)/lineage.json")
-        #expect(file.fenceReason == nil)
-        file.fence("a copy")
-        file.fence("again")
+        #expect(file.record.fenceReason == nil)
+        file.record = LineageRecord(counter: 7, fenceReason: "a copy")
         try file.write()
-        #expect(try LineageFile(path: file.path).fenceReason == "a copy")
+        #expect(try LineageFile(path: file.path).record == file.record)
         withExtendedLifetime(home) {}
     }
 }

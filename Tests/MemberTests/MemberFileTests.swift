@@ -6,16 +6,16 @@ import Testing
 
 @Suite("What a member's directory says of it")
 struct MemberFileTests {
-    private func file(_ peers: [MemberFile.Peer]) -> MemberFile {
+    private func file(_ peers: [Peer]) -> MemberFile {
         MemberFile(
             phase: .ready, clusterID: String(repeating: "c", count: 32), memberID: MemberID(high: 1, low: 2), name: "n1", certificate: [1], caCertificate: [2],
             peers: peers)
     }
 
     /// All of one length, with as many addresses of as many bytes as a member may have.
-    private func peers(_ count: Int, addresses: Int = 16) -> [MemberFile.Peer] {
+    private func peers(_ count: Int, addresses: Int = 16) -> [Peer] {
         (0..<count).map { number in
-            MemberFile.Peer(
+            Peer(
                 id: MemberID(high: 7, low: UInt64(number)), name: "n\(10_000 + number)",
                 addresses: (0..<addresses).map { String(repeating: "a", count: 290) + "\(10 + $0):8443" }, publicKey: [UInt8](repeating: 3, count: 91))
         }
@@ -38,14 +38,14 @@ struct MemberFileTests {
 
     @Test("of more peers than have room with one address the first are kept, and the file can be read")
     func many() throws {
-        let kept = try read(file(peers(MemberFile.Peer.countMax))).peers
-        #expect(kept.count > 400 && kept == Array(peers(MemberFile.Peer.countMax, addresses: 1).prefix(kept.count)))
+        let kept = try read(file(peers(Peer.countMax))).peers
+        #expect(kept.count > 400 && kept == Array(peers(Peer.countMax, addresses: 1).prefix(kept.count)))
     }
 
     @Test("no more peers are written than are read")
     func count() throws {
-        let small = (0...MemberFile.Peer.countMax).map {
-            MemberFile.Peer(id: MemberID(high: 7, low: UInt64($0)), name: "n", addresses: ["a:1"], publicKey: [3])
+        let small = (0...Peer.countMax).map {
+            Peer(id: MemberID(high: 7, low: UInt64($0)), name: "n", addresses: ["a:1"], publicKey: [3])
         }
         #expect(try read(file(small)).peers == small.dropLast())
     }

@@ -40,12 +40,13 @@ struct PeerDialTests {
             let dialer = PeerDialer(loop: loop, identity: own) { _, _ in }
             let links = [[], [], [address], [address]].map { addresses in
                 PeerLink(
-                    to: MemberFile.Peer(
+                    to: Peer(
                         id: other.id, name: other.name, addresses: addresses, publicKey: other.publicKey),
                     hints: [address], dial: dialer,
-                    connect: { _, _, _ in preconditionFailure("closed before the dial ends") }, onProblem: { _ in })
+                    connect: { _, _, _ in preconditionFailure("closed before the dial ends") }, onChange: {},
+                    onProblem: { _ in })
             }
-            var turns = HintTurns()
+            var turns = SeedDialLimiter()
             let now = MonotonicInstant.now()
             let dialled = links.map { $0.tick(now: now, hints: &turns) }
             for link in links { link.close() }
@@ -115,7 +116,7 @@ struct PeerDialTests {
             let (connections, later) = (Connections(), LoopTimer(on: loop))
             func look() {
                 guard let link = connections.links[other.id] else { return finish([]) }
-                link.patience = Patience(amongMembers: members)
+                link.backoff = BackoffFactor(amongMembers: members)
                 let found = [4, 5, 19, 20].map { seconds in
                     link.resetIfSilent(lastHeard: nil, now: .now() + .seconds(seconds))
                     return link.isReady
@@ -132,8 +133,8 @@ struct PeerDialTests {
     }
 
     /// All have the other member's key.
-    private func peer(_ number: UInt64, at address: String) -> MemberFile.Peer {
-        MemberFile.Peer(
+    private func peer(_ number: UInt64, at address: String) -> Peer {
+        Peer(
             id: MemberID(high: 0, low: number), name: "n\(number)", addresses: [address], publicKey: other.publicKey)
     }
 
@@ -145,13 +146,13 @@ struct PeerDialTests {
         return connections
     }
 
-    private func link(to peer: MemberFile.Peer, on loop: EventLoop, onConnect: @escaping () -> Void) -> PeerLink {
+    private func link(to peer: Peer, on loop: EventLoop, onConnect: @escaping () -> Void) -> PeerLink {
         PeerLink(
             to: peer, hints: [], dial: PeerDialer(loop: loop, identity: own) { _, _ in },
             connect: { transport, peerProtocol, _ in
                 onConnect()
                 return connection(transport, peerProtocol, isDialled: true)
-            }, onProblem: { _ in })
+            }, onChange: {}, onProblem: { _ in })
     }
 
     private func connection(_ transport: any Transport, _ spoken: PeerProtocol, isDialled: Bool) -> PeerConnection {

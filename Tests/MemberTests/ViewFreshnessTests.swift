@@ -5,6 +5,7 @@ import Tokens
 import TrustStore
 
 @testable import Cluster
+@testable import MemberCore
 
 @Suite("A view proves only itself")
 struct ViewFreshnessTests {

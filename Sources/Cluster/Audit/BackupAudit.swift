@@ -16,7 +16,7 @@ package enum BackupAudit {
         let change = RecordBackup(
             memberName: member.name, backupIndex: Int64(clamping: backup.index), keyProtection: protection(sealing))
         guard let reason = await commit(change, on: member, by: actor) else { return }
-        member.node.logger.warning(
+        member.logger.warning(
             "a backup download could not be recorded in the audit log",
             metadata: [
                 "caller": "\(actor.id)", "address": "\(actor.address ?? "local")", "index": "\(backup.index)",

@@ -20,7 +20,7 @@ package struct IssuanceLog: Sendable {
 }
 
 extension Member {
-    package var issuanceLog: IssuanceLog { IssuanceLog(logger: node.logger) }
+    package var issuanceLog: IssuanceLog { IssuanceLog(logger: logger) }
 
     /// Must succeed before a token that is not stored leaves the member.
     func audit(_ token: MintedToken, by actor: TrustStore.Actor) async throws(MintFailure) {

@@ -24,7 +24,7 @@ package struct AuditHead: Sendable, Equatable {
 
 extension Member {
     package func auditHead() async throws(AuditError) -> AuditHead {
-        let end = await node.appliedEnd()
+        let end = await driver.ask { core, _ in ChainPoint(position: core.applied.position, chain: core.applied.digest.chain) }
         guard let span = await storage.auditSpan() else { throw .stopping }
         return AuditHead(
             end: end, fromIndex: span.fromIndex, archivedThrough: span.archivedThrough, trouble: span.trouble)
@@ -75,8 +75,4 @@ extension Member {
             return .failure(.busy)
         }
     }
-}
-
-extension Node {
-    func appliedEnd() -> ChainPoint { ChainPoint(position: applied.position, chain: applied.chain) }
 }

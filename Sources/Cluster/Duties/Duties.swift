@@ -4,17 +4,10 @@ import TrustStore
 
 /// All that a leader does by itself, and what it remembers of it. A new duty is a type of its own and a line here.
 struct Duties {
-    static let period: Duration = .milliseconds(200)
-
-    /// When this member began to lead.
-    let since: MonotonicInstant
     let term: Term
-    /// What operators wish of the membership is brought about by the core, step by step.
-    var membership = MembershipSteps()
     /// Since the last round.
     var changed: Set<StateCollection> = []
     private(set) var proposals = ProposalTimes()
-    private var rounds = Throttle(period)
     private var duties: [any Duty] = [
         ActivateSigningKeys(), RotateSigningKeys(), SettleSigningKeys(),
         SweepTokens(), ForgetEndedRevocations(), SweepRevocationLists(), FetchRevocationLists(), FetchIssuerKeys(),
@@ -22,12 +15,7 @@ struct Duties {
         ForgetReplicas(), SweepBroadRevocations(),
     ]
 
-    init(since: MonotonicInstant, term: Term) {
-        self.since = since
-        self.term = term
-    }
-
-    mutating func isDue(now: MonotonicInstant) -> Bool { rounds.admits(now) }
+    init(term: Term) { self.term = term }
 
     mutating func perform(_ round: inout Round) {
         changed = []

@@ -77,7 +77,7 @@ struct Round {
 struct Errand: Sendable {
     /// Called on the cluster loop, unless this member has stopped leading meanwhile. What it returns is proposed.
     typealias End = @Sendable (inout Duties, MonotonicInstant) -> [any Change]
-    typealias Work = @Sendable (Node) async -> End
+    typealias Work = @Sendable (ErrandContext) async -> End
 
     let name: String
     let work: Work

@@ -11,8 +11,8 @@ struct FetchIssuerKeys: Duty {
         schedule.follow(round.state.issuers.values, time: round.logTime, now: round.now)
         for name in schedule.begin(now: round.now) {
             guard let issuer = round.state.issuers[name] else { continue }
-            let isSent = round.send("keys of \(name)") { node in
-                let outcome = await Self.fetch(issuer, by: node)
+            let isSent = round.send("keys of \(name)") { context in
+                let outcome = await Self.fetch(issuer, by: context)
                 return { duties, now in
                     duties.with(Self.self) {
                         $0.schedule.ended(issuer, succeeded: outcome.succeeded, now: now, chance: .random(in: 0..<1))
@@ -24,22 +24,24 @@ struct FetchIssuerKeys: Duty {
         }
     }
 
-    private static func fetch(_ issuer: IssuerRecord, by node: Node) async -> (succeeded: Bool, changes: [any Change]) {
+    private static func fetch(_ issuer: IssuerRecord, by context: ErrandContext) async -> (
+        succeeded: Bool, changes: [any Change]
+    ) {
         do throws(IssuerFetchError) {
-            let list = try await IssuerKeysFetch(issuer).run(at: { [time = node.time] in time.roughSeconds })
-                .storable(atFeatureLevel: node.box.view.state.featureLevel)
+            let list = try await IssuerKeysFetch(issuer).run(at: { [time = context.shared.time] in time.roughSeconds })
+                .storable(atFeatureLevel: context.shared.view.state.featureLevel)
             let keys = list.keys
             if keys != issuer.keys {
-                node.logger.notice(
+                context.shared.logger.notice(
                     "an issuer's keys changed",
                     metadata: [
                         "issuer": "\(issuer.name)", "keys": "\(keys.map { $0.keyID ?? "-" }.joined(separator: " "))",
                     ])
             }
-            return (true, changes(after: keys, skipped: list.skipped, of: issuer, at: node.time.roughSeconds))
+            return (true, changes(after: keys, skipped: list.skipped, of: issuer, at: context.shared.time.roughSeconds))
         } catch {
             if "\(error)" != issuer.fetch.fault {
-                node.logger.warning(
+                context.shared.logger.warning(
                     "failed to fetch an issuer's keys; keeping the cached keys",
                     metadata: ["issuer": "\(issuer.name)", "reason": "\(error)"])
             }

@@ -20,10 +20,10 @@ struct FetchRevocationLists: Duty {
         schedule.follow(sources, left: left, now: round.now) { .random(in: 0..<1) }
         for authority in schedule.begin(now: round.now) {
             guard let source = sources[authority] else { continue }
-            let isSent = round.send("fetch \(authority)") { node in
-                let ending = await Self.fetch(authority, by: node)
+            let isSent = round.send("fetch \(authority)") { context in
+                let ending = await Self.fetch(authority, by: context)
                 return { duties, now in
-                    duties.with(Self.self) { $0.ended(authority, source, ending, node, now: now) }
+                    duties.with(Self.self) { $0.ended(authority, source, ending, context, now: now) }
                     return []
                 }
             }
@@ -32,11 +32,12 @@ struct FetchRevocationLists: Duty {
         }
     }
 
-    private static func fetch(_ authority: String, by node: Node) async -> RevocationListSchedule.Ending {
+    private static func fetch(_ authority: String, by context: ErrandContext) async -> RevocationListSchedule.Ending {
         do throws(RevocationListFetchError) {
-            let fetched = try await node.fetchRevocationList(of: authority, by: Node.system)
+            let fetched = try await context.fetches.fetchRevocationList(of: authority, by: .system)
             return .done(
-                nextUpdateInSeconds: max(0, (fetched.list?.contents.nextUpdateAt ?? 0) - node.time.roughSeconds))
+                nextUpdateInSeconds: max(
+                    0, (fetched.list?.contents.nextUpdateAt ?? 0) - context.shared.time.roughSeconds))
         } catch {
             // Written down by now.
             return .failed
@@ -45,11 +46,13 @@ struct FetchRevocationLists: Duty {
 
     private mutating func ended(
         _ authority: String, _ source: RevocationListSchedule.Source, _ ending: RevocationListSchedule.Ending,
-        _ node: Node, now: MonotonicInstant
+        _ context: ErrandContext, now: MonotonicInstant
     ) {
         schedule.ended(authority, source, ending, now: now, chance: .random(in: 0..<1))
-        let next = schedule.dueAt(authority).map { node.time.roughSeconds + max(0, ($0 - now).components.seconds) }
-        node.listBook.withLock { $0.next(authority, at: next) }
+        let next = schedule.dueAt(authority).map {
+            context.shared.time.roughSeconds + max(0, ($0 - now).components.seconds)
+        }
+        context.shared.fetchRecords.lists.withLock { $0.next(authority, at: next) }
     }
 }
 

@@ -23,8 +23,9 @@ struct ForgetEndedRevocations: Duty {
         guard !round.state.revokedTokens.isEmpty, searches.admits(round.now) else { return }
         let revoked = round.state.revokedTokens
         let limit = round.state.appliedAtMilliseconds / 1_000 - TrustState.endedSecondsMin
-        round.send("find ended revocations") { node in
-            let found = (try? await node.loop.runLong { revoked.ended(before: limit, max: Self.foundMax) }) ?? []
+        round.send("find ended revocations") { context in
+            let found =
+                (try? await context.shared.loop.runLong { revoked.ended(before: limit, max: Self.foundMax) }) ?? []
             return { duties, _ in
                 duties.with(Self.self) { $0.found = found }
                 return []

@@ -68,15 +68,16 @@ struct RotateSigningKeys: Duty {
         }
         hasSaidKeysAreMany = false
         for algorithm in due {
-            round.send("rotate \(algorithm.rawValue)") { node in
-                node.logger.notice(
+            round.send("rotate \(algorithm.rawValue)") { context in
+                context.shared.logger.notice(
                     "rotating a signing key on schedule",
                     metadata: ["algorithm": "\(algorithm.rawValue)"])
                 do throws(ProposeError) {
-                    let key = try await node.newSigningKey(algorithm.jws, activateIn: Self.announcementSeconds)
+                    let key = try await SigningKeyFactory(context.shared).generate(
+                        algorithm.jws, activateIn: Self.announcementSeconds)
                     return { _, _ in [key] }
                 } catch {
-                    node.logger.error("failed to rotate a signing key", metadata: ["reason": "\(error)"])
+                    context.shared.logger.error("failed to rotate a signing key", metadata: ["reason": "\(error)"])
                     return { _, _ in [] }
                 }
             }

@@ -7,7 +7,7 @@ package struct CookieCipher: Sendable {
 
     /// Returns nil on a verifier, which does not have the cluster's data key.
     package init?(of member: Member) {
-        let identity = member.node.identity
+        let identity = member.identity
         guard !identity.isVerifier else { return nil }
         // Cookies get their own key, so that their number does not count against the data key's limit of random nonces.
         let purpose = Array("credence/1/\(identity.clusterID)/console-cookie".utf8)

@@ -26,7 +26,7 @@ extension Member {
 
     private func prepared<Command>(_ make: (AuthorityRotation) throws(CryptoError) -> Command?) throws(ProposeError) -> Command? {
         do throws(CryptoError) {
-            return try make(AuthorityRotation(state: view.state, custody: node.identity.custody, time: time.roughSeconds))
+            return try make(AuthorityRotation(state: view.state, custody: identity.custody, time: time.roughSeconds))
         } catch {
             throw .keyUnavailable("cannot rotate the cluster CA: \(error)")
         }

@@ -37,7 +37,7 @@ extension Member {
     ///
     /// - Parameter caller: for the log: whoever has a backup and its passphrase has every key.
     package func backup(sealing: BackupSealing, by caller: String) async throws(BackupFailure) -> BackupStream {
-        if let reason = node.quarantine { throw .outOfService(reason) }
+        if let reason = shared.lifecycle.quarantineReason { throw .outOfService(reason) }
         let view = view
         guard let cluster = view.state.cluster else { throw .notFounded }
         guard let place = BackupPlace.take(from: backupsRunning) else { throw .busy }
@@ -57,30 +57,30 @@ extension Member {
             clusterID: clusterID, clusterName: cluster.name, memberName: name, copy: copy, featureLevel: view.state.featureLevel,
             madeAt: time.roughSeconds, isCurrent: freshness(of: view).isFresh, key: key)
         let isInClear = if case .inClear = sealing { true } else { false }
-        node.logger.notice(
+        logger.notice(
             "sending a backup",
             metadata: ["caller": "\(caller)", "index": "\(copy.point.position.index)", "data_key": isInClear ? "in clear" : "sealed"])
-        return BackupStream(copy, manifest, loop: loop, place, node.logger)
+        return BackupStream(copy, manifest, loop: loop, place, logger)
     }
 
     private func isDataKey(_ id: [UInt8], stillInUseAt index: LogIndex) async -> Bool {
         do throws(ProposeError) { try await waitUntilApplied(index, timeout: Self.defaultTimeout) } catch { return false }
-        return view.state.cluster?.dataKeyID == id && node.identity.custody.dataKey.id == id
+        return view.state.cluster?.dataKeyID == id && identity.custody.dataKey.id == id
     }
 
     private func key(_ sealing: BackupSealing) async throws(BackupFailure) -> BackupKey {
         do {
             switch sealing {
-            case .inClear: return .inClear(node.identity.custody.shared)
+            case .inClear: return .inClear(identity.custody.shared)
             case .keystore:
                 let path = directory.keystorePath
-                let successor = try node.identity.custody.successorForBackup()
+                let successor = try identity.custody.successorForBackup()
                 guard let key = try await loop.runBlocking({ try BackupKey.ofKeystore(path: path, successor: successor) }) else {
                     throw BackupFailure.passphraseRequired
                 }
                 return key
             case .passphrase(let passphrase):
-                let (dataKey, id, clusterID) = (node.identity.custody.shared, id, clusterID)
+                let (dataKey, id, clusterID) = (identity.custody.shared, id, clusterID)
                 return try await loop.runBlocking {
                     try BackupKey.sealing(dataKey, member: id, clusterID: clusterID, passphrase: passphrase)
                 }

@@ -94,7 +94,7 @@ extension Member {
         let id = AddSecret.tokenID(of: secret)
         let token = NewAddToken(
             id: id, secretHash: AddSecret.hash(of: secret), name: name, isRestricted: isRestricted, projects: projects,
-            expiresAt: lifetime == 0 ? nil : now + lifetime, sealedSecret: node.identity.custody.sealToken(secret, for: .addToken(id: id), in: view.state))
+            expiresAt: lifetime == 0 ? nil : now + lifetime, sealedSecret: identity.custody.sealToken(secret, for: .addToken(id: id), in: view.state))
         let committed = try await propose(token, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == token.id else {
@@ -107,7 +107,7 @@ extension Member {
     }
 
     /// Nil for a token of the first version, or from before the cluster's encryption key was rotated.
-    package func secret(of token: AddTokenRecord) -> String? { node.identity.custody.secret(of: token) }
+    package func secret(of token: AddTokenRecord) -> String? { identity.custody.secret(of: token) }
 
     /// Trusts the certificate, and uses the token up. The same use again succeeds again.
     package func redeemAddToken(

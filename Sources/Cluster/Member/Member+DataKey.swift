@@ -27,7 +27,7 @@ extension Member {
     }
 
     private func makeRotation() async throws(ProposeError) -> RotateDataKey {
-        let (custody, state) = (node.identity.custody, view.state)
+        let (custody, state) = (identity.custody, view.state)
         let key = custody.dataKey
         guard key.id == state.cluster?.dataKeyID ?? [] else {
             throw .refused(CommandRefusal(.dataKeyChanged, "the cluster's encryption key was rotated during this request; try again"))

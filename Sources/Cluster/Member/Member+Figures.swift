@@ -28,7 +28,7 @@ package struct StorageSizes: Sendable, Equatable {
 
 extension Member {
     package var durations: MemberDurations {
-        MemberDurations(commits: node.commits, syncs: storage.syncs, staleness: node.staleness)
+        MemberDurations(commits: shared.commits, syncs: storage.syncs, staleness: shared.staleness)
     }
 
     /// Nil when the file system does not tell, or has not the time.

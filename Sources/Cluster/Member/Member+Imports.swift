@@ -27,7 +27,7 @@ extension Member {
         _ key: JWSSigningKey, activateIn seconds: Int64?, by actor: TrustStore.Actor, requestID: RequestID? = nil,
         timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> SigningKeyRecord {
-        let sealed = try node.sealed(key, activateIn: seconds)
+        let sealed = try SigningKeyFactory(shared).encrypt(key, activateIn: seconds)
         let committed = try await propose(sealed, by: actor, requestID: requestID, timeout: timeout)
         guard let record = view.state.signingKeys[committed.result.id] else {
             throw .keyUnavailable("the key was deleted during this request")
@@ -36,7 +36,7 @@ extension Member {
     }
 
     private func seal(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?) throws(ProposeError) -> ImportKey {
-        let custody = node.identity.custody
+        let custody = identity.custody
         let id = custody.importedKeyID(of: secret, in: view.state)
         do throws(CryptoError) {
             let sealed = try custody.seal(secret, for: .importedKey(id: id))

@@ -61,7 +61,7 @@ extension Member {
         let now = time.roughSeconds
         do {
             let authority = try Certificate(der: cluster.caCertificate)
-            let key = try PrivateKey(pkcs8: node.identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
+            let key = try PrivateKey(pkcs8: identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
             let template = CertificateTemplate(
                 commonName: name,
                 notBeforeAt: isRenewable ? now - CertificateRenewalRules.backdatedSeconds(lifetime: lifetimeSeconds) : Founding.beginning(issuedAt: now),

@@ -29,7 +29,7 @@ extension Member {
         let id = JoinSecret.tokenID(of: secret)
         let new = AddJoinToken(
             id: id, memberName: name, secretHash: JoinSecret.hash(of: secret), expiresAt: token.expiresAt,
-            sealedSecret: node.identity.custody.sealToken(secret, for: .joinToken(id: id), in: state), admission: admission)
+            sealedSecret: identity.custody.sealToken(secret, for: .joinToken(id: id), in: state), admission: admission)
         let committed = try await propose(new, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == id else {
@@ -42,7 +42,7 @@ extension Member {
     }
 
     /// Nil for a token of the first version, or from before the cluster's encryption key was rotated.
-    package func secret(of token: JoinTokenRecord) -> String? { node.identity.custody.secret(of: token) }
+    package func secret(of token: JoinTokenRecord) -> String? { identity.custody.secret(of: token) }
 
     /// Admits the holder of a join secret as a learner: one log entry consumes the token and adds the
     /// member. Repeating a join that succeeded, with the same id and key, succeeds again.
@@ -73,7 +73,7 @@ extension Member {
         _ = try await propose(
             JoinMember(tokenID: tokenID, secretHash: JoinSecret.hash(of: request.secret), member: candidate),
             by: TrustStore.Actor(id: candidate.name, method: "join", address: address))
-        return try response(to: request, cluster: cluster, tokenID: tokenID, tellers: await node.firstPeers)
+        return try response(to: request, cluster: cluster, tokenID: tokenID, tellers: await driver.ask { core, _ in core.peersForJoiner })
     }
 
     /// Signs the joiner's key with the cluster CA.
@@ -88,7 +88,7 @@ extension Member {
         }
         do {
             let authorityKey = try PrivateKey(
-                pkcs8: node.identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
+                pkcs8: identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
             let certificate = try Founding.makeMemberCertificate(
                 signed.publicKey, clusterID: cluster.id, member: request.memberID,
                 authority: Certificate(der: cluster.caCertificate), authorityKey, now: time.roughSeconds,
@@ -114,7 +114,7 @@ extension Member {
         let peers = state.members.values.filter { $0.id != member.id && tellers.contains($0.id) }.sorted { $0.name < $1.name }
         return JoinResponse(
             clusterID: cluster.id, certificate: member.certificate, caCertificate: cluster.caCertificate,
-            peers: peers.map(MemberFile.Peer.init), dataKey: member.isVerifier ? nil : node.identity.custody.shared)
+            peers: peers.map(Peer.init), dataKey: member.isVerifier ? nil : identity.custody.shared)
     }
 }
 

@@ -28,9 +28,7 @@ extension Member {
         timeout: Duration = removalTimeout
     ) async throws(RemovalError) {
         guard let record = view.state.members[id] else { throw .unknownMember }
-        await node.learnOfOthers()
-        let obstacle = await node.outcome { (node: isolated Node) async throws(Never) in node.obstacle(toRemoving: id) }.get()
-        if let obstacle { throw .quorumAtRisk(obstacle) }
+        if let obstacle = await obstacle(toDemoting: id) { throw .quorumAtRisk(obstacle) }
         let deadline = MonotonicInstant.now() + timeout
         do throws(ProposeError) {
             let wish = ChangeMember(id, expectedVersion: expectedVersion, isLeaving: true)
@@ -47,7 +45,7 @@ extension Member {
                 _ = try await waitUntilApplied(view.index.next, timeout: left)
             } catch {
                 // Removed itself, this member is told so by the others, and no more of the log.
-                if id == self.id, haltedReason == Node.removedReason { return }
+                if id == self.id, shared.lifecycle.haltReason == Lifecycle.removedReason { return }
                 if case .notApplied = error { throw .underWay(record.name) }
                 throw .notCommitted(error)
             }
@@ -56,9 +54,7 @@ extension Member {
 
     /// As `removeMember` judges: nil when the vote can be given up.
     package func obstacle(toDemoting id: MemberID) async -> String? {
-        await node.learnOfOthers()
-        return await node.obstacle(toRemoving: id)
+        await driver.refreshReports()
+        return await driver.ask { $0.obstacle(toRemoving: id, at: $1) }
     }
-
-    private var haltedReason: String? { node.haltedReason }
 }

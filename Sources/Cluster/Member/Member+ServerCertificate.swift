@@ -14,7 +14,7 @@ extension Member {
     ) async throws(ProposeError) {
         let sealed: [UInt8]
         do {
-            sealed = try node.identity.custody.seal(key.pkcs8(), for: .serverKey)
+            sealed = try identity.custody.seal(key.pkcs8(), for: .serverKey)
         } catch {
             throw .keyUnavailable("cannot encrypt the certificate's key: \(error)")
         }
@@ -30,7 +30,7 @@ extension Member {
         guard let cluster = view.state.cluster else { throw .noLeader }
         let new: SetServerCertificate
         do {
-            let custody = node.identity.custody
+            let custody = identity.custody
             let authority = try Certificate(der: cluster.caCertificate)
             let authorityKey = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
             let key = try PrivateKey.generate(.p256)

@@ -69,7 +69,7 @@ extension Member {
                 guard case .dead(_, let end?) = error, waits < Self.revocationWaitsMax, (0..<Self.revocationWaitSecondsMax).contains(end - now) else { throw .request(error) }
                 waits += 1
                 let left = (end + 1) * 1_000 - (time.milliseconds() ?? now * 1_000)
-                _ = await node.outcome { (node: isolated Node) async throws(Never) in await node.pause(for: .milliseconds(left + 1)) }
+                await driver.pause(for: .milliseconds(left + 1))
             }
         }
     }
@@ -98,7 +98,7 @@ extension Member {
         _ algorithm: JWSAlgorithm, activateIn seconds: Int64?, by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> SigningKeyRecord {
         let committed = try await propose(
-            try await node.newSigningKey(algorithm, activateIn: seconds), by: actor, requestID: requestID)
+            try await SigningKeyFactory(shared).generate(algorithm, activateIn: seconds), by: actor, requestID: requestID)
         guard let record = view.state.signingKeys[committed.result.id] else {
             throw .keyUnavailable("the key was deleted during this request")
         }

@@ -18,7 +18,8 @@ package final class Member: Sendable {
     @TaskLocal package static var callerTimeout: Duration?
     package static var defaultTimeout: Duration { callerTimeout ?? .seconds(5) }
 
-    let node: Node
+    let driver: MemberDriver
+    let shared: SharedMemberState
     let loop: EventLoop
     let storage: StorageThread
     let directory: DataDirectory
@@ -29,38 +30,42 @@ package final class Member: Sendable {
     let uses: UseRecorder = UseRecorder()
     private let onTLSChange = HandlerBox<Bool>()
 
-    init(node: Node, storage: StorageThread, directory: DataDirectory) async throws(StartError) {
-        self.node = node
-        loop = node.loop
+    init(driver: MemberDriver, storage: StorageThread, directory: DataDirectory) async throws(StartError) {
+        self.driver = driver
+        shared = driver.shared
+        loop = shared.loop
         self.storage = storage
         self.directory = directory
         do {
-            tlsIdentity = Mutex(try await node.outcome { (node: isolated Node) async throws in try node.serverIdentity() }.get())
+            tlsIdentity = Mutex(try await driver.outcome { (driver: isolated MemberDriver) async throws in try driver.serverIdentity() }.get())
         } catch {
             throw .internalFailure("cannot use the server certificate: \(error)")
         }
-        node.listeners.serverIdentity.set { [weak self] identity in self?.replaceTLS(identity) }
-        await node.start()
+        shared.listeners.serverIdentity.set { [weak self] identity in self?.replaceTLS(identity) }
+        await driver.start()
     }
 
-    package var id: MemberID { node.identity.id }
+    var identity: MemberIdentity { shared.identity }
+    var logger: Logger { shared.logger }
+
+    package var id: MemberID { identity.id }
     /// As the cluster knows it now; a member that waits for its first entries goes by the name it joined with.
-    package var name: String { view.state.members[id]?.name ?? node.identity.name }
-    package var clusterID: String { node.identity.clusterID }
-    package var isVerifier: Bool { node.identity.isVerifier }
+    package var name: String { view.state.members[id]?.name ?? identity.name }
+    package var clusterID: String { identity.clusterID }
+    package var isVerifier: Bool { identity.isVerifier }
 
     // MARK: - Reading
 
-    package var view: MemberView { node.box.view }
+    package var view: MemberView { shared.view }
 
     /// A joiner serves before it has read the log as far as its own join. Until then its state is empty, or of former times.
     package func isBeforeItsJoin(_ view: MemberView) -> Bool {
         // By the one table first: to hand over the state counts a reference for each of its tables.
-        !view.tokens.state.members.keys.contains(node.identity.id) && node.isBeforeItsJoin(view.state)
+        !view.tokens.state.members.keys.contains(identity.id) && !view.state.hasOrHad(member: identity.id)
     }
 
     /// The cluster's; this machine's own clock is one of those that correct it.
-    package var time: ClusterTime { node.time }
+    package var time: ClusterTime { shared.time }
 
     package func freshness(of view: MemberView) -> Freshness {
         view.freshness(now: .now())
@@ -150,20 +155,18 @@ package final class Member: Sendable {
             byMemberFresh: freshness.isFresh, vouching: freshness.vouches, ageMilliseconds: freshness.ageMilliseconds)
     }
 
-    package func status() async -> ClusterStatus {
-        await node.learnOfOthers()
-        return await node.status()
-    }
-
     /// A founder, also one that was killed at once, knows its cluster when it has applied its own first entries.
-    package var awaitsItsFounding: Bool { view.state.cluster == nil && node.bootstrapPeers.isEmpty }
+    package var awaitsItsFounding: Bool { view.state.cluster == nil && shared.bootstrapPeers.isEmpty }
 
     /// What keeps this member from taking part in the log, for readiness; nil when nothing does.
-    package var trouble: String? { node.haltedReason ?? node.quarantine ?? storage.trouble }
+    package var trouble: String? {
+        let lifecycle = shared.lifecycle
+        return lifecycle.haltReason ?? lifecycle.quarantineReason ?? storage.trouble
+    }
 
     /// Calls `tell` at once and then about every `period`, on the cluster loop, for as long as that loop makes progress.
     package func reportProgress(every period: Duration, _ tell: @escaping @Sendable () -> Void) async {
-        await node.reportProgress(every: period, tell)
+        await driver.reportProgress(every: period, tell)
     }
 
     // MARK: - Listeners
@@ -178,18 +181,18 @@ package final class Member: Sendable {
     /// Called with the fingerprints of client certificates that are trusted no more, once this member's view says so; at
     /// most one handler.
     package func onCertificatesDistrusted(_ handler: @escaping @Sendable (Set<String>) -> Void) {
-        node.listeners.distrusted.set(handler)
+        shared.listeners.distrusted.set(handler)
     }
 
     /// Called on the cluster loop after each step of the log, once this member's view has it; at most one handler, which
     /// must not take long.
     package func onApplied(_ handler: @escaping @Sendable (AppliedChanges) -> Void) {
-        node.listeners.applied.set(handler)
+        shared.listeners.applied.set(handler)
     }
 
     /// Called on the cluster loop when something about the cluster changed; at most one handler, which must not take long.
     package func onClusterEvent(_ handler: @escaping @Sendable (ClusterEvent) -> Void) {
-        node.listeners.clusterEvent.set(handler)
+        shared.listeners.clusterEvent.set(handler)
     }
 
     private func replaceTLS(_ identity: TLSServerIdentity) {
@@ -204,8 +207,8 @@ package final class Member: Sendable {
     /// Anybody can offer that protocol, so strangers are dropped here, on the loop that accepted
     /// them: the cluster loop, which keeps the leader's heartbeats, only hears from known keys.
     package func accept(peer: DetachedTLSStream) {
-        guard let key = peer.peerCertificate?.subjectPublicKeyInfo, node.isKnownPeerKey(key) else { return }
-        loop.execute { [node] in node.assumeIsolated { $0.accept(peer) } }
+        guard let key = peer.peerCertificate?.subjectPublicKeyInfo, shared.peerKeys.admits(key, shared) else { return }
+        loop.execute { [driver] in driver.assumeIsolated { $0.accept(peer) } }
     }
 
     // MARK: - Changing
@@ -217,61 +220,55 @@ package final class Member: Sendable {
     ) async throws(ProposeError) -> Committed {
         let start = MonotonicInstant.now()
         let actor = actor.recorded(for: body, atFeatureLevel: view.tokens.state.featureLevel)
-        let committed = try await node.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)
-        node.commits.add(.now() - start)
+        let committed = try await driver.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)
+        shared.commits.add(.now() - start)
         return committed
     }
 
     /// As `propose`, for one part of a long list: it waits first while the replicas are behind.
     package func propose(part: any Change, by actor: TrustStore.Actor, timeout: Duration) async throws(ProposeError) -> Committed {
         let actor = actor.recorded(for: part, atFeatureLevel: view.tokens.state.featureLevel)
-        return try await node.outcome { (node: isolated Node) async throws(ProposeError) in
-            try await node.propose(part: part, by: actor, timeout: timeout)
-        }.get()
+        return try await driver.propose(part: part, by: actor, timeout: timeout)
     }
 
     @discardableResult package func waitUntilApplied(
         _ index: LogIndex, timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> LogIndex {
         guard view.index < index else { return view.index }
-        return try await node.outcome { (node: isolated Node) async throws(ProposeError) in
-            try await node.waitUntilApplied(index, timeout: timeout)
-        }.get()
+        return try await driver.waitUntilApplied(index, timeout: timeout)
     }
 
     @discardableResult package func readBarrier(
         timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> LogIndex {
-        try await node.outcome { (node: isolated Node) async throws(ProposeError) in try await node.readBarrier(timeout: timeout) }.get()
+        try await driver.readBarrier(timeout: timeout)
     }
 
     /// Waits until what this member's view contains since `index` holds on every member, and says why
     /// for each. Takes `max_staleness` at most.
     package func untilEverywhere(_ index: LogIndex) async throws(ProposeError) -> [MemberEffect] {
-        try await node.outcome { (node: isolated Node) async throws(ProposeError) in try await node.untilEverywhere(index) }.get()
+        try await driver.waitEverywhere(index)
     }
 
     /// Returns the new leader's name. Takes little more than an election timeout at most.
     @discardableResult package func transferLeadership(
         to name: String? = nil, timeout: Duration = defaultTimeout
     ) async throws(TransferError) -> String {
-        try await node.outcome { (node: isolated Node) async throws(TransferError) in
-            try await node.transferLeadership(to: name, timeout: timeout)
-        }.get()
+        try await driver.transferLeadership(to: name, timeout: timeout)
     }
 
     /// Replaces this member's log and state by its leader's snapshot (docs/consensus.md §10).
     package func heal() async throws(HealError) {
-        try await node.outcome { (node: isolated Node) async throws(HealError) in try node.heal() }.get()
+        try await driver.heal()
     }
 
     static let handOverMax: Duration = .seconds(2)
 
     /// Before the last requests are finished: whoever leads next can take changes meanwhile.
-    package func handOver() async { await node.handOver(within: Self.handOverMax) }
+    package func handOver() async { await driver.transferLeadershipBeforeStopping(within: Self.handOverMax) }
 
     package func stop() async {
-        await node.stop()
+        await driver.stop()
         await storage.close()
         loop.shutdown()
         directory.release()

@@ -74,7 +74,7 @@ struct Founding {
     }
 
     private static func entry(_ body: any Change, behind former: UInt64, stampedAtMilliseconds stamp: Int64) -> Entry {
-        let proposal = TrustStore.Proposal(requestID: .random(), proposedAfter: LogIndex(former), actor: Node.system, change: body)
+        let proposal = TrustStore.Proposal(requestID: .random(), proposedAfter: LogIndex(former), actor: .system, change: body)
         return Entry(index: LogIndex(former + 1), term: Term(1), kind: .command, payload: Command(proposal, stampedAtMilliseconds: stamp).encode())
     }
 

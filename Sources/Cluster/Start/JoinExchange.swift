@@ -66,7 +66,7 @@ package struct JoinResponse: Sendable {
     package let clusterID: String
     package let certificate: [UInt8]
     package let caCertificate: [UInt8]
-    package let peers: [MemberFile.Peer]
+    package let peers: [Peer]
     /// Nil for a verifier.
     let dataKey: SecretBytes?
 
@@ -78,7 +78,7 @@ package struct JoinResponse: Sendable {
         ]
     }
 
-    init(clusterID: String, certificate: [UInt8], caCertificate: [UInt8], peers: [MemberFile.Peer], dataKey: SecretBytes?) {
+    init(clusterID: String, certificate: [UInt8], caCertificate: [UInt8], peers: [Peer], dataKey: SecretBytes?) {
         self.clusterID = clusterID
         self.certificate = certificate
         self.caCertificate = caCertificate
@@ -91,7 +91,7 @@ package struct JoinResponse: Sendable {
         clusterID = try reader.string("cluster_id", min: 1, max: 64)
         certificate = try reader.base64URL("certificate", maxBytes: 16 * 1024)
         caCertificate = try reader.base64URL("ca_certificate", maxBytes: 16 * 1024)
-        peers = try MemberFile.Peer.list(from: &reader, "members")
+        peers = try Peer.list(from: &reader, "members")
         let dataKey = try reader.optionalBase64URL("data_key", maxBytes: AESGCM.keyByteCount)
         guard dataKey == nil || dataKey?.count == AESGCM.keyByteCount else { throw reader.error("data_key", "has the wrong length") }
         self.dataKey = dataKey.map { SecretBytes($0) }

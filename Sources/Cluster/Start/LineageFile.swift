@@ -7,12 +7,12 @@ struct LineageFile: Sendable {
     static let bytesMax = 512 * 1024
 
     let path: String
-    private(set) var counter: UInt64 = 0
-    /// The newest counter that the disk is known to hold; only this one may be said.
-    private(set) var durableCounter: UInt64 = 0
-    var peers = PeerLineages()
-    /// Why no run from this directory may take part ever again.
-    private(set) var fenceReason: String?
+    var record = LineageRecord()
+
+    init(path: String, record: LineageRecord) {
+        self.path = path
+        self.record = record
+    }
 
     /// A directory without the file begins at zero.
     init(path: String) throws(StartError) {
@@ -21,10 +21,9 @@ struct LineageFile: Sendable {
         do {
             var reader = try JSONObjectReader(JSON(parsing: try PrivateFile.read(path, bytesMax: Self.bytesMax)))
             guard let counter = UInt64(try reader.string("counter")) else { throw reader.error("counter", "must be a number") }
-            self.counter = counter
-            durableCounter = counter
-            peers = try PeerLineages(.array(try reader.array("peers", max: PeerLineages.countMax)))
-            fenceReason = try reader.optionalString("fenced")
+            record.counter = counter
+            record.peers = try PeerLineages(.array(try reader.array("peers", max: PeerLineages.countMax)))
+            record.fenceReason = try reader.optionalString("fenced")
             try reader.finish()
         } catch {
             throw .fileUnreadable(path: path, reason: "\(error)")
@@ -33,15 +32,8 @@ struct LineageFile: Sendable {
 
     /// Durable when this returns.
     func write() throws(FileError) {
-        var object: JSONObject = ["counter": .string(String(counter)), "peers": peers.json]
-        object["fenced"] = fenceReason.map(JSON.string)
+        var object: JSONObject = ["counter": .string(String(record.counter)), "peers": record.peers.json]
+        object["fenced"] = record.fenceReason.map(JSON.string)
         try PrivateFile.writeUsingSpare(JSON.object(object).encoded(), to: path)
     }
-
-    mutating func grow() { counter += 1 }
-
-    mutating func fence(_ reason: String) { fenceReason = fenceReason ?? reason }
-
-    /// `file`, an earlier value of this one, is on disk.
-    mutating func wrote(_ file: LineageFile) { durableCounter = max(durableCounter, file.counter) }
 }

@@ -50,15 +50,6 @@ package struct MemberFile: Equatable, Sendable {
         self.caCertificate = caCertificate
         self.peers = peers
     }
-
-    /// A member as far as another needs to know it in order to talk to it.
-    package struct Peer: Equatable, Sendable {
-        package let id: MemberID
-        package let name: String
-        package let addresses: [String]
-        /// SubjectPublicKeyInfo; the pin.
-        package let publicKey: [UInt8]
-    }
 }
 
 extension MemberFile.Phase {
@@ -109,16 +100,14 @@ extension MemberFile {
     }
 }
 
-extension MemberFile.Peer {
-    package static let countMax = 1024
-
+extension Peer {
     /// As many peers as have room. All are worth more than every address of some: a member listens to nobody whose key it does
     /// not know, and any of them may lead and have the membership to tell, but one way to each is enough until then.
-    fileprivate static func fitting(_ peers: [MemberFile.Peer], bytesMax: Int) -> [JSON] {
+    fileprivate static func fitting(_ peers: [Peer], bytesMax: Int) -> [JSON] {
         let peers = peers.prefix(countMax)
         let whole = Self.fitting(peers.map(\.json), bytesMax: bytesMax)
         if whole.count == peers.count { return whole }
-        let reachable = peers.map { MemberFile.Peer(id: $0.id, name: $0.name, addresses: Array($0.addresses.prefix(1)), publicKey: $0.publicKey).json }
+        let reachable = peers.map { Peer(id: $0.id, name: $0.name, addresses: Array($0.addresses.prefix(1)), publicKey: $0.publicKey).json }
         return Self.fitting(reachable, bytesMax: bytesMax)
     }
 
@@ -143,20 +132,19 @@ extension MemberFile.Peer {
         guard let id = MemberID(try reader.string("id")) else {
             throw reader.error("id", "must be 32 hexadecimal digits")
         }
-        self.id = id
-        name = try reader.string("name")
-        addresses = try reader.strings("addresses", max: 16, each: 300)
+        let name = try reader.string("name")
+        let addresses = try reader.strings("addresses", max: 16, each: 300)
         guard !addresses.isEmpty else { throw reader.error("addresses", "must not be empty") }
-        publicKey = try reader.base64URL("public_key", maxBytes: 4096)
+        self.init(id: id, name: name, addresses: addresses, publicKey: try reader.base64URL("public_key", maxBytes: 4096))
         try reader.finish()
     }
 
     package static func list(
         from reader: inout JSONObjectReader, _ name: String
-    ) throws(JSONFieldError) -> [MemberFile.Peer] {
-        var peers: [MemberFile.Peer] = []
+    ) throws(JSONFieldError) -> [Peer] {
+        var peers: [Peer] = []
         for json in try reader.array(name, max: countMax) {
-            peers.append(try MemberFile.Peer(json, context: reader.path(name)))
+            peers.append(try Peer(json, context: reader.path(name)))
         }
         return peers
     }

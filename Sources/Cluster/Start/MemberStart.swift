@@ -71,7 +71,7 @@ struct MemberStart {
             if options.issuesAdminToken {
                 let (token, record) = try founding.mintAdminToken(behind: entries, now: now, stampedAtMilliseconds: stamp)
                 try hand(over: token.token)
-                IssuanceLog(logger: logger).note(token, by: Node.system)
+                IssuanceLog(logger: logger).note(token, by: .system)
                 entries.append(record)
             }
             try createDatabases(
@@ -195,14 +195,14 @@ struct MemberStart {
         } catch {
             throw StartError(error, doing: "cannot load this member's identity")
         }
-        let node = try await makeNode(identity, peers: file.peers, onHalt: onHalt)
-        let member = try await Member(node: node.node, storage: node.storage, directory: directory)
+        let (driver, storage) = try await makeDriver(identity, peers: file.peers, onHalt: onHalt)
+        let member = try await Member(driver: driver, storage: storage, directory: directory)
         return StartedMember(member: member, adminToken: adminToken, isFounder: isFounder, isJoiner: isJoiner)
     }
 
-    private func makeNode(
-        _ identity: MemberIdentity, peers: [MemberFile.Peer], onHalt: @escaping @Sendable (String) -> Void
-    ) async throws(StartError) -> (node: Node, storage: StorageThread) {
+    private func makeDriver(
+        _ identity: MemberIdentity, peers: [Peer], onHalt: @escaping @Sendable (String) -> Void
+    ) async throws(StartError) -> (driver: MemberDriver, storage: StorageThread) {
         let reserve = DiskReserve(path: directory.reservePath, bytesMax: options.reserveBytesMax)
         _ = reserve.releaseIfShort(newFiles: directory.newFilesOfStart)
         let lineage = try nextLineage(reserve)
@@ -271,23 +271,34 @@ struct MemberStart {
             throw .entriesLost(path: directory.path, last: core.lastIndex.rawValue, acknowledged: lost.position.index.rawValue)
         }
         let view = MemberView(tokens: TokenView(state: state, keys: keys), index: restored.applied, proven: FreshnessPoint())
-        let parts = NodeParts(
-            loop: loop, identity: identity, box: ViewBox(view), storage: storage,
-            timing: options.timing, logger: logger, core: core, state: state, applied: applied, keys: keys,
-            bootstrapPeers: peers, lineage: LineageKeeper(lineage, nonce: RequestID.random().low), scrubPeriod: options.scrubPeriod,
-            whereabouts: Whereabouts(own: options.advertise, announces: options.announcesAddresses && !identity.isVerifier, hints: options.peers),
-            holdsFeatureLevel: options.holdsFeatureLevel)
-        return (Node(parts, onHalt: onHalt), storage)
+        let shared = SharedMemberState(loop: loop, identity: identity, logger: logger, bootstrapPeers: peers, options: options, view: view)
+        shared.listeners.halted.set(onHalt)
+        let memberCore = MemberCore(
+            setup(of: identity, peers: peers), raft: core, state: state, applied: AppliedPosition(applied), lineage: lineage.record,
+            digests: StoredDigests(), seed: RequestID.random().low, at: .now())
+        let driver = MemberDriver(memberCore, applier: StateApplier(shared, keys: keys), shared: shared, storage: storage, lineagePath: lineage.path)
+        return (driver, storage)
+    }
+
+    private func setup(of identity: MemberIdentity, peers: [Peer]) -> MemberSetup {
+        let own = Peer(id: identity.id, name: identity.name, addresses: options.advertise, publicKey: identity.key.publicKey.spki)
+        var setup = MemberSetup(own: own, clusterID: identity.clusterID, version: CredenceVersion.text)
+        setup.isVerifier = identity.isVerifier
+        setup.announcesAddresses = options.announcesAddresses
+        setup.bootstrapPeers = peers
+        setup.holdsFeatureLevel = options.holdsFeatureLevel
+        setup.tick = options.timing.tick
+        setup.scrubPeriod = options.scrubPeriod
+        return setup
     }
 
     /// On disk before anybody hears of this run. A quota may be used up where the file system has space.
     private func nextLineage(_ reserve: DiskReserve) throws(StartError) -> LineageFile {
         var file = try LineageFile(path: directory.lineagePath)
-        if let reason = file.fenceReason { throw .fenced(path: directory.path, reason: reason) }
-        file.grow()
+        if let reason = file.record.fenceReason { throw .fenced(path: directory.path, reason: reason) }
+        file.record.counter += 1
         do throws(FileError) {
             try reserve.spend(while: \FileError.isDiskFull, on: file.write)
-            file.wrote(file)
         } catch {
             throw .dataDirectoryUnusable(path: file.path, reason: "\(error)")
         }

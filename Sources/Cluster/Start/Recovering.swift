@@ -48,7 +48,7 @@ package struct Recovering {
         let directory = try DataDirectory(existing: dataDirectory)
         defer { directory.release() }
         var file = try Self.readMemberFile(directory)
-        if let reason = try LineageFile(path: directory.lineagePath).fenceReason { throw .fenced(path: directory.path, reason: reason) }
+        if let reason = try LineageFile(path: directory.lineagePath).record.fenceReason { throw .fenced(path: directory.path, reason: reason) }
         do {
             let identity = StoreIdentity(clusterID: file.clusterID ?? "", memberID: file.memberID)
             let (stores, state) = try MemberStores.open(

@@ -2,7 +2,7 @@ import Raft
 import Storage
 import TrustStore
 
-/// Applies entries to the state of a member that does not run, as `Node` would.
+/// Applies entries to the state of a member that does not run, as `MemberCore` would.
 struct Replay {
     static let entriesPerTransaction = 512
     private static let bytesPerRead = 1 << 20

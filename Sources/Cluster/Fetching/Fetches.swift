@@ -1,0 +1,62 @@
+import EventLoop
+import HashTreeCollections
+import Raft
+import Synchronization
+import TrustStore
+
+/// Brings external data into the log: the CRLs of trusted CAs and the keys of external issuers. Any thread may use it.
+struct Fetches: Sendable {
+    typealias KeyRefresh = Task<Result<Void, ProposeError>, Never>
+
+    /// What a member remembers about its own fetches. Both tables have locks because every request loop uses them.
+    final class Records: Sendable {
+        let lists = Mutex(RevocationListBook())
+        /// The refreshes in progress, by issuer name.
+        fileprivate let keyRefreshes = Mutex<[String: KeyRefresh]>([:])
+    }
+
+    /// This allows for a DNS lookup, two requests and their log entries.
+    private static let keyRefreshTimeout: Duration = .seconds(25)
+
+    let driver: MemberDriver
+
+    var shared: SharedMemberState { driver.shared }
+
+    /// Call this when this member is no longer the leader, so that it shows no time for the next CRL fetch.
+    func clearListSchedule() { shared.fetchRecords.lists.withLock { $0.unschedule() } }
+
+    /// Asks the leader to fetch an issuer's keys, or joins the refresh that is already in progress.
+    ///
+    /// - Returns: Nil if the issuer has no key URL, or was asked less than `IssuerFetch.askSecondsMin` ago.
+    func keyRefresh(for name: String) -> KeyRefresh? {
+        guard let issuer = shared.view.state.issuers[name], issuer.source != .file else { return nil }
+        let (now, records) = (shared.time.roughSeconds, shared.fetchRecords)
+        return records.keyRefreshes.withLock { refreshes in
+            if let refresh = refreshes[name] { return refresh }
+            guard issuer.fetch.isAsked || issuer.fetch.mayAsk(at: now) else { return nil }
+            let refresh = KeyRefresh {
+                defer { records.keyRefreshes.withLock { $0[name] = nil } }
+                return await driver.outcome { (_: isolated MemberDriver) async throws(ProposeError) in
+                    try await refreshKeys(of: name)
+                }
+            }
+            refreshes[name] = refresh
+            return refresh
+        }
+    }
+
+    private func refreshKeys(of name: String) async throws(ProposeError) {
+        let deadline = MonotonicInstant.now() + Self.keyRefreshTimeout
+        let request = try await driver.propose(
+            AskForIssuerKeys(of: name), by: .system, requestID: .random(), timeout: Member.defaultTimeout)
+        while true {
+            let view = shared.view
+            guard let answered = view.state.issuers[name]?.fetch.answered, request.result.index > answered else {
+                return
+            }
+            let now = MonotonicInstant.now()
+            guard now < deadline else { throw .notApplied(waitedFor: view.index.next, applied: view.index) }
+            _ = try await driver.waitUntilApplied(view.index.next, timeout: deadline - now)
+        }
+    }
+}

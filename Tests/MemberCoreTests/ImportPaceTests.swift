@@ -1,0 +1,37 @@
+import Instants
+import Raft
+import Testing
+
+@testable import MemberCore
+
+@Suite("The pace of long lists")
+struct ImportPaceTests {
+    @Test(
+        "replicas stay within two seconds of a leader that is far quicker, and are kept busy", arguments: [2, 20, 200])
+    func follows(partsPerSecond: UInt64) {
+        var pace = ImportPace()
+        var (committed, applied, told, behindMax): (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)
+        for millisecond in UInt64(1)...20_000 {
+            if millisecond.isMultiple(of: 1_000 / partsPerSecond) { applied = min(applied + 1, committed) }
+            if millisecond.isMultiple(of: 400) { told = applied }
+            let now = MonotonicInstant(nanoseconds: millisecond * 1_000_000)
+            guard pace.hasRoom(applied: [LogIndex(told)], now: now) else { continue }
+            committed += 1
+            pace.committed(LogIndex(committed))
+            behindMax = max(behindMax, committed - applied)
+        }
+        #expect(behindMax <= 2 * partsPerSecond)
+        #expect(applied >= 15 * partsPerSecond)
+    }
+
+    @Test(
+        "nobody waits without replicas, nor for the slowest tenth",
+        arguments: [(0, 0, true), (1, 9, true), (2, 8, false)])
+    func slowest(behind: Int, current: Int, hasRoom: Bool) {
+        var pace = ImportPace()
+        for part in 1...ImportPace.partsMax + 1 { pace.committed(LogIndex(UInt64(part))) }
+        let applied = Array(repeating: LogIndex(9_999), count: current) + Array(repeating: .zero, count: behind)
+        let found = pace.hasRoom(applied: applied, now: MonotonicInstant(nanoseconds: 1))
+        #expect(found == hasRoom)
+    }
+}

@@ -1,0 +1,90 @@
+import Instants
+import JOSE
+import Raft
+import Testing
+import TrustStore
+
+@testable import MemberCore
+
+@Suite("Propagation")
+final class PropagationTests {
+    private var context = Fixtures.context()
+    private lazy var propagation = Propagation(context)
+    private var effects = Effects()
+
+    private func begin(_ call: UInt64 = 1) { propagation.begin(CallID(call), index: LogIndex(100), context, &effects) }
+
+    @discardableResult private func update(_ applied: [Int: UInt64], at milliseconds: Int = 0) -> [MemberID] {
+        context.setTime(.milliseconds(milliseconds))
+        return propagation.update(Fixtures.reports(applied), context, &effects)
+    }
+
+    private func result(_ reasons: MemberEffect.Reason...) -> [CallResult] {
+        [.propagated(reasons.enumerated().map { MemberEffect(member: "m\($0 + 1)", reason: $1) })]
+    }
+
+    @Test("a wait ends as soon as every member has applied the entry")
+    func applied() {
+        begin()
+        update([2: 100, 3: 99])
+        #expect(effects.results.isEmpty)
+        #expect(effects.frames(to: 3) == [.reportWanted(LogIndex(100))] && effects.frames(to: 2).isEmpty)
+        update([2: 100, 3: 100])
+        #expect(effects.results == result(.applied, .applied, .applied))
+    }
+
+    @Test("a member that is behind counts as stale only after the bound and the clock margin")
+    func stale() {
+        begin()
+        update([2: 100, 3: 99], at: 5_099)
+        #expect(effects.results.isEmpty)
+        update([2: 100, 3: 99], at: 5_100)
+        #expect(effects.results == result(.applied, .applied, .stale))
+    }
+
+    @Test("a member is unknown if it serves stale verdicts or may lack the current bound", arguments: [true, false])
+    func unknown(servesStale: Bool) {
+        let setting = SettingsChange(servesStale ? [.stalenessPolicy: "serve"] : [.maxStalenessMilliseconds: 2_000])
+        context = Fixtures.context(then: [ChangeSettings(setting)])
+        begin()
+        update([2: 100, 3: servesStale ? 99 : 1], at: 6_000)
+        #expect(effects.results == result(.applied, .applied, .unknown))
+    }
+
+    @Test("a removed member is waited for until it is stale")
+    func removedMember() {
+        context = Fixtures.context(members: 4, then: Fixtures.removal(of: 4))
+        propagation.membershipChanged(Fixtures.reports([4: 90]), context)
+        begin()
+        update([2: 100, 3: 100], at: 5_099)
+        #expect(effects.results.isEmpty)
+        update([2: 100, 3: 100], at: 5_100)
+        #expect(effects.results == result(.applied, .applied, .applied, .stale))
+    }
+
+    @Test("a wait beyond the limit fails as busy, and a cancelled one is answered once")
+    func limit() {
+        for call in 0...Propagation.waitsMax { begin(UInt64(call)) }
+        for _ in 0..<2 { propagation.cancel(CallID(7), &effects) }
+        #expect(effects.results == [.failed(.busy), .failed(.cancelled)])
+    }
+
+    @Test("a replica has one wait, for its latest request, and none for an uncommitted entry")
+    func replicaWaits() {
+        let replica = Fixtures.id(4)
+        #expect(propagation.begin(forReplica: replica, index: LogIndex(101), context) == false)
+        #expect(!propagation.isWaiting)
+        for index: UInt64 in 1...100 { _ = propagation.begin(forReplica: replica, index: LogIndex(index), context) }
+        #expect(update([2: 99, 3: 99]).isEmpty)
+        #expect(update([2: 100, 3: 100]) == [replica] && !propagation.isWaiting)
+    }
+
+    @Test("a report is owed once, from its entry on, and only to current peers")
+    func owedReports() {
+        propagation.oweReport(of: LogIndex(7), to: Fixtures.id(2))
+        propagation.oweReport(of: LogIndex(9), to: Fixtures.id(3))
+        #expect([6, 7, 8].map { propagation.takeOwedReports(applied: LogIndex($0)) } == [[], [Fixtures.id(2)], []])
+        propagation.retain([Fixtures.id(2)], context)
+        #expect(propagation.takeOwedReports(applied: LogIndex(9)) == [])
+    }
+}
