@@ -22,7 +22,7 @@ let plain: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : [
 /// Optimising takes five times as long as compiling, which only the layers earn back that go over bytes or run at every tick.
 /// `cluster/test` turns it off for all, since no manifest reaches the libraries; only a flag for the frontend comes after that one.
 let optimised: [SwiftSetting] = isForTests ? plain + [.unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"])] : []
-let computing: Set = ["Notation", "EventLoop", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Cluster"]
+let computing: Set = ["Notation", "EventLoop", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Instants", "MemberCore", "Cluster"]
 /// Only an assertion notices a handle that outlives its loop.
 let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
 
@@ -89,7 +89,8 @@ let package = Package(
         layer("Notation", []),
         layer("YAMLSyntax", ["CredenceCYAML"]),
         layer("Systemd", ["CredenceCUV"]),
-        layer("EventLoop", ["CredenceCUV"], adding: asserting),
+        layer("Instants", []),
+        layer("EventLoop", ["CredenceCUV", "Instants"], adding: asserting),
         .target(name: "CredenceCrypto", dependencies: ["CredenceCOpenSSL", "CredenceCSodium", "Notation"], path: "Sources/Crypto", swiftSettings: strict + optimised),
         layer("TLS", ["CredenceCOpenSSL", crypto, "EventLoop"]),
         layer("HTTP", ["EventLoop", "TLS", crypto, "Notation", httpTypes]),
@@ -99,7 +100,8 @@ let package = Package(
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
         layer("Tokens", ["TrustStore", "Intake", "JOSE", crypto, "Raft", "Notation", collections]),
         layer("Storage", ["CredenceCSQLite", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
-        layer("Cluster", ["Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
+        layer("MemberCore", ["Raft", "TrustStore", "JOSE", "Instants", collections]),
+        layer("Cluster", ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
         layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
@@ -124,7 +126,8 @@ let package = Package(
             name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"], swiftSettings: strict + plain),
         tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", crypto, "Notation", collections, subprocess]),
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"]),
-        tests("MemberTests", ["Cluster", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", crypto, "EventLoop", "Notation", collections, logging]),
+        tests("MemberCoreTests", ["MemberCore", "Raft", "TrustStore", "JOSE", "Instants", collections]),
+        tests("MemberTests", ["Cluster", "MemberCore", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", crypto, "EventLoop", "Notation", collections, logging]),
         tests("APITests", ["API", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
         tests("CommandTests", ["credence", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", logging, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", "YAMLSyntax", httpTypes, subprocess]),
