@@ -158,6 +158,7 @@ package final class CredenceServer: Sendable {
     package func stop() async {
         await member.handOver()
         await http.stop(grace: Self.stopGrace)
+        await member.handOverUses()
         await member.stop()
         for loop in loops { loop.shutdown() }
     }

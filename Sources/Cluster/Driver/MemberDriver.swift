@@ -3,6 +3,7 @@ import Logging
 import Raft
 import Storage
 import TLS
+import Tokens
 import TrustStore
 
 /// Runs a `MemberCore` on the cluster loop. It reads the clocks, passes events to the core and performs its effects.
@@ -114,8 +115,23 @@ actor MemberDriver {
 
     private func tick() {
         storage.handOverRecords()
+        collectUses()
         handle(.tick(shared.judged.totals))
         progress?.ticked(now: .now())
+    }
+
+    private func collectUses() {
+        let view: MemberView = shared.view
+        let age: Int64? = view.freshness(now: .now()).ageMilliseconds
+        let upToDateAt: Int64 = age.map { shared.time.roughSeconds - $0 / 1_000 - 1 } ?? .min
+        let used: [UsedCredential: UTCDay] = shared.uses.take(in: view.tokens, upToDateAt: upToDateAt)
+        if !used.isEmpty { handle(.credentialsUsed(used)) }
+    }
+
+    /// See `MemberCore.handOverUses`.
+    func handOverUses() -> [NoteUse] {
+        handle(.credentialsUsed(shared.uses.take(in: shared.view.tokens, upToDateAt: .max)))
+        return query { core, clocks in core.handOverUses(at: clocks) }
     }
 
     private func received(_ event: StorageEvent) {

@@ -1,6 +1,7 @@
 import EventLoop
 import Logging
 import Synchronization
+import Tokens
 
 /// The parts of a running member that any thread may use. The cluster loop writes the mutable ones.
 final class SharedMemberState: Sendable {
@@ -20,6 +21,7 @@ final class SharedMemberState: Sendable {
     let peerKeys = PeerKeyFilter()
     let fetchRecords = Fetches.Records()
     let judged = JudgedSource()
+    let uses: UseRecorder = UseRecorder()
     /// See `MemberDurations`.
     let commits = DurationCounts()
     let staleness = DurationCounts()

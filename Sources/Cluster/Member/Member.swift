@@ -27,7 +27,7 @@ package final class Member: Sendable {
     /// The cluster's own imported key, in the version that is known to be everywhere.
     let settledImportedKey = Mutex(LogIndex.zero)
     let backupsRunning = BackupPlace.Register()
-    let uses: UseRecorder = UseRecorder()
+    var uses: UseRecorder { shared.uses }
     private let onTLSChange = HandlerBox<Bool>()
 
     init(driver: MemberDriver, storage: StorageThread, directory: DataDirectory) async throws(StartError) {

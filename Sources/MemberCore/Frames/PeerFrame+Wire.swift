@@ -24,6 +24,7 @@ extension PeerFrame {
         static let relayed: UInt8 = 21
         static let reportWanted: UInt8 = 22
         static let relayWanted: UInt8 = 23
+        static let use: UInt8 = 24
     }
 
     /// Appends the whole frame, length first.
@@ -95,6 +96,9 @@ extension PeerFrame {
         case .relayWanted(let index):
             bytes.append(Kind.relayWanted)
             bytes.appendInteger(index.rawValue)
+        case .use(let message):
+            bytes.append(Kind.use)
+            message.encode(into: &bytes)
         }
     }
 
@@ -120,6 +124,7 @@ extension PeerFrame {
         case Kind.relayed: frame = RelayedReport.list(from: &reader).map(PeerFrame.relayed)
         case Kind.reportWanted: frame = reader.index().map(PeerFrame.reportWanted)
         case Kind.relayWanted: frame = reader.index().map(PeerFrame.relayWanted)
+        case Kind.use: frame = UseMessage(from: &reader).map(PeerFrame.use)
         default: throw .unknownKind(kind)
         }
         guard let frame, reader.isAtEnd else { throw .malformed(kind: kind) }

@@ -31,11 +31,13 @@ package enum PeerFrame: Equatable, Sendable {
     case reportWanted(LogIndex)
     /// A replica waits until all have applied this entry, and wants the relayed reports then.
     case relayWanted(LogIndex)
+    /// Sent only at feature level 3.
+    case use(UseMessage)
 
     /// What closes the connection of a member that does not know it.
     package var needsBothWays: Bool {
         switch self {
-        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted: true
+        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use: true
         case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
         }
     }

@@ -17,11 +17,13 @@ enum VerifierFrame: Equatable {
         switch frame {
         case .raft(let message): self = message.term <= term && Self.follows(message.body) ? .heard : .ignored
         case .status, .connectivity, .rosterAsked, .relayAsked: self = .heard
+        // The last use of a credential never decides about access.
+        case .use(.report): self = .heard
         case .proposal(let encoded):
             let question = (try? TrustStore.Proposal(decoding: encoded))?.change as? AskForIssuerKeys
             self = question.map { .wantsKeys(issuer: $0.issuer) } ?? .ignored
         case .hello, .goodbye, .proposalRejected, .transfer, .fenced, .reached, .roster, .relayed, .reportWanted,
-            .relayWanted:
+            .relayWanted, .use(.reportTimes):
             self = .ignored
         }
     }

@@ -84,6 +84,7 @@ extension MemberCore {
         case .roster(let roster): discovery.received(roster, from: peer)
         case .status(let report): received(report, from: peer)
         case .connectivity(let connectivity): reports.received(connectivity, from: peer)
+        case .use(let message): received(message, from: peer)
         case .relayAsked: relayReports(to: peer)
         case .relayed(let relayed): received(relayed, from: peer)
         case .reportWanted(let index):

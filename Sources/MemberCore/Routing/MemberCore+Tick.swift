@@ -21,6 +21,7 @@ extension MemberCore {
         sendDueReports()
         requestRelay()
         performDuties()
+        reportUses()
         announceAddresses()
         let isFresh = reads.freshness(context).isFresh
         if discovery.search(isFresh: isFresh, reports.table, context, &effects) { peersChanged() }

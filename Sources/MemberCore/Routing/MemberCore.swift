@@ -20,6 +20,7 @@ package final class MemberCore {
     var timekeeper: Timekeeper
     var ticks = TickSchedule()
     var monitor = StatusMonitor()
+    var uses: UseReporting
 
     var effects = Effects()
     /// The entries that Raft has committed and that are not applied yet.
@@ -29,6 +30,8 @@ package final class MemberCore {
     /// Paces the checks whose cost grows with the number of members. The period is slightly shorter than one turn of a
     /// replica's timer, because a timer may fire early.
     var slowChecks = Throttle(.milliseconds(180))
+    var useSteps: Throttle = Throttle(.milliseconds(180))
+    var useRequestIDs: SplitMix64
 
     /// - Parameters:
     ///   - lineage: The record must already be on disk, with the counter of this run.
@@ -48,6 +51,8 @@ package final class MemberCore {
         integrity = Integrity(applied: applied, lineage: lineage, nonce: random.next(), scrubPeriod: setup.scrubPeriod)
         leadership = Leadership(electionTimeout: setup.tick * raft.settings.electionTicks)
         timekeeper = Timekeeper(of: setup.own.id, at: clocks.monotonic)
+        uses = UseReporting(own: setup.own.id, now: clocks.monotonic)
+        useRequestIDs = SplitMix64(seed: random.next())
     }
 
     /// Handles one input. The driver may call this while it performs earlier effects.
@@ -80,6 +85,7 @@ package final class MemberCore {
         case .cancel(let id): cancel(id)
         case .proposeAsLeader(let change, let id): proposeAsLeader(change, id)
         case .importPartCommitted(let index): proposals.importPartCommitted(at: index)
+        case .credentialsUsed(let used): uses.add(used)
         case .connectionChanged(let peer, let peerProtocol): context.connections[peer] = peerProtocol
         case .peerGreeted(let peer): greeted(peer)
         case .received(let frame, let peer, asVerifier: true): received(frame, fromVerifier: peer)
@@ -123,7 +129,7 @@ package final class MemberCore {
     package func status(judged: JudgedTotals, at clocks: ClockReading) -> ClusterStatus {
         StatusBuilder(
             context: context, raft: raft.status, reports: reports.table, clock: timekeeper.clock,
-            freshness: freshness(at: clocks), judged: judged
+            freshness: freshness(at: clocks), judged: judged, useReportedAt: uses.reportedAt
         ).build()
     }
 

@@ -55,4 +55,6 @@ package struct MemberStatus: Equatable, Sendable {
     /// By name, the other members that it has heard lately; nil where it does not say so.
     package let hears: [String]?
     package let judged: JudgedTotals?
+    /// When it last reported the use of credentials to a leader, in Unix seconds.
+    package var useReportedAt: Int64?
 }

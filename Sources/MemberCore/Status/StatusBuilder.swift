@@ -11,6 +11,7 @@ struct StatusBuilder {
     let clock: ClusterClock
     let freshness: Freshness
     let judged: JudgedTotals
+    let useReportedAt: [MemberID: Int64]
 
     func build() -> ClusterStatus {
         let transfers = raft.peers.filter { $0.snapshot != nil }
@@ -37,7 +38,7 @@ struct StatusBuilder {
             clockSkewMilliseconds: 0,
             clockErrorMilliseconds: clockError(context.clocks.wallMilliseconds, at: context.now),
             addresses: member.addresses, certificateExpiresAt: nil, lastContactMilliseconds: 0,
-            hears: names(reports.reachableMembers(context)), judged: judged)
+            hears: names(reports.reachableMembers(context)), judged: judged, useReportedAt: useReportedAt[member.id])
     }
 
     private func peerStatus(_ member: MemberRecord, snapshot: SnapshotProgress?) -> MemberStatus {
@@ -54,7 +55,8 @@ struct StatusBuilder {
             clockErrorMilliseconds: received.flatMap { clockError($0.report.wallClockMilliseconds, at: $0.at) },
             addresses: member.addresses, certificateExpiresAt: nil,
             lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
-            hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged)
+            hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged,
+            useReportedAt: useReportedAt[member.id])
     }
 
     private func role(of member: MemberRecord) -> MemberStatus.Role {

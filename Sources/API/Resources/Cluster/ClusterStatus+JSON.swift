@@ -65,6 +65,7 @@ extension MemberStatus {
             .required("certificate_expires_at", .nullable(.time)), .required("last_contact_ms", .nullable(.integer)),
             .required("hears", .nullable(.strings), "The members from which this member receives heartbeats."),
             .required("accepted_total", .nullable(.integer)), .required("refused_total", .nullable(.integer)),
+            .required("use_reported_at", .nullable(.time), "When the member last reported the use of credentials to a leader."),
         ])
 
     var json: JSON {
@@ -80,6 +81,7 @@ extension MemberStatus {
             "certificate_expires_at": certificateExpiresAt.map { .string(RFC3339.text($0)) } ?? .null,
             "last_contact_ms": Self.number(lastContactMilliseconds), "hears": hears.map(JSON.strings) ?? .null,
             "accepted_total": Self.number(judged?.accepted), "refused_total": Self.number(judged?.refused),
+            "use_reported_at": useReportedAt.map { .string(RFC3339.text($0)) } ?? .null,
         ])
     }
 

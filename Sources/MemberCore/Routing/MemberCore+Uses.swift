@@ -1,0 +1,49 @@
+import Instants
+import Raft
+package import TrustStore
+
+/// Routes the reports of used credentials.
+extension MemberCore {
+    /// Called before this member stops. A follower sends its pending uses to the leader.
+    ///
+    /// - Returns: the changes that the caller must propose, because this member is the leader.
+    package func handOverUses(at clocks: ClockReading) -> [NoteUse] {
+        context.clocks = clocks
+        guard context.lifecycle.isRunning, let leader: MemberID = leaderForUses, let time: Int64 = secondsForUses else {
+            return []
+        }
+        let notes: [NoteUse] = uses.finalNotes(in: context.state, time: time)
+        guard leader != context.id else { return notes }
+        for note in notes { effects.send(.use(.report(note)), to: leader) }
+        effects.append(.flush)
+        return []
+    }
+
+    func reportUses() {
+        guard useSteps.admits(context.now), let time: Int64 = secondsForUses else { return }
+        for output in uses.step(leader: leaderForUses, in: context.state, now: context.now, time: time) {
+            switch output {
+            case .send(let message, let peer): if understandsUses(peer) { effects.send(.use(message), to: peer) }
+            case .propose(let note):
+                proposeAsLeader(note, RequestID(high: useRequestIDs.next(), low: useRequestIDs.next()))
+            }
+        }
+    }
+
+    func received(_ message: UseMessage, from peer: MemberID) {
+        if let time: Int64 = secondsForUses { uses.receive(message, from: peer, in: context.state, time: time) }
+    }
+
+    private var secondsForUses: Int64? { clusterTime(at: context.now).map { $0 / 1_000 } }
+
+    private var leaderForUses: MemberID? {
+        context.raft.leader.flatMap { $0 == context.id || understandsUses($0) ? $0 : nil }
+    }
+
+    /// An older member closes the connection when it receives an unknown frame. The cluster's feature level is not proof
+    /// enough, because an operator can start an older binary by mistake.
+    private func understandsUses(_ peer: MemberID) -> Bool {
+        context.connections[peer] == .bothWays
+            && Int64(reports.table.direct[peer]?.report.featureLevel ?? 0) >= UseTracking.featureLevel
+    }
+}
