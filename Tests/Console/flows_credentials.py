@@ -129,6 +129,23 @@ def clients(desk, cluster):
     assert not stored()
 
 
+@flow("a token shows its last use, and the list can be limited to unused tokens", long=True)
+def last_use(desk, cluster):
+    first = cluster.members[0]
+    first.command("config", "set", "use_report_seconds=1")
+    try:
+        used, _ = (mint(cluster, subject="usage-check", scopes=["read"], name=name) for name in ("in-use", "idle"))
+        verify(cluster, used)
+        until("the use is recorded", lambda: first.get("/1.0/tokens?name_or_id=in-use")[0]["last_used_on"])
+    finally:
+        first.command("config", "set", "use_report_seconds=600")
+    page = desk.admin("tokens?about=usage-check")
+    cells = page.run("""[...document.querySelectorAll('td[data-label="Last used"]')].map(cell => cell.innerText)""")
+    assert sorted(cell.startswith("Not since") for cell in cells) == [False, True], cells
+    page.choose("Last used", "Not for 90 days")
+    page.sees("No tokens match your search.")
+
+
 @flow("a role is created, narrowed and removed, and the suggested commands do the same", long=True, may_fail=True)
 def roles(desk, cluster):
     def stored(name):
