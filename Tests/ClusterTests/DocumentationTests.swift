@@ -79,7 +79,7 @@ extension ClusterTests {
         @Test("every metric is explained to operators")
         func metrics() throws {
             let page = Files.text("\(DocumentationPage.root)/docs/operating/monitoring.md")
-            let source = Files.text("\(DocumentationPage.root)/Sources/API/Resources/MetricsEndpoints.swift")
+            let source = Files.text("\(DocumentationPage.root)/Sources/API/Resources/Server/MetricsEndpoints.swift")
             let names = Self.literals(in: source, after: ["text.add("])
             #expect(names.count > 15, "the metrics are still found")
             for name in names { #expect(page.contains("`credence_\(name)`"), "\(name)") }

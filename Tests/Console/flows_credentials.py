@@ -142,7 +142,7 @@ def last_use(desk, cluster):
     page = desk.admin("tokens?about=usage-check")
     cells = page.run("""[...document.querySelectorAll('td[data-label="Last used"]')].map(cell => cell.innerText)""")
     assert sorted(cell.startswith("Not since") for cell in cells) == [False, True], cells
-    page.choose("Last used", "Not for 90 days")
+    page.run("(list => { list.value = '90'; list.dispatchEvent(new Event('change')) })(document.getElementById('search-unused'))")
     page.sees("No tokens match your search.")
 
 
