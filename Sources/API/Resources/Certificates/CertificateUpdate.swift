@@ -38,8 +38,9 @@ struct CertificateUpdate {
             fingerprint: record.fingerprint, name: body.name, summary: body.summary ?? (isWhole ? "" : nil),
             isRestricted: body.isRestricted ?? (isWhole ? false : nil), projects: body.projects ?? (isWhole ? [] : nil),
             replacement: replacement)
-        // A client that sends back what it read must also work below the feature level of this field.
-        if body.isRenewable != record.isRenewable { change.isRenewable = body.isRenewable }
+        // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
+        let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.featureLevel >= 3
+        if maySetRenewable || body.isRenewable != record.isRenewable { change.isRenewable = body.isRenewable }
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(
                 change, of: record, proof: body.certificateRequest)
