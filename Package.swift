@@ -136,9 +136,6 @@ let package = Package(
         tests("HistoryCheckerTests", ["HistoryChecker"]),
         .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
-        .executableTarget(
-            name: "Verification", dependencies: ["Tokens", "TrustStore", "Raft", "JOSE", crypto, "Notation", collections], path: "Benchmarks/Verification",
-            swiftSettings: strict + plain),
     ]
 )
 
@@ -149,6 +146,6 @@ for target in package.targets where target.dependencies.contains(where: { if cas
 /// `CREDENCE_TESTS=TokensTests,APITests swift build --build-tests` builds no other tests, while one thing is being changed.
 if let wanted = Context.environment["CREDENCE_TESTS"]?.split(separator: ",").map(String.init) {
     package.targets.removeAll { target in
-        (target.type == .test || ["Chaos", "RaftSimulation", "Verification"].contains(target.name)) && !wanted.contains(target.name)
+        (target.type == .test || ["Chaos", "RaftSimulation"].contains(target.name)) && !wanted.contains(target.name)
     }
 }
