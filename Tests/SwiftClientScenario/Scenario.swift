@@ -13,7 +13,7 @@ struct Scenario {
 
     struct ForeignPayload: JWTPayload {
         var sub: SubjectClaim = "alice"
-        var exp = ExpirationClaim(value: .distantFuture)
+        var exp = ExpirationClaim(value: Date(timeIntervalSince1970: (Date.now.timeIntervalSince1970 + 600).rounded()))
 
         func verify(using algorithm: some JWTAlgorithm) throws { try exp.verifyNotExpired() }
     }
