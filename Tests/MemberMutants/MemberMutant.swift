@@ -1,0 +1,21 @@
+/// The deliberate bugs that the member simulation must catch. The raw values are their IDs in docs/simulation.md.
+///
+/// `plant` adds this file to a copy of `MemberCore`. No other build contains it.
+package enum MemberMutant: String, CaseIterable, Sendable {
+    case omitsClockMargin = "N01"
+    case ignoresRemovedMembers = "N02"
+    case refusesChangeOfferedTwice = "N03"
+    case keepsFreshnessInQuarantine = "N04"
+    case acceptsTermOfVerifier = "N05"
+    case showsQuarantineFirst = "N06"
+    case answersBeforePublishing = "N07"
+    case answersTwice = "N08"
+    case ignoresAdvertisedAddresses = "N09"
+    case forwardsAgain = "M55"
+    case measuresFreshnessFromResponse = "M60"
+    /// This bug is in the simulated clock.
+    case clockStopsDuringPause = "M60b"
+
+    /// The bug that is switched on. It changes only while no simulation is running.
+    nonisolated(unsafe) package static var active: MemberMutant?
+}

@@ -1,0 +1,58 @@
+import Crypto
+import JOSE
+import MemberCore
+import Tokens
+import TrustStore
+
+/// Provides signed JWTs with the IDs `t0`, `t1` and so on, and verifies them with the production `TokenVerifier`.
+final class SimulatedTokens {
+    static let count = 100
+    /// The ID of a token that is never revoked.
+    static let probe = "t0"
+    static let issuer = "https://auth.example"
+    static let issuedAt = MachineClock.epochMilliseconds / 1_000 - 60
+    static let expiresAt = issuedAt + 86_400
+
+    private static let secret = SecretBytes(Array(repeating: 7, count: 32))
+    private static let key = require { try JWSSigningKey(.hs256, secret: secret) }
+    private static let tokens = Dictionary(uniqueKeysWithValues: (0..<count).map { ("t\($0)", sign(id: "t\($0)")) })
+
+    static var signingKey: NewSigningKey {
+        NewSigningKey(kid: key.keyID, algorithm: .hs256, publicKey: nil, sealedPrivateKey: [1], start: .active)
+    }
+
+    private struct Question: Hashable {
+        let stateDigest: [UInt8]
+        let tokenID: String
+    }
+
+    private let keys: KeyRing
+    /// Members with the same digest have the same state, so they share their verdicts.
+    private var verdicts: [Question: Bool] = [:]
+
+    init(_ state: TrustState) { keys = KeyRing.of(state, unseal: { _ in Self.secret }, unsealImported: { _ in nil }) }
+
+    /// Returns true if the token is valid in the view's state, regardless of how fresh that state is.
+    func isValid(_ tokenID: String, in view: PublishedView) -> Bool {
+        let question = Question(stateDigest: view.applied.digest.effects, tokenID: tokenID)
+        if let known = verdicts[question] { return known }
+        let token = Self.tokens[tokenID] ?? []
+        let now = max(Self.issuedAt, view.state.appliedAtMilliseconds / 1_000)
+        let isValid =
+            TokenVerifier.verify(token.span, in: TokenView(state: view.state, keys: keys), now: now).reason == nil
+        verdicts[question] = isValid
+        return isValid
+    }
+
+    private static func sign(id: String) -> [UInt8] {
+        let claims: JSON = [
+            "iss": .string(issuer), "sub": "user", "jti": .string(id), "iat": .integer(issuedAt),
+            "exp": .integer(expiresAt), "scope": "read",
+        ]
+        return require { try JWSCompact.sign(payload: claims.encoded(), type: "JWT", with: key) }
+    }
+
+    private static func require<Value>(_ make: () throws -> Value) -> Value {
+        do { return try make() } catch { preconditionFailure("cannot create the simulation's tokens: \(error)") }
+    }
+}

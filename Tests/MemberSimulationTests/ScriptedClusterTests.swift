@@ -1,0 +1,102 @@
+import HashTreeCollections
+import JOSE
+import MemberCore
+import Testing
+import TrustStore
+
+@testable import MemberSimulation
+
+/// Each test also requires that no invariant of the simulation was violated.
+@Suite("Scripted scenarios on a simulated cluster")
+struct ScriptedClusterTests {
+    @Test("wait=everywhere responds immediately if every member is reachable")
+    func reachableMembers() {
+        let cluster = SimulatedCluster(voters: 3, replicas: 1, verifiers: 1, seed: 7)
+        #expect(cluster.membersAccepting("t1").count == 5)
+        let revocation = cluster.revoke("t1", through: .replica(0), waitEverywhere: true)
+        cluster.run(for: .milliseconds(50))
+        #expect(revocation.members?.values.filter { $0 == .applied }.count == 5)
+        #expect(cluster.membersAccepting("t1").isEmpty && cluster.membersAccepting("t2").count == 5)
+        #expect(cluster.violation == nil)
+    }
+
+    @Test("wait=everywhere reports a partitioned replica as stale, and only after the staleness bound")
+    func partitionedReplica() {
+        let cluster = SimulatedCluster(voters: 3, replicas: 1, seed: 7)
+        cluster.partition(.replica(0))
+        let revocation = cluster.revoke("t1", through: .voter(1), waitEverywhere: true)
+        cluster.run(for: .seconds(1))
+        #expect(cluster.membersAccepting("t1") == ["replica0"])
+        cluster.run(for: .seconds(4))
+        #expect(revocation.members == nil)
+        cluster.run(for: .seconds(1))
+        #expect(revocation[.replica(0)] == .stale && revocation[.voter(0)] == .applied)
+        #expect(cluster.membersAccepting("t1").isEmpty)
+        #expect(cluster.violation == nil)
+    }
+
+    @Test("under the policy serve, wait=everywhere reports a partitioned replica as unknown")
+    func policyServe() throws {
+        let cluster = SimulatedCluster(voters: 3, replicas: 1, seed: 7)
+        cluster.calls.propose(
+            ChangeSettings(SettingsChange([.stalenessPolicy: "serve"])), on: try #require(cluster.leader))
+        cluster.run(for: .seconds(1))
+        cluster.partition(.replica(0))
+        let revocation = cluster.revoke("t1", through: .voter(1), waitEverywhere: true)
+        cluster.run(for: .seconds(6))
+        #expect(revocation[.replica(0)] == .unknown && cluster.membersAccepting("t1") == ["replica0"])
+        #expect(cluster.violation == nil)
+    }
+
+    @Test("under the policy serve, a removed member is unknown although it was sent a notice of its removal")
+    func removedMemberUnderPolicyServe() throws {
+        let cluster = SimulatedCluster(voters: 1, verifiers: 1, seed: 7)
+        let verifier = cluster[.verifier(0)]
+        let leader = try #require(cluster.leader)
+        cluster.calls.propose(ChangeSettings(SettingsChange([.stalenessPolicy: "serve"])), on: leader)
+        cluster.run(for: .seconds(1))
+        cluster.partition([verifier])
+        cluster.calls.propose(ChangeMember(verifier.id, isLeaving: true), on: leader)
+        #expect(cluster.run(for: .seconds(5), until: { leader.view.state.members.count == 1 }))
+        // The verifier's handshake arrives, and the response is lost in the partition.
+        #expect(leader.core.identify(publicKey: verifier.publicKey) == .failure(.fenced(Lifecycle.removedReason)))
+        let revocation = cluster.revoke("t1", on: leader, waitEverywhere: true)
+        cluster.run(for: .seconds(6))
+        #expect(revocation[.verifier(0)] == .unknown && cluster.membersAccepting("t1") == ["verifier0"])
+        #expect(cluster.violation == nil)
+    }
+
+    @Test("a change fails with no_leader on a partitioned voter, and has no effect after the partition")
+    func noLeader() {
+        let cluster = SimulatedCluster(voters: 3, seed: 7)
+        cluster.partition(.voter(0))
+        cluster.run(for: .seconds(4))
+        let revocation = cluster.revoke("t1", through: .voter(0), waitEverywhere: false)
+        cluster.run(for: .seconds(6))
+        #expect(revocation.committed == .failed(.noLeader))
+        cluster.network.heal()
+        cluster.run(for: .seconds(5))
+        #expect(cluster.membersAccepting("t1").count == 3)
+        #expect(cluster.violation == nil)
+    }
+
+    @Test("a replica whose state diverges rejects all tokens until it has installed a snapshot")
+    func divergence() throws {
+        let cluster = SimulatedCluster(voters: 3, replicas: 1, seed: 7)
+        let replica = try #require(cluster[.replica(0)].process)
+        cluster.checker.expectsQuarantine = true
+        replica.digests.diverge()
+        _ = cluster.revoke("t1", through: .voter(0), waitEverywhere: false)
+        #expect(cluster.run(for: .seconds(2), until: { replica.view.isQuarantined }))
+        #expect(!cluster.membersAccepting("t2").contains("replica0"))
+        #expect(cluster.run(for: .seconds(5), until: { cluster.membersAccepting("t2").count == 4 }))
+        #expect(cluster.coverage[.snapshotInstalled] == 1 && cluster.membersAccepting("t1").isEmpty)
+        #expect(cluster.violation == nil)
+    }
+
+    @Test("a seed has the same trace in each run, and another seed has a different one")
+    func sameTrace() {
+        let traces = [1, 1, 2].map { RandomRun.outcome(ofSeed: $0).trace }
+        #expect(traces[0] == traces[1] && traces[0] != traces[2])
+    }
+}
