@@ -136,6 +136,10 @@ let package = Package(
         tests("HistoryCheckerTests", ["HistoryChecker"]),
         .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
+        .executableTarget(
+            name: "MemberSimulation", dependencies: ["MemberCore", "Instants", "Raft", "TrustStore", "Tokens", "JOSE", crypto, collections],
+            path: "Tests/MemberSimulation", swiftSettings: strict + optimised),
+        tests("MemberSimulationTests", ["MemberSimulation", "MemberCore", "Raft", "TrustStore", "JOSE", collections]),
     ]
 )
 
@@ -146,6 +150,7 @@ for target in package.targets where target.dependencies.contains(where: { if cas
 /// `CREDENCE_TESTS=TokensTests,APITests swift build --build-tests` builds no other tests, while one thing is being changed.
 if let wanted = Context.environment["CREDENCE_TESTS"]?.split(separator: ",").map(String.init) {
     package.targets.removeAll { target in
-        (target.type == .test || ["Chaos", "RaftSimulation"].contains(target.name)) && !wanted.contains(target.name)
+        (target.type == .test || ["Chaos", "RaftSimulation", "MemberSimulation"].contains(target.name))
+            && !wanted.contains(target.name) && !wanted.contains(target.name + "Tests")
     }
 }
