@@ -1,15 +1,14 @@
 import Raft
 
-/// What clients may rely on, and the state that it rests on (docs/simulation.md: C2, C3, C6, G4).
+/// What clients may rely on, and the state that it rests on (docs/simulation.md: C2, C3, G4).
 extension Checker {
-    /// C2: a request takes effect once, at one index. G4 and C6: equal index, equal state and equal verdicts.
+    /// C2: a request takes effect once, at one index. G4: equal index, equal state.
     func effect(_ effect: Machine.Effect, at index: LogIndex, on member: Member) throws(Violation) {
         let place = Int(index.rawValue)
         while states.count <= place { states.append(nil) }
-        let state = State(all: member.machine.hash, verdicts: member.machine.verdictHash)
+        let state = member.machine.hash
         if let known = states[place] {
-            if known.verdicts != state.verdicts { try fail("C6", "member \(member.slot) judges by another state at \(index)") }
-            if known.all != state.all { try fail("G4", "member \(member.slot) has another state at \(index)") }
+            if known != state { try fail("G4", "member \(member.slot) has another state at \(index)") }
         } else {
             states[place] = state
         }

@@ -17,11 +17,10 @@ final class Checker {
     /// The committed configurations, ascending.
     var configurations: [ConfigurationRecord] = []
     struct Effect { let index: LogIndex, answer: UInt64 }
-    struct State { let all: UInt64, verdicts: UInt64 }
     /// Where each request took effect. Only looked up.
     var effects: [UInt64: Effect] = [:]
     /// The state after each index, once somebody has applied it.
-    var states: [State?] = []
+    var states: [UInt64?] = []
     /// Requests whose clients have been answered.
     var acknowledged: [UInt64] = []
     private var bodies: [LogPosition: Entry] = [:]

@@ -5,12 +5,12 @@ enum SimulatedCommand {
     case write(UInt64)
     case join(slot: Int)
     /// Of a client, with its id; takes effect once.
-    case request(UInt64, isRevocation: Bool)
+    case request(UInt64)
 
     var payload: [UInt8] {
         switch self {
         case .write(let value): [0] + Self.bytes(value)
-        case .request(let id, let isRevocation): [isRevocation ? 3 : 2] + Self.bytes(id)
+        case .request(let id): [2] + Self.bytes(id)
         case .join(let slot): [1, UInt8(slot)]
         }
     }
@@ -25,7 +25,7 @@ enum SimulatedCommand {
         let value = payload.dropFirst().reversed().reduce(0) { $0 << 8 | UInt64($1) }
         switch kind {
         case 0: self = .write(value)
-        case 2, 3: self = .request(value, isRevocation: kind == 3)
+        case 2: self = .request(value)
         default: return nil
         }
     }

@@ -59,7 +59,7 @@ enum Fault: Equatable, Sendable {
     /// The member ends and is started from the copy, or its directory is emptied. The right one may come back.
     case replace(slot: Int, Substitute, Crash, backAfter: Int?)
     case heal(slot: Int)
-    /// The whole machine sleeps; of its clocks only the one that counts suspension goes on.
+    /// The whole machine sleeps.
     case suspend(slot: Int, ticks: Int)
 }
 

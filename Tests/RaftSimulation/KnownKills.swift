@@ -8,19 +8,16 @@ enum KnownKills {
     static let seedsWorthKeeping: Int = 50
 
     static let seeds: [Mutant: [UInt64]] = [
-        .forgetsVoteInPreVote: [6, 21, 63],
-        .votesTwiceForTransfer: [48, 251, 252],
-        .campaignsUnsynced: [9, 25, 181],
-        .comparesLogsByIndexOnly: [64, 79, 121],
-        .wantsTermAndIndex: [79, 216, 380],
-        .countsLateVotes: [256, 1649, 3616],
-        .snapshotTakesNewestConfiguration: [10, 31, 67],
-        .onlyMembersVote: [343, 440, 752],
-        .conflictSurvivesInstall: [86, 180, 407],
-        .neverOffersAgain: [10, 21, 97],
-        .installRacesApplying: [77, 189, 333],
-        .ignoresOutdatedLeaders: [131, 186, 187],
-        .marksBeforeLog: [24, 28, 60],
-        .copiesKeepIdentity: [33, 57, 85],
+        .forgetsVoteInPreVote: [17, 45, 54],
+        .campaignsUnsynced: [9, 14, 94],
+        .comparesLogsByIndexOnly: [4, 43, 64],
+        .wantsTermAndIndex: [64, 107, 415],
+        .countsLateVotes: [1466, 1782, 3028],
+        .onlyMembersVote: [69, 78, 162],
+        .conflictSurvivesInstall: [35, 141, 322],
+        .neverOffersAgain: [185, 220, 239],
+        .installRacesApplying: [99, 333, 524],
+        .ignoresOutdatedLeaders: [87, 201, 274],
+        .copiesKeepIdentity: [23, 57, 252],
     ]
 }

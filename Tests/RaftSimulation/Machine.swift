@@ -8,8 +8,6 @@ struct Machine {
     /// How many requests have taken effect: what the next one is answered.
     private var effects: UInt64 = 0
     private var digest = Hash()
-    /// Of the revocations alone: what a verdict depends on.
-    private var verdicts = Hash()
 
     init(founders: [MemberID]) { joined = founders }
 
@@ -21,7 +19,6 @@ struct Machine {
     enum Effect { case none, joined, answered(request: UInt64, answer: UInt64, isFirst: Bool) }
 
     var hash: UInt64 { digest.value }
-    var verdictHash: UInt64 { verdicts.value }
 
     func answer(to request: UInt64) -> UInt64? { answers[request] }
 
@@ -38,12 +35,11 @@ struct Machine {
             joined.append(id)
             digest.mix(UInt64(slot) << 32)
             return .joined
-        case .request(let id, let isRevocation):
+        case .request(let id):
             if dedupes, let answer = answers[id] { return .answered(request: id, answer: answer, isFirst: false) }
             effects += 1
             answers[id] = effects
             digest.mix(id << 1 | 1)
-            if isRevocation { verdicts.mix(id) }
             return .answered(request: id, answer: effects, isFirst: true)
         }
     }

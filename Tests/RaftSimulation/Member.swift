@@ -27,13 +27,11 @@ final class Member {
     var waitingReads: [(read: ConfirmedRead, floor: LogIndex)] = []
     /// Of its present reign, if it leads.
     var rounds = RoundWatch()
-    var taken: [TakenRequest] = []
+    var taken: [UInt64] = []
     /// The term in which it has appended each request. Only looked up.
     var appended: [UInt64: Term] = [:]
     /// Only used by the mutant that answers so.
     var awaitedByIndex: [LogIndex: UInt64] = [:]
-    var freshness = FreshnessTracker()
-    var freshPoint: UInt64?
 
     /// An older state of its directory.
     var copy: Disk?

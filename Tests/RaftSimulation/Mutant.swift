@@ -59,10 +59,9 @@ package enum Mutant: String, CaseIterable, Sendable {
     case leaksUncommitted = "M51"
     case transferTakesWrites = "M52"
     case transfersToLaggard = "M52b"
-    // In the simulated shell: answering, applying and forwarding requests, and judging freshness.
+    // In the simulated shell: answering and applying requests.
     case answersByIndexAlone = "M53"
     case appliesTwice = "M54"
-    case forwardsForEver = "M55"
     // On the simulated disk.
     case swallowsSyncErrors = "M56"
     case acceptsTornTail = "M57"
@@ -75,6 +74,4 @@ package enum Mutant: String, CaseIterable, Sendable {
     case promisesWithStuckDisk = "M65"
     /// In the simulated shell, which knows members by their directories.
     case copiesKeepIdentity = "M59"
-    case freshOnReceipt = "M60"
-    case freshByWakefulClock = "M60b"
 }

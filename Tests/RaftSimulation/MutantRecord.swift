@@ -72,7 +72,7 @@ struct MutantRecord {
         case .keepsArrivingSnapshot: MutantRecord(.scripted, "here, found by this simulation", "G6")
         case .conflictSurvivesInstall: MutantRecord(.b, "openraft 674e78aa, canonical a3de0789", "G2", "G4")
         case .neverOffersAgain: MutantRecord(.b, "openraft#1828", "L1")
-        case .snapshotOmitsAnswers: MutantRecord(.a, "redisraft#568", "C2", "C3", "G4", "C6")
+        case .snapshotOmitsAnswers: MutantRecord(.a, "redisraft#568", "C2", "C3", "G4")
         case .appliedIndexApart: MutantRecord(.b, "etcd#13766, rqlite#2747", "G4", "C2")
         case .installRacesApplying: MutantRecord(.b, "openraft eed681d5, rqlite#2759", "W8", "G4")
         case .preVoteGrantCarriesOwnTerm: MutantRecord(.a, "etcd d4471b2, canonical da1ee059", "L1")
@@ -84,7 +84,6 @@ struct MutantRecord {
         case .transfersToLaggard: MutantRecord(.scripted, "redpanda#2606, openraft#1805", "L2")
         case .answersByIndexAlone: MutantRecord(.a, "6.5840 student guide", "C2")
         case .appliesTwice: MutantRecord(.a, "thesis §6.3", "C2")
-        case .forwardsForEver: MutantRecord(.a, "redisraft#13", "L3", "C2")
         case .swallowsSyncErrors: MutantRecord(.a, "cockroach#37102", "W1")
         case .acceptsTornTail: MutantRecord(.a, "etcd#14098", "G2", "G4", "W1")
         case .damageEndsLog: MutantRecord(.b, "FAST'18 (PAR), NuRaft#185", "G3", "W3", "W11")
@@ -93,8 +92,6 @@ struct MutantRecord {
         case .leavesOfficeWhenFull, .keepsUnwritten: MutantRecord(.a, "here, on clusters with full disks", "L5")
         case .acknowledgesForgotten: MutantRecord(.scripted, "of the kind of CCF#6016", "W1")
         case .promisesWithStuckDisk: MutantRecord(.scripted, "here, on a cluster with a stuck disk", "L1")
-        case .freshOnReceipt: MutantRecord(.a, "nebula#2723, tikv#964", "C4")
-        case .freshByWakefulClock: MutantRecord(.b, "CLOCK_MONOTONIC in suspension", "C4")
         }
     }
 }

@@ -36,7 +36,7 @@ struct Profile {
     var slowFilesPermille: Int
     var applyLatencyMax: Int
     var clockSkewPermille: Int
-    /// Constant rate error of each clock: one in a thousand is assumed, more costs only freshness.
+    /// Constant rate error of each clock.
     var clockErrorPermilleMax: Int
     var suspendPermille: Int
     /// Resets, links that hold everything back, links that flap.
@@ -54,9 +54,6 @@ struct Profile {
     var clientPermille: Int
     /// Leaders know which requests they have appended, so that only a change of leader makes duplicates.
     var remembersOffers: Bool
-    var revocationPermille: Int
-    /// B: no member may accept for longer what was revoked.
-    var stalenessBoundTicks: Int
     var changePermille: Int
     /// Chance of cutting the leader off right after it has proposed a configuration.
     var cutAfterChangePermille: Int
@@ -136,10 +133,8 @@ struct Profile {
         changePermille = draw.chance(400) ? 0 : draw.int(in: 5...60)
         cutAfterChangePermille = draw.chance(500) ? 0 : draw.int(in: 100...700)
         faultsAtTheEnd = EndFaults.allCases[draw.int(in: 0...3)]
-        clientPermille = draw.chance(400) ? 0 : draw.int(in: 50...400)
+        clientPermille = draw.chance(200) ? 0 : draw.int(in: 50...400)
         remembersOffers = draw.chance(500)
-        stalenessBoundTicks = settings.electionTicks * (draw.chance(500) ? 2 : draw.int(in: 2...8))
-        revocationPermille = draw.chance(400) ? 0 : draw.int(in: 10...100)
 
         usesSnapshots = draw.chance(500)
         settings.trailingEntries = draw.chance(600) ? draw.int(in: 0...4) : draw.int(in: 5...40)

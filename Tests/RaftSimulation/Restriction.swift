@@ -5,7 +5,7 @@ struct Restriction: Sendable {
     /// Parts of the profile that can be turned off one at a time.
     enum Feature: String, CaseIterable, Sendable {
         case drop, duplicate, delay, diskDelay = "disk-delay", diskStall = "disk-stall", applyDelay = "apply-delay"
-        case skew, snapshots, transfers, reads, changes, bursts, clients, revocations, window, endFaults = "end-faults", fullDisks = "full-disks"
+        case skew, snapshots, transfers, reads, changes, bursts, clients, window, endFaults = "end-faults", fullDisks = "full-disks"
     }
 
     var without: [Feature] = []
@@ -64,7 +64,6 @@ extension Profile {
         case .changes: changePermille = 0
         case .bursts: burstMax = 1
         case .clients: clientPermille = 0
-        case .revocations: revocationPermille = 0
         case .window:
             settings.windowEntries = 1024
             settings.maxUnapplied = 1024

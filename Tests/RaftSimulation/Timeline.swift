@@ -3,7 +3,6 @@ import Raft
 enum Happening {
     /// With the connection it was sent on.
     case deliver(Message, Int)
-    case shell(ShellMessage, Int)
     case connected(from: Int, to: Int, Int)
     case diskDone(slot: Int, run: Int)
     case applyDone(slot: Int, run: Int)

@@ -15,15 +15,15 @@ struct Reached {
     enum Landmark: Int, CaseIterable {
         case leaderElected, entriesTruncated, configurationRolledBack, twoLeadersAtOnce, votePendingAtCrash
         case suffixLostInCrash, diedMidStep, quorumLost, diskStalled, removedLeaderLeft, readLostWithLeader
-        case readByFollower, readByLearner, acceptedByLearner, entriesLoadedFromDisk, learnerPromoted, voterDemoted, proposalBusy, changeRefused
+        case readByFollower, readByLearner, entriesLoadedFromDisk, learnerPromoted, voterDemoted, proposalBusy, changeRefused
         case snapshotInstalled, snapshotResumed, snapshotDamaged, installDuringChange, logCut, healedByOrder
         case diskFilled, spaceFound, servedOnFullDisks, electedOnFullDisks
         case syncFailed, tailCut, damageCovered, startedRecovering, recordDamaged
         case directoryCopied, copyStarted, directoryEmptied, copyFenced, directoryPutBack
         case acknowledgedEntriesLost, recoveredFromLoss, transferAborted, handedOver
         case leftDown, leftDeaf, leftMute, leftWithOneNeighbour, leftWithStuckDisk, servedFromOutside
-        case requestRetried, requestForwarded, forwardRefused, retryAnswered, retryAnsweredFromState, duplicateSkipped
-        case readWaitedForApply, revokedInPartition, refusedAsStale, acceptedWithinBound
+        case requestRetried, retryAnswered, retryAnsweredFromState, duplicateSkipped
+        case readWaitedForApply
         case powerLost, suspended, linkFlapped, connectionReset, linkHeld, leaderCrashed
         case preVoteAnswered, idleStageRun, minorityDownAtEnd, earlierTermCommitted, restartedWithBacklog
     }

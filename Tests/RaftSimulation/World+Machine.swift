@@ -25,7 +25,6 @@ extension World {
         if diskDraw.chance(300), member.applied <= member.disk.last.index { member.disk.applied = member.applied }
         try step(member, .applied(through: member.applied))
         try serveReads(of: member)
-        advanceFreshness(of: member)
         if hasJoined { try step(member, .setLearners(member.joined)) }
         try syncState(of: member)
     }
@@ -73,7 +72,6 @@ extension World {
                 invariant: "C1", tick: now,
                 detail: "member \(member.slot) may serve read \(read.id) at \(read.index), \(floor) was committed before it")
         }
-        confirmFreshness(read, at: member)
         member.waitingReads.append((read, floor))
         if member.applied < read.index { reached.note(.readWaitedForApply) }
         try serveReads(of: member)

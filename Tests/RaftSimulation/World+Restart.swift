@@ -72,8 +72,6 @@ extension World {
         member.taken = []
         member.awaitedByIndex = [:]
         member.appended = [:]
-        member.freshness = FreshnessTracker()
-        member.freshPoint = nil
         for entry in disk.entries where entry.index > disk.base?.position.index ?? .zero {
             if entry.kind == .configuration, let configuration = try? Configuration(decoding: entry.payload) {
                 member.configurations.append(ConfigurationRecord(index: entry.index, configuration: configuration))

@@ -102,8 +102,7 @@ extension World {
         if mutant == .snapshotOmitsAnswers { member.machine.forgetAnswers() }
         #endif
         try serveReads(of: member)
-        advanceFreshness(of: member)
-        for taken in member.taken where member.machine.answer(to: taken.request.id) != nil { try answerTaken(taken.request.id, at: member) }
+        for id in member.taken where member.machine.answer(to: id) != nil { try answerTaken(id, at: member) }
     }
 
     /// The state file is synced now and then; what lies before may go from the log.

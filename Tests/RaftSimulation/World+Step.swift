@@ -27,7 +27,6 @@ extension World {
         if !output.committed.isEmpty, !member.isHealing { schedule(output.committed, for: member) }
         for read in output.reads { try confirm(read, at: member) }
         for id in output.failedReads {
-            member.freshness.failed(id)
             if reads.removeValue(forKey: id) != nil { reached.note(.readLostWithLeader) }
         }
         for result in output.proposals { note(result, by: member) }

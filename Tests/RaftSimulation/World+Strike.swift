@@ -12,7 +12,6 @@ extension World {
             guard let member = member(slot), member.isUp else { return }
             reached.note(.suspended)
             member.pausedUntil = now + ticks
-            member.clock.sleep(ticks)
         case .stall(let slot, let ticks):
             guard let member = member(slot) else { return }
             member.disk.busyUntil = max(now + ticks, member.disk.busyUntil)

@@ -6,9 +6,7 @@ extension World {
     func advance() throws(Violation) {
         try drain()  // what clients and faults caused between two ticks
         now += 1
-        staleness.advance(to: now)
         if !isIdle { try runClients() }
-        try answerLater()
         tendDirectories()
         for member in members {
             if let at = member.restartAt, at <= now, !member.isUp {
@@ -19,8 +17,6 @@ extension World {
             guard member.isUp, member.pausedUntil <= now else { continue }
             // Questions may wait for a sleeper; it hears them before it hears what happened meanwhile.
             if member.pausedUntil == now, profile.focus == .reads { _ = try read(at: member) }
-            try verify(at: member)
-            try askForFreshness(member)
             // A clock that runs fast or slow by a tick now and then.
             var ticks = isHealed ? 1 : member.clock.ticks()
             if timerDraw.chance(isHealed ? 0 : profile.clockSkewPermille) { ticks = timerDraw.chance(500) ? 0 : ticks + 1 }
@@ -46,10 +42,6 @@ extension World {
             guard connection == network.connection(from: message.from.slot, to: message.to.slot) else { return }
             if postponed(happening, for: member) { return }
             try step(member, .received(message))
-        case .shell(let message, let connection):
-            guard connection == network.connection(from: message.from, to: message.to) else { return }
-            if postponed(happening, for: members[message.to]) { return }
-            try receive(message)
         case .connected(let sender, let receiver, let connection):
             guard connection == network.connection(from: sender, to: receiver) else { return }
             if postponed(happening, for: members[receiver]) { return }

@@ -43,8 +43,6 @@ final class World {
     var reads: [UInt64: LogIndex] = [:]
     var confirmedReads: [UInt64: Int] = [:]
     var clients: [ClientRequest] = []
-    var answeredLater: [(id: UInt64, slot: Int)] = []
-    var staleness: Staleness
     var isHealed = false
     /// Nobody asks for anything any more.
     var isIdle = false
@@ -75,7 +73,6 @@ final class World {
         damageDraw = Stream(seed: seed, purpose: 10)
         copyDraw = Stream(seed: seed, purpose: 11)
         spaceDraw = Stream(seed: seed, purpose: 13)
-        staleness = Staleness(boundTicks: profile.stalenessBoundTicks)
         found(count)
     }
 
