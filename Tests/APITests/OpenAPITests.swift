@@ -39,6 +39,35 @@ struct OpenAPITests {
         #expect(inFile == Set(inTable))
     }
 
+    @Test("every operation has a unique ID, a tag, and a schema for its result and its errors")
+    func operationsAreDescribed() throws {
+        var ids: Set<String> = []
+        for endpoint in EndpointTable.all.endpoints {
+            let route: Comment = "\(endpoint.method.rawValue) \(endpoint.path.template)"
+            let operation: JSON = try #require(OpenAPIDocument.document["paths"]?[endpoint.path.template]?[endpoint.method.rawValue.lowercased()])
+            let id: String = operation["operationId"]?.stringValue ?? ""
+            #expect(id.wholeMatch(of: /[a-z][A-Za-z0-9]+/) != nil, route)
+            // Generators change the case of names.
+            #expect(ids.insert(id.lowercased()).inserted, route)
+            #expect(operation["tags"]?.arrayValue?.count == 1, route)
+            #expect(endpoint.document.result != .any, route)
+            let responses = OperationResponses(endpoint: endpoint)
+            // Under /1.0, every response except a protocol upgrade has a body.
+            for status in responses.statuses where endpoint.isUnderAPI ? status >= 200 : [400, 503].contains(status) {
+                #expect(operation["responses"]?[String(status)]?["content"] != nil, route)
+            }
+        }
+    }
+
+    @Test("every component has one definition, and allows fields and values to be added")
+    func componentsAreExtensible() {
+        for (name, definition) in OpenAPIDocument.components {
+            #expect(OpenAPIDocument.document["components"]?["schemas"]?[name] == .object(definition), "two components are named \(name)")
+            let text: String = JSON.object(definition).encodedString
+            #expect(!text.contains(#""additionalProperties":false"#) && !text.contains(#""enum":"#), "\(name)")
+        }
+    }
+
     @Test("the document is served as JSON", .timeLimit(.minutes(5)))
     func served() async throws {
         try await ServedMember.with { served async throws in

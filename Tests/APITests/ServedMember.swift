@@ -141,8 +141,12 @@ extension ServedMember {
         var progress = parser.advance(bytes.span, from: &offset)
         while progress == .head { progress = parser.advance(bytes.span, from: &offset) }
         try #require(progress == .complete, "\(text)")
-        return await send(
-            IncomingRequest(head: parser.head, body: parser.body, connection: channel.info, requestStart: .now()))
+        let request = IncomingRequest(head: parser.head, body: parser.body, connection: channel.info, requestStart: .now())
+        let response = await send(request)
+        for mismatch in ResponseCheck.mismatches(of: response, to: request) {
+            Issue.record("The response differs from its endpoint's declaration: \(mismatch)")
+        }
+        return response
     }
 
     func send(_ method: String, _ target: String, _ body: JSON, token: String? = nil, over channel: Channel = .tls) async throws
@@ -156,7 +160,9 @@ extension ServedMember {
         return await withCheckedContinuation { continuation in
             loop.execute {
                 switch handler.handle(request) {
-                case .now(let response): continuation.resume(returning: Reception(response))
+                case .now(let response) where response.content == nil: continuation.resume(returning: Reception(response))
+                case .now(let response):
+                    Task(executorPreference: loop) { continuation.resume(returning: await Reception(whole: response)) }
                 case .later(let work):
                     Task(executorPreference: loop) { continuation.resume(returning: await Reception(whole: work())) }
                 }

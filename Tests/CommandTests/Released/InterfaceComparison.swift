@@ -6,15 +6,16 @@ enum InterfaceComparison {
     private static let methods = ["get", "put", "post", "delete", "patch", "head", "options"]
 
     static func lost(from old: JSON, in new: JSON) -> [String] {
+        let results = ResultComparison(oldDocument: old, newDocument: new)
         let routes = members(old["paths"]).flatMap { path in
             members(path.value).filter { methods.contains($0.name) }.flatMap { operation -> [String] in
                 let route = "\(operation.name.uppercased()) \(path.name)"
                 guard let now = new["paths"]?[path.name]?[operation.name] else { return ["\(route) is gone"] }
-                return lost(route, operation.value, in: now)
+                return lost(route, operation.value, in: now) + results.lost(route, operation.value, in: now)
             }
         }
         let schemas = members(old["components"]?["schemas"]).flatMap { schema in
-            lostFields(schema.name, schema.value, in: new["components"]?["schemas"]?[schema.name] ?? .null)
+            results.lostFields(schema.name, schema.value, in: new["components"]?["schemas"]?[schema.name] ?? .null)
         }
         return routes + schemas
     }
@@ -60,14 +61,6 @@ enum InterfaceComparison {
             }) == true
         {
             lost.append("\(route) needs a body now")
-        }
-        for response in members(old["responses"]) {
-            let now = new["responses"]?[response.name]
-            if now == nil { lost.append("\(route) answers no \(response.name)") }
-            for type in members(response.value["content"])
-            where now != nil && now?["content"]?[type.name]?["schema"] != type.value["schema"] {
-                lost.append("\(route) answers \(response.name) without the \(type.name) that it had")
-            }
         }
         return lost
     }

@@ -83,6 +83,23 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
+        "a change to a result that breaks clients is named",
+        arguments: [
+            (#""revoked":{"type":"boolean"}"#, #""ended":{"type":"boolean"}"#, "Token revoked is gone"),
+            (
+                #""revoked":{"type":"boolean"}"#, #""revoked":{"type":["boolean","null"]}"#,
+                "Token revoked has another type"
+            ),
+            (#""required":["token","id","#, #""required":["id","#, "IssuedToken token may be absent now"),
+            ("schemas/IssuedTokenResponse", "schemas/TokenResponse", "POST /1.0/tokens 201 metadata token is gone"),
+        ])
+    func resultLoss(text: String, other: String, loss: String) throws {
+        let current: JSON = OpenAPIDocument.document
+        let changed = try JSON(parsing: current.encodedString.replacing(text, with: other))
+        #expect(InterfaceComparison.lost(from: current, in: changed).contains(loss))
+    }
+
+    @Test(
         "what is missing on the command line is named",
         arguments: [
             (#""commandName":"verify""#, #""commandName":"check""#, "credence token verify is gone"),
