@@ -2,25 +2,110 @@ openapi: "3.1.0"
 info:
   title: Credence
   version: "0.3.0"
-  description: "Responses under /1.0 are wrapped in the Envelope, whose metadata field holds the result. Every response has the headers Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). x-credence-scope is the scope that an operation requires, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 for a request that is invalid at the HTTP level."
+  description: "Responses under /1.0 are wrapped in an envelope, whose metadata field holds the result. Later versions may add fields to any result, and values to any x-extensible-enum. Every response has the headers Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 for a request that is invalid at the HTTP level."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
+tags:
+  -
+    name: server
+    description: "Server information and the caller's identity."
+  -
+    name: tokens
+    description: "Issue, list, verify and explain tokens."
+  -
+    name: revocations
+    description: "Revoke tokens and certificates."
+  -
+    name: keys
+    description: "Manage signing keys."
+  -
+    name: certificates
+    description: "Manage trusted client certificates, and issue certificates."
+  -
+    name: authorities
+    description: "Manage trusted client CAs."
+  -
+    name: clients
+    description: "Manage OAuth clients."
+  -
+    name: issuers
+    description: "Manage external token issuers."
+  -
+    name: roles
+    description: "Manage roles."
+  -
+    name: access
+    description: "Review and revoke the credentials that a principal created."
+  -
+    name: audit
+    description: "Read the audit log and follow events."
+  -
+    name: cluster
+    description: "Manage the cluster, its settings, its certificates and its backups."
+  -
+    name: members
+    description: "Manage cluster members."
+  -
+    name: operations
+    description: "List and cancel pending join tokens and enrollment tokens."
+  -
+    name: monitoring
+    description: "Health checks, metrics and diagnostics."
+  -
+    name: oauth
+    description: "OAuth 2.0 endpoints."
+  -
+    name: discovery
+    description: "Public documents, such as the JWKS and the server metadata."
+  -
+    name: verification
+    description: "Token verification for reverse proxies and Kubernetes."
+  -
+    name: rpc
+    description: "JSON-RPC 2.0."
+  -
+    name: console
+    description: "The web console and its sign-in."
 paths:
   "/":
     get:
+      operationId: listAPIVersions
+      tags:
+        - server
       summary: "List API versions"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ListAPIVersionsResponse"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0":
     get:
+      operationId: getServer
+      tags:
+        - server
       summary: "Get server information and the caller's authentication status"
       x-credence-scope: none
       security: []
@@ -37,38 +122,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ServerResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     put:
+      operationId: replaceServerConfig
+      tags:
+        - server
       summary: "Update the Incus-compatible settings. PUT resets omitted settings to their defaults"
       x-credence-scope: admin
       security:
@@ -92,50 +180,59 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateServerConfig
+      tags:
+        - server
       summary: "Update the Incus-compatible settings. PUT resets omitted settings to their defaults"
       x-credence-scope: admin
       security:
@@ -159,56 +256,66 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/tokens":
     post:
+      operationId: createToken
+      tags:
+        - tokens
       summary: "Issue a token. A record of it is stored if it has a name or the admin scope"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: tokens
       requestBody:
         content:
           "application/json":
@@ -276,100 +383,151 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuedTokenResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     get:
+      operationId: listTokens
+      tags:
+        - tokens
       summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope"
       x-credence-scope: read
       security:
         -
           bearer: []
+      x-credence-role: tokens
       parameters:
         -
           name: limit
           in: query
           description: "Maximum number of items to return, 1 to 5000. Default: 1000."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: after
           in: query
           description: "ID of the last item of the previous page."
           schema:
             type: string
+        -
+          name: name_or_id
+          in: query
+          description: "Return only the tokens that have exactly this name or ID."
+          schema:
+            type: string
+        -
+          name: subject
+          in: query
+          description: "Return only tokens with exactly this subject."
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Return only items that grant this scope. For example, admin also grants read."
+          schema:
+            type: string
+        -
+          name: expires_before
+          in: query
+          description: "Return only items that expire before this time: an RFC 3339 time, a UTC date, Unix seconds, or a duration from now such as 30d."
+          schema:
+            type: string
+        -
+          name: unused_since
+          in: query
+          description: "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/TokenListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/tokens/{id}":
     get:
+      operationId: getToken
+      tags:
+        - tokens
       summary: "Get a stored token's record"
       x-credence-scope: read
       security:
         -
           bearer: []
+      x-credence-role: tokens
       parameters:
         -
           name: id
@@ -383,37 +541,47 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/TokenResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteToken
+      tags:
+        - tokens
       summary: "Revoke a named token and delete its record"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: revoke
       parameters:
         -
           name: id
@@ -427,39 +595,48 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/tokens/verify":
     post:
+      operationId: verifyToken
+      tags:
+        - tokens
       summary: "Verify a token. Unauthenticated callers are rate-limited, and any reason that cannot be derived from the token itself is reported to them as invalid_token"
       x-credence-scope: none
       security: []
@@ -492,51 +669,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/TokenVerificationResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/tokens/explain":
     post:
+      operationId: explainToken
+      tags:
+        - tokens
       summary: "Explain why a token is accepted or rejected: each check in order, and the likely cause"
       x-credence-scope: "read or unix-socket"
       security:
@@ -571,45 +751,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/TokenExplanationResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/revocations":
     get:
+      operationId: listRevocations
+      tags:
+        - revocations
       summary: "List revocations, oldest first (newest first with before)"
       x-credence-scope: read
       security:
@@ -621,7 +810,8 @@ paths:
           in: query
           description: "Maximum number of items to return, 1 to 5000. Default: 1000."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: after
           in: query
@@ -646,37 +836,47 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/RevocationListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createRevocation
+      tags:
+        - revocations
       summary: "Revoke a token, token ID, subject, key or certificate, or all tokens issued up to a given time. Responds once a majority of the voters has stored the revocation on disk"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: revoke
       parameters:
         -
           name: wait
@@ -754,51 +954,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/RevocationResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/revocations/{id}":
     get:
+      operationId: getRevocation
+      tags:
+        - revocations
       summary: "Get a revocation, and whether each member enforces it yet"
       x-credence-scope: read
       security:
@@ -817,32 +1026,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/RevocationStatusResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteRevocation
+      tags:
+        - revocations
       summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn"
       x-credence-scope: admin
       security:
@@ -861,39 +1079,48 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/access":
     get:
+      operationId: listAccess
+      tags:
+        - access
       summary: "List an owner's stored credentials and the stored credentials that descend from them. The response has at most 1000 items, working ones first. Unnamed tokens are not stored and do not appear"
       x-credence-scope: admin
       security:
@@ -911,34 +1138,44 @@ paths:
           in: query
           description: "Unix seconds. Omits descendants that the owner issued before this time."
           schema:
-            type: string
+            type: integer
+            format: int64
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OwnerAccessResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/access/revoke":
     post:
+      operationId: revokeAccess
+      tags:
+        - access
       summary: "Revoke an owner's certificates, OAuth clients, enrollment tokens and tokens, and optionally everything that they issued. Repeat the request while the response has complete set to false"
       x-credence-scope: admin
       security:
@@ -988,57 +1225,68 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/AccessRevocationResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/audit":
     get:
+      operationId: listAuditEntries
+      tags:
+        - audit
       summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). through is the last entry scanned, and base is the position that precedes the first entry scanned"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: audit
       parameters:
         -
           name: after
           in: query
           description: "Return entries after this index. Default: 0."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: before
           in: query
@@ -1056,7 +1304,8 @@ paths:
           in: query
           description: "Maximum number of entries to return, 1 to 1000. Default: 100."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: actor
           in: query
@@ -1066,7 +1315,7 @@ paths:
         -
           name: kind
           in: query
-          description: "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke)."
+          description: "Return only entries of this kind (revoke_token), or of all kinds that start with this word (revoke). Entries of the kind note_use are returned only if this parameter selects them, or with raw."
           schema:
             type: string
         -
@@ -1086,83 +1335,105 @@ paths:
           in: query
           description: "Set to 1 to include the raw bytes of each entry (base64), from which the hash chain is computed. They contain encrypted keys and hashes of secrets, but no plaintext secrets."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: wait
           in: query
           description: "Seconds to wait for a new entry if none follows after, 0 to 25. Default: 0."
           schema:
-            type: string
+            type: integer
+            format: int64
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/AuditPageResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/audit/head":
     get:
+      operationId: getAuditHead
+      tags:
+        - audit
       summary: "Get the first and last positions of this member's audit log"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: audit
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/AuditHeadResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/snapshot":
     get:
+      operationId: downloadBackup
+      tags:
+        - cluster
       summary: "Download a backup of this member's applied state. The file contains a format line, a line of JSON, a SQLite database and a SHA-256 checksum. Private keys are encrypted with the cluster's encryption key, which is encrypted with the passphrase of this member's keystore"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: backup
       parameters:
         -
           name: data_key
@@ -1174,37 +1445,44 @@ paths:
         "200":
           description: Done
           content:
-            "application/json":
-              schema:
-                "$ref": "#/components/schemas/Envelope"
             "application/vnd.credence.snapshot":
               schema:
                 type: string
+                format: binary
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: downloadBackupWithPassphrase
+      tags:
+        - cluster
       summary: "Download a backup whose encryption key is protected by a passphrase that you supply"
       x-credence-scope: admin
       security:
@@ -1227,60 +1505,68 @@ paths:
         "200":
           description: Done
           content:
-            "application/json":
-              schema:
-                "$ref": "#/components/schemas/Envelope"
             "application/vnd.credence.snapshot":
               schema:
                 type: string
+                format: binary
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/events":
     get:
+      operationId: streamEvents
+      tags:
+        - audit
       summary: "Stream events as server-sent events (id, event and data), or as the same objects over a WebSocket if the client requests an upgrade. A client that reads too slowly receives a lagged event with the number of events it missed"
       x-credence-scope: read
       security:
         -
           bearer: []
+      x-credence-role: audit
       parameters:
         -
           name: type
           in: query
-          description: "Comma-separated event types: lifecycle, logging, cluster. Default: all types that the caller may see. lifecycle and logging require the admin scope."
+          description: "Comma-separated event types: lifecycle, logging, cluster, usage. Default: all types that the caller may see, except usage. usage requires the same access as lifecycle. logging requires the admin scope, and lifecycle requires the admin scope or a role that allows audit."
           schema:
             type: string
         -
@@ -1288,7 +1574,8 @@ paths:
           in: query
           description: "Index of the last entry already received. Later entries are replayed from the audit log first. The Last-Event-ID header has the same effect. Default: only new events."
           schema:
-            type: string
+            type: integer
+            format: int64
       responses:
         "101":
           description: "Switched to the WebSocket protocol"
@@ -1303,33 +1590,42 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "426":
           description: "Protocol upgrade required"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/keys":
     get:
+      operationId: listKeys
+      tags:
+        - keys
       summary: "List signing keys, oldest first, followed by imported keys"
       x-credence-scope: read
       security:
@@ -1341,26 +1637,35 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/KeyListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createKey
+      tags:
+        - keys
       summary: "Create a signing key. It is published first, and starts signing once every member has it"
       x-credence-scope: admin
       security:
@@ -1390,45 +1695,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/KeyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/keys/{id}":
     get:
+      operationId: getKey
+      tags:
+        - keys
       summary: "Get a key. For a key pair, the response includes the public key as jwk and pem"
       x-credence-scope: read
       security:
@@ -1447,32 +1761,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/KeyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteKey
+      tags:
+        - keys
       summary: "Delete a retired key. With force=true, delete any key, including an imported one, and immediately reject all tokens that it signed"
       x-credence-scope: admin
       security:
@@ -1491,45 +1814,57 @@ paths:
           description: "Set to true to delete a key that still signs or verifies tokens."
           schema:
             type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/keys/{id}/retire":
     post:
+      operationId: retireKey
+      tags:
+        - keys
       summary: "Retire a signing key. It stops signing, and its tokens are accepted until retire_in has passed"
       x-credence-scope: admin
       security:
@@ -1560,51 +1895,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/KeyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/keys/import":
     post:
+      operationId: importKey
+      tags:
+        - keys
       summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again has no effect"
       x-credence-scope: admin
       security:
@@ -1664,51 +2008,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/KeyResponse"
         "201":
           description: Created
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/KeyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster":
     get:
+      operationId: getCluster
+      tags:
+        - cluster
       summary: "Report whether this server is clustered (always true)"
       x-credence-scope: "read or restricted"
       security:
@@ -1720,27 +2073,36 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ClusterResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/members":
     post:
+      operationId: createJoinToken
+      tags:
+        - members
       summary: "Create a join token for a new member. The result is an operation of class token"
       x-credence-scope: admin
       security:
@@ -1775,44 +2137,53 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OperationResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     get:
+      operationId: listMembers
+      tags:
+        - members
       summary: "List members, as URLs or objects"
       x-credence-scope: "read or restricted"
       security:
@@ -1825,33 +2196,45 @@ paths:
           description: "Set to 1 to return objects instead of URLs."
           schema:
             type: string
+            x-extensible-enum:
+              - "0"
+              - "1"
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ListMembersResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/status":
     get:
+      operationId: getClusterStatus
+      tags:
+        - cluster
       summary: "Get the status of the Raft log and of every member, as this member sees it"
       x-credence-scope: read
       security:
@@ -1863,27 +2246,36 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ClusterStatusResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/leader":
     post:
+      operationId: transferLeadership
+      tags:
+        - cluster
       summary: "Transfer leadership, and respond once the new leader is known"
       x-credence-scope: admin
       security:
@@ -1907,51 +2299,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/LeaderResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/heal":
     post:
+      operationId: healMember
+      tags:
+        - cluster
       summary: "Replace this member's Raft log and state with a snapshot from the leader"
       x-credence-scope: admin
       security:
@@ -1969,45 +2370,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/join":
     post:
+      operationId: joinCluster
+      tags:
+        - cluster
       summary: "Redeem a join token (used internally by joining members). The token's secret in the body authenticates the request"
       x-credence-scope: none
       security: []
@@ -2024,51 +2434,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/JoinResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/bootstrap":
     post:
+      operationId: bootstrapCluster
+      tags:
+        - cluster
       summary: "Report this member's cluster, or create a join token (used internally by members with --cluster-secret-file)"
       x-credence-scope: none
       security: []
@@ -2097,51 +2510,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/BootstrapResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/members/{name}":
     get:
+      operationId: getMember
+      tags:
+        - members
       summary: "Get a member"
       x-credence-scope: "read or restricted"
       security:
@@ -2160,32 +2576,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/MemberResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     put:
+      operationId: replaceMember
+      tags:
+        - members
       summary: "Replace a member's editable fields. role and addresses keep their values if omitted"
       x-credence-scope: admin
       security:
@@ -2252,56 +2677,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateMember
+      tags:
+        - members
       summary: "Update the given fields of a member"
       x-credence-scope: admin
       security:
@@ -2368,56 +2802,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: renameMember
+      tags:
+        - members
       summary: "Rename a member"
       x-credence-scope: admin
       security:
@@ -2449,56 +2892,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/RenameMemberResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteMember
+      tags:
+        - members
       summary: "Remove a member, even if it is offline or the leader. Responds once the member's key no longer grants any access. Fails if too few reachable voters would remain"
       x-credence-scope: admin
       security:
@@ -2517,39 +2969,48 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/certificate":
     put:
+      operationId: replaceServerCertificate
+      tags:
+        - cluster
       summary: "Install a custom server certificate on every member. You are responsible for renewing it"
       x-credence-scope: admin
       security:
@@ -2578,44 +3039,53 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: resetServerCertificate
+      tags:
+        - cluster
       summary: "Switch back to a server certificate issued by the cluster CA, with a new key and the addresses of all members"
       x-credence-scope: admin
       security:
@@ -2627,33 +3097,42 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/data-key":
     post:
+      operationId: rotateDataKey
+      tags:
+        - cluster
       summary: "Rotate the cluster's encryption key and re-encrypt every secret with it. Only current members can decrypt the new key"
       x-credence-scope: admin
       security:
@@ -2665,33 +3144,42 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/time":
     post:
+      operationId: resetClusterTime
+      tags:
+        - cluster
       summary: "Reset the log's time to the cluster's time when `log_ahead_ms` in the status exceeds one minute. This revokes all tokens issued so far and all join and enrollment tokens, and replaces the signing keys"
       x-credence-scope: admin
       security:
@@ -2703,33 +3191,42 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/authority":
     get:
+      operationId: getClusterAuthority
+      tags:
+        - cluster
       summary: "Get the cluster CA and, during a rotation, the previous CA"
       x-credence-scope: read
       security:
@@ -2741,26 +3238,35 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ClusterAuthorityResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: rotateClusterAuthority
+      tags:
+        - cluster
       summary: "Rotate the cluster CA. Members keep serving a certificate from the previous CA until the overlap ends"
       x-credence-scope: admin
       security:
@@ -2784,45 +3290,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ClusterAuthorityResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/authority/former":
     delete:
+      operationId: deletePreviousClusterAuthority
+      tags:
+        - cluster
       summary: "End the CA overlap now. Members serve a certificate from the new CA, and the previous CA is deleted"
       x-credence-scope: admin
       security:
@@ -2834,39 +3349,48 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ClusterAuthorityResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/settings":
     get:
+      operationId: getSettings
+      tags:
+        - cluster
       summary: "Get the cluster settings"
       x-credence-scope: read
       security:
@@ -2878,26 +3402,35 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/SettingsResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateSettings
+      tags:
+        - cluster
       summary: "Update the given settings atomically. With If-Match set to the ETag from a GET, the request fails if the settings have changed since"
       x-credence-scope: admin
       security:
@@ -2979,6 +3512,16 @@ paths:
                     - string
                     - "null"
                   description: "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry."
+                track_use:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Whether to record the day on which each stored token, certificate and client secret was last used."
+                use_report_seconds:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Interval at which members report used credentials to the leader, and at which the leader records them."
                 issuer:
                   type:
                     - string
@@ -2991,56 +3534,66 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/SettingsResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/operations":
     get:
+      operationId: listOperations
+      tags:
+        - operations
       summary: "List join tokens and enrollment tokens, grouped by status"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: recursion
@@ -3048,38 +3601,51 @@ paths:
           description: "Set to 1 to return objects instead of URLs."
           schema:
             type: string
+            x-extensible-enum:
+              - "0"
+              - "1"
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OperationsByStatusResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/operations/{id}":
     get:
+      operationId: getOperation
+      tags:
+        - operations
       summary: "Get a join token or enrollment token"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: id
@@ -3093,37 +3659,47 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OperationResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteOperation
+      tags:
+        - operations
       summary: "Revoke a join token or enrollment token that has not been redeemed"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: id
@@ -3137,44 +3713,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/certificates":
     get:
+      operationId: listCertificates
+      tags:
+        - certificates
       summary: "List trusted certificates, including those of members"
       x-credence-scope: "read or restricted"
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: recursion
@@ -3182,38 +3768,81 @@ paths:
           description: "Set to 1 to return objects instead of URLs."
           schema:
             type: string
+            x-extensible-enum:
+              - "0"
+              - "1"
         -
           name: filter
           in: query
           description: "Filter expression, such as \"type eq client and name eq ci\"."
           schema:
             type: string
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: all."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "Fingerprint of the last item of the previous page."
+          schema:
+            type: string
+        -
+          name: expires_before
+          in: query
+          description: "Return only items that expire before this time: an RFC 3339 time, a UTC date, Unix seconds, or a duration from now such as 30d."
+          schema:
+            type: string
+        -
+          name: unused_since
+          in: query
+          description: "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ListCertificatesResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createCertificate
+      tags:
+        - certificates
       summary: "Trust a certificate, create an enrollment token (a certificate add token in Incus), or redeem one for the client certificate of the TLS connection"
       x-credence-scope: none
       security:
@@ -3221,6 +3850,7 @@ paths:
         -
           bearer: []
       x-credence-needs: "admin or add-token"
+      x-credence-role: certificates
       requestBody:
         content:
           "application/json":
@@ -3281,56 +3911,66 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/CreateCertificateResponse"
         "202":
           description: "Operation created"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/CreateCertificateResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/certificates/{fingerprint}":
     get:
+      operationId: getCertificate
+      tags:
+        - certificates
       summary: "Get a trusted certificate by fingerprint or fingerprint prefix"
       x-credence-scope: "read or restricted"
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: fingerprint
@@ -3344,33 +3984,42 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/CertificateResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     put:
-      summary: "Replace a trust store entry. Omitted fields are cleared, except certificate and name"
+      operationId: replaceCertificate
+      tags:
+        - certificates
+      summary: "Replace a trust store entry. Omitted fields are cleared, except certificate, name and renewable"
       x-credence-scope: "admin or restricted"
       security:
         -
@@ -3420,6 +4069,11 @@ paths:
                     - string
                     - "null"
                   description: "Certificate, as PEM or base64-encoded DER. In an update, it replaces the entry's certificate."
+                renewable:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Whether the holder can renew a certificate from the cluster CA. If omitted, it is unchanged."
                 certificate_request:
                   type:
                     - string
@@ -3432,56 +4086,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateCertificate
+      tags:
+        - certificates
       summary: "Update the given fields of a trust store entry"
       x-credence-scope: "admin or restricted"
       security:
@@ -3532,6 +4195,11 @@ paths:
                     - string
                     - "null"
                   description: "Certificate, as PEM or base64-encoded DER. In an update, it replaces the entry's certificate."
+                renewable:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Whether the holder can renew a certificate from the cluster CA. If omitted, it is unchanged."
                 certificate_request:
                   type:
                     - string
@@ -3544,61 +4212,71 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteCertificate
+      tags:
+        - certificates
       summary: "Remove a certificate from the trust store on every member"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: fingerprint
@@ -3612,45 +4290,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/certificates/explain":
     post:
+      operationId: explainCertificate
+      tags:
+        - certificates
       summary: "Explain why a client certificate is accepted or rejected: each check in order, and the likely cause"
       x-credence-scope: "admin or unix-socket"
       security:
@@ -3675,45 +4362,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ExplanationResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/authorities":
     get:
+      operationId: listAuthorities
+      tags:
+        - authorities
       summary: "List trusted client CAs"
       x-credence-scope: read
       security:
@@ -3726,32 +4422,44 @@ paths:
           description: "Set to 1 to return objects instead of URLs."
           schema:
             type: string
+            x-extensible-enum:
+              - "0"
+              - "1"
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ListAuthoritiesResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createAuthority
+      tags:
+        - authorities
       summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted"
       x-credence-scope: admin
       security:
@@ -3818,45 +4526,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/CreateAuthorityResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/authorities/{fingerprint}":
     get:
+      operationId: getAuthority
+      tags:
+        - authorities
       summary: "Get a trusted CA by fingerprint or fingerprint prefix"
       x-credence-scope: read
       security:
@@ -3875,32 +4592,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/AuthorityResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateAuthority
+      tags:
+        - authorities
       summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed"
       x-credence-scope: admin
       security:
@@ -3963,50 +4689,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/AuthorityResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteAuthority
+      tags:
+        - authorities
       summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue"
       x-credence-scope: admin
       security:
@@ -4025,45 +4766,63 @@ paths:
           description: "Set to true to remove the CA even if clients would gain access."
           schema:
             type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/authorities/{fingerprint}/crl":
     put:
+      operationId: importCRL
+      tags:
+        - authorities
       summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness"
       x-credence-scope: admin
       security:
@@ -4088,51 +4847,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ImportCRLResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/authorities/{fingerprint}/crl/fetch":
     post:
+      operationId: fetchCRL
+      tags:
+        - authorities
       summary: "Fetch the CA's CRL from its crl_url now and activate it. The member that handles the request does the fetch. A failed fetch returns 502 with the reason"
       x-credence-scope: admin
       security:
@@ -4157,57 +4925,66 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/FetchCRLResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "502":
           description: Error
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/crls":
     get:
+      operationId: listCRLs
+      tags:
+        - authorities
       summary: "List active certificate revocation lists (CRLs)"
       x-credence-scope: read
       security:
@@ -4219,27 +4996,36 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/CRLListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/issuers":
     get:
+      operationId: listIssuers
+      tags:
+        - issuers
       summary: "List trusted external issuers"
       x-credence-scope: read
       security:
@@ -4251,26 +5037,35 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuerListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createIssuer
+      tags:
+        - issuers
       summary: "Trust an external issuer. Its tokens have no scopes until a rule grants some. The member that handles the request fetches the issuer's keys first"
       x-credence-scope: admin
       security:
@@ -4353,45 +5148,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuerResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/issuers/{name}":
     get:
+      operationId: getIssuer
+      tags:
+        - issuers
       summary: "Get an issuer"
       x-credence-scope: read
       security:
@@ -4410,32 +5214,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuerResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateIssuer
+      tags:
+        - issuers
       summary: "Update an issuer. Its name and its iss cannot be changed"
       x-credence-scope: admin
       security:
@@ -4461,6 +5274,13 @@ paths:
                   items:
                     type: string
                   description: "Accepted audiences (aud). A token must have at least one."
+                rules:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: object
+                  description: "Replaces all rules in one step. Each rule has a unique name, match and scopes, and optionally projects and version."
                 client_id:
                   type:
                     - string
@@ -4515,50 +5335,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuerResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteIssuer
+      tags:
+        - issuers
       summary: "Remove an issuer. Its tokens, and tokens derived from them, are rejected from then on"
       x-credence-scope: admin
       security:
@@ -4577,39 +5412,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/issuers/{name}/rules":
     post:
+      operationId: createIssuerRule
+      tags:
+        - issuers
       summary: "Add a rule that grants scopes to an issuer's tokens. A token gets the scopes of every rule that it matches"
       x-credence-scope: admin
       security:
@@ -4659,51 +5509,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/CreatedIssuerRuleResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/issuers/{name}/test":
     post:
+      operationId: testIssuerRules
+      tags:
+        - issuers
       summary: "Test an issuer's rules against a sample token. The token's signature and expiry are not checked"
       x-credence-scope: admin
       security:
@@ -4740,51 +5599,60 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuerTestResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/issuers/{name}/rules/{rule}":
     delete:
+      operationId: deleteIssuerRule
+      tags:
+        - issuers
       summary: "Remove a rule of an issuer. Fails with 409 if the removal could give a token more access"
       x-credence-scope: admin
       security:
@@ -4809,45 +5677,57 @@ paths:
           description: "true removes the rule even if a token could gain access."
           schema:
             type: string
+            x-extensible-enum:
+              - "true"
+              - "false"
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/providers":
     get:
+      operationId: listSignInProviders
+      tags:
+        - issuers
       summary: "List identity providers for sign-in (issuers that have a client ID)"
       x-credence-scope: none
       security: []
@@ -4857,33 +5737,36 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/SignInProviderListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/oidc/backchannel-logout":
     post:
+      operationId: backChannelLogout
+      tags:
+        - issuers
       summary: "Receive a logout notification from an identity provider and revoke all of that user's tokens (OpenID Connect Back-Channel Logout 1.0)"
       x-credence-scope: none
       security: []
@@ -4905,25 +5788,85 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/ErrorResponse"
+                  -
+                    "$ref": "#/components/schemas/OAuthError"
   "/1.0/certificates/issue":
     post:
+      operationId: issueCertificate
+      tags:
+        - certificates
       summary: "Issue a client certificate from the cluster CA for a certificate signing request, and trust it"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      x-credence-role: certificates
       requestBody:
         content:
           "application/json":
@@ -4941,6 +5884,16 @@ paths:
                     - integer
                     - "null"
                   description: "Validity in days, 1 to 825. Default: 90."
+                expires_in:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Validity in seconds, from 30. Use it instead of days."
+                renewable:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "If true, the holder can renew the certificate. Requires the admin scope."
                 restricted:
                   type:
                     - boolean
@@ -4969,77 +5922,213 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/IssuedCertificateResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/crl/cluster.crl":
     get:
+      operationId: getClusterCRL
+      tags:
+        - certificates
       summary: "Get the CRL of the cluster CA in DER format. It is identical on every member"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/pkix-crl":
+              schema:
+                type: string
+                format: binary
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/crl/cluster-former.crl":
     get:
+      operationId: getPreviousClusterCRL
+      tags:
+        - certificates
       summary: "Get the same CRL signed by the previous cluster CA, during a CA rotation"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/pkix-crl":
+              schema:
+                type: string
+                format: binary
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/certificates/renew":
+    post:
+      operationId: renewCertificate
+      tags:
+        - certificates
+      summary: "Renew the client certificate of this TLS connection. The body may also be the request itself (application/pkcs10). With Accept: application/pem-certificate-chain, the response is the certificate in PEM"
+      x-credence-scope: none
+      security: []
+      x-credence-needs: renewable-certificate
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                certificate_request:
+                  type: string
+                  description: "PKCS #10 request in PEM. Only its public key is used."
+              additionalProperties: false
+              required:
+                - certificate_request
+        required: true
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/IssuedCertificateResponse"
+            "application/pem-certificate-chain":
+              schema:
+                type: string
+                format: binary
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/clients":
     get:
+      operationId: listClients
+      tags:
+        - clients
       summary: "List OAuth clients that authenticate with a secret"
       x-credence-scope: read
       security:
@@ -5051,11 +6140,30 @@ paths:
           in: query
           description: "Maximum number of items to return, 1 to 5000. Default: 1000."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: after
           in: query
           description: "ID of the last item of the previous page."
+          schema:
+            type: string
+        -
+          name: name
+          in: query
+          description: "Return only clients with exactly this name."
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Return only items that grant this scope. For example, admin also grants read."
+          schema:
+            type: string
+        -
+          name: unused_since
+          in: query
+          description: "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
           schema:
             type: string
       responses:
@@ -5064,32 +6172,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OAuthClientListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createClient
+      tags:
+        - clients
       summary: "Create an OAuth client that authenticates with an ID and a secret. The secret is returned only in this response and is not stored"
       x-credence-scope: admin
       security:
@@ -5120,45 +6237,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OAuthClientSecretResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/clients/{id}":
     get:
+      operationId: getClient
+      tags:
+        - clients
       summary: "Get an OAuth client"
       x-credence-scope: read
       security:
@@ -5177,32 +6303,41 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OAuthClientResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: updateClient
+      tags:
+        - clients
       summary: "Update an OAuth client. Existing tokens with scopes that the client no longer has are rejected"
       x-credence-scope: admin
       security:
@@ -5240,50 +6375,65 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OAuthClientResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteClient
+      tags:
+        - clients
       summary: "Delete an OAuth client. The tokens issued to it are rejected from then on"
       x-credence-scope: admin
       security:
@@ -5302,39 +6452,54 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/EmptyResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/clients/{id}/secret":
     post:
+      operationId: rotateClientSecret
+      tags:
+        - clients
       summary: "Rotate an OAuth client's secret"
       x-credence-scope: admin
       security:
@@ -5365,103 +6530,611 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/OAuthClientSecretResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/roles":
+    get:
+      operationId: listRoles
+      tags:
+        - roles
+      summary: "List roles, sorted by name"
+      x-credence-scope: read
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: 1000."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID of the last item of the previous page."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RoleListResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    post:
+      operationId: createRole
+      tags:
+        - roles
+      summary: "Create a role. The request is rejected while a client or an issuer rule has the scope role:NAME"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                name:
+                  type: string
+                  description: "Name of the role: lowercase letters, digits, dots, underscores and hyphens."
+                allow:
+                  type: array
+                  items:
+                    type: string
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup."
+                subjects:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+                scopes:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
+                audiences:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of tokens. Required for tokens."
+                projects:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the projects of certificates."
+                expires_in_max:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Longest lifetime of a token or certificate, in seconds. With 0, only the cluster's limits apply."
+              additionalProperties: false
+              required:
+                - name
+                - allow
+        required: true
+      responses:
+        "201":
+          description: Created
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/StoredRoleResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/roles/{name}":
+    get:
+      operationId: getRole
+      tags:
+        - roles
+      summary: "Get a role"
+      x-credence-scope: read
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: name
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RoleResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    patch:
+      operationId: updateRole
+      tags:
+        - roles
+      summary: "Replace the given limits of a role. Tokens that it issued are rejected if they exceed the new limits"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: name
+          in: path
+          required: true
+          schema:
+            type: string
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                allow:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup."
+                subjects:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+                scopes:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
+                audiences:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of tokens. Required for tokens."
+                projects:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the projects of certificates."
+                expires_in_max:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Longest lifetime of a token or certificate, in seconds. With 0, only the cluster's limits apply."
+              additionalProperties: false
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/StoredRoleResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    delete:
+      operationId: deleteRole
+      tags:
+        - roles
+      summary: "Delete a role. The tokens that it issued are rejected from then on, and its certificates stay trusted"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: name
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RemovedRoleResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "412":
+          description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/.well-known/jwks.json":
     get:
+      operationId: getJWKS
+      tags:
+        - discovery
       summary: "Get the public signing keys as a JWKS (RFC 7517)"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/JWKS"
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/healthz":
     get:
+      operationId: getLiveness
+      tags:
+        - monitoring
       summary: "Liveness check: succeeds while the process is running"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/Health"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/readyz":
     get:
+      operationId: getReadiness
+      tags:
+        - monitoring
       summary: "Readiness check: succeeds while this member can verify tokens"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/Health"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/openapi.json":
     get:
+      operationId: getOpenAPIDocument
+      tags:
+        - discovery
       summary: "Get this OpenAPI document"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                type: object
+                additionalProperties: true
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/auth/verify":
     get:
+      operationId: forwardAuthGet
+      tags:
+        - verification
       summary: "Verify the bearer token of this request (forward auth for proxies)"
       x-credence-scope: none
       security: []
@@ -5478,18 +7151,49 @@ paths:
           description: "Required audience (aud)."
           schema:
             type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: forwardAuthPost
+      tags:
+        - verification
       summary: "Verify the bearer token of this request (forward auth for proxies)"
       x-credence-scope: none
       security: []
@@ -5506,18 +7210,49 @@ paths:
           description: "Required audience (aud)."
           schema:
             type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     put:
+      operationId: forwardAuthPut
+      tags:
+        - verification
       summary: "Verify the bearer token of this request (forward auth for proxies)"
       x-credence-scope: none
       security: []
@@ -5534,18 +7269,49 @@ paths:
           description: "Required audience (aud)."
           schema:
             type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
+      operationId: forwardAuthPatch
+      tags:
+        - verification
       summary: "Verify the bearer token of this request (forward auth for proxies)"
       x-credence-scope: none
       security: []
@@ -5562,18 +7328,49 @@ paths:
           description: "Required audience (aud)."
           schema:
             type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: forwardAuthDelete
+      tags:
+        - verification
       summary: "Verify the bearer token of this request (forward auth for proxies)"
       x-credence-scope: none
       security: []
@@ -5590,18 +7387,49 @@ paths:
           description: "Required audience (aud)."
           schema:
             type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     options:
+      operationId: forwardAuthOptions
+      tags:
+        - verification
       summary: "Verify the bearer token of this request (forward auth for proxies)"
       x-credence-scope: none
       security: []
@@ -5618,20 +7446,51 @@ paths:
           description: "Required audience (aud)."
           schema:
             type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
       responses:
         "200":
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/auth/envoy/{path}":
     get:
-      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience"
+      operationId: envoyAuthGet
+      tags:
+        - verification
+      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return"
       x-credence-scope: none
       security: []
       parameters:
@@ -5646,14 +7505,39 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
-      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience"
+      operationId: envoyAuthPost
+      tags:
+        - verification
+      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return"
       x-credence-scope: none
       security: []
       parameters:
@@ -5668,14 +7552,39 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     put:
-      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience"
+      operationId: envoyAuthPut
+      tags:
+        - verification
+      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return"
       x-credence-scope: none
       security: []
       parameters:
@@ -5690,14 +7599,39 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     patch:
-      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience"
+      operationId: envoyAuthPatch
+      tags:
+        - verification
+      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return"
       x-credence-scope: none
       security: []
       parameters:
@@ -5712,14 +7646,39 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
-      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience"
+      operationId: envoyAuthDelete
+      tags:
+        - verification
+      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return"
       x-credence-scope: none
       security: []
       parameters:
@@ -5734,14 +7693,39 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     options:
-      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience"
+      operationId: envoyAuthOptions
+      tags:
+        - verification
+      summary: "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return"
       x-credence-scope: none
       security: []
       parameters:
@@ -5756,48 +7740,1114 @@ paths:
           description: Done
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/auth/certificate/{header}":
+    get:
+      operationId: certificateAuthGet
+      tags:
+        - verification
+      summary: "Check the client certificate that a proxy forwards in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Project that a restricted certificate must have."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    post:
+      operationId: certificateAuthPost
+      tags:
+        - verification
+      summary: "Check the client certificate that a proxy forwards in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Project that a restricted certificate must have."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    put:
+      operationId: certificateAuthPut
+      tags:
+        - verification
+      summary: "Check the client certificate that a proxy forwards in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Project that a restricted certificate must have."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    patch:
+      operationId: certificateAuthPatch
+      tags:
+        - verification
+      summary: "Check the client certificate that a proxy forwards in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Project that a restricted certificate must have."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    delete:
+      operationId: certificateAuthDelete
+      tags:
+        - verification
+      summary: "Check the client certificate that a proxy forwards in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Project that a restricted certificate must have."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    options:
+      operationId: certificateAuthOptions
+      tags:
+        - verification
+      summary: "Check the client certificate that a proxy forwards in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: project
+          in: query
+          description: "Project that a restricted certificate must have."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/auth/envoy-certificate/{path}":
+    get:
+      operationId: envoyCertificateAuthGet
+      tags:
+        - verification
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    post:
+      operationId: envoyCertificateAuthPost
+      tags:
+        - verification
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    put:
+      operationId: envoyCertificateAuthPut
+      tags:
+        - verification
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    patch:
+      operationId: envoyCertificateAuthPatch
+      tags:
+        - verification
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    delete:
+      operationId: envoyCertificateAuthDelete
+      tags:
+        - verification
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    options:
+      operationId: envoyCertificateAuthOptions
+      tags:
+        - verification
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: path
+          in: path
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/auth/bound/{header}":
+    get:
+      operationId: boundTokenAuthGet
+      tags:
+        - verification
+      summary: "Verify the bearer token, which must be bound to the client certificate in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Required scopes, separated by spaces."
+          schema:
+            type: string
+        -
+          name: audience
+          in: query
+          description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    post:
+      operationId: boundTokenAuthPost
+      tags:
+        - verification
+      summary: "Verify the bearer token, which must be bound to the client certificate in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Required scopes, separated by spaces."
+          schema:
+            type: string
+        -
+          name: audience
+          in: query
+          description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    put:
+      operationId: boundTokenAuthPut
+      tags:
+        - verification
+      summary: "Verify the bearer token, which must be bound to the client certificate in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Required scopes, separated by spaces."
+          schema:
+            type: string
+        -
+          name: audience
+          in: query
+          description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    patch:
+      operationId: boundTokenAuthPatch
+      tags:
+        - verification
+      summary: "Verify the bearer token, which must be bound to the client certificate in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Required scopes, separated by spaces."
+          schema:
+            type: string
+        -
+          name: audience
+          in: query
+          description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    delete:
+      operationId: boundTokenAuthDelete
+      tags:
+        - verification
+      summary: "Verify the bearer token, which must be bound to the client certificate in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Required scopes, separated by spaces."
+          schema:
+            type: string
+        -
+          name: audience
+          in: query
+          description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    options:
+      operationId: boundTokenAuthOptions
+      tags:
+        - verification
+      summary: "Verify the bearer token, which must be bound to the client certificate in the request header that the path names"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: header
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: scope
+          in: query
+          description: "Required scopes, separated by spaces."
+          schema:
+            type: string
+        -
+          name: audience
+          in: query
+          description: "Required audience (aud)."
+          schema:
+            type: string
+        -
+          name: claims
+          in: query
+          description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: Done
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/.well-known/openid-configuration":
     get:
+      operationId: getOpenIDConfiguration
+      tags:
+        - discovery
       summary: "Get the OpenID Connect discovery document"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/AuthorizationServerMetadata"
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/.well-known/oauth-authorization-server":
     get:
+      operationId: getAuthorizationServerMetadata
+      tags:
+        - discovery
       summary: "Get the OAuth authorization server metadata (RFC 8414)"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/AuthorizationServerMetadata"
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/oauth2/authorize":
     get:
+      operationId: authorize
+      tags:
+        - oauth
       summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow"
       x-credence-scope: none
       security: []
       responses:
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
+        "429":
+          description: "Too many requests; see Retry-After"
           content:
             "application/json":
               schema:
@@ -5810,6 +8860,9 @@ paths:
                 "$ref": "#/components/schemas/OAuthError"
   "/oauth2/introspect":
     post:
+      operationId: introspectToken
+      tags:
+        - oauth
       summary: "Introspect a token: whether it is active, and its claims (RFC 7662)"
       x-credence-scope: read
       security:
@@ -5827,6 +8880,9 @@ paths:
                 token_type_hint:
                   type: string
                   description: "Ignored, because there is only one token type."
+                claims:
+                  type: string
+                  description: "Names of up to 32 claims to return in the claims field, separated by spaces."
               additionalProperties: true
               required:
                 - token
@@ -5834,6 +8890,10 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/Introspection"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -5870,6 +8930,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/OAuthError"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
@@ -5878,6 +8944,9 @@ paths:
                 "$ref": "#/components/schemas/OAuthError"
   "/oauth2/revoke":
     post:
+      operationId: revokeOAuthToken
+      tags:
+        - oauth
       summary: "Revoke a token (RFC 7009) as an administrator, as its bearer, or as the client it was issued to. Revoking an invalid token is not an error"
       x-credence-scope: none
       security:
@@ -5885,6 +8954,7 @@ paths:
         -
           bearer: []
       x-credence-needs: "admin or that-token"
+      x-credence-role: revoke
       requestBody:
         content:
           "application/x-www-form-urlencoded":
@@ -5940,6 +9010,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/OAuthError"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
@@ -5948,6 +9024,9 @@ paths:
                 "$ref": "#/components/schemas/OAuthError"
   "/oauth2/token":
     post:
+      operationId: requestOAuthToken
+      tags:
+        - oauth
       summary: "Issue a token to a client that authenticates with a trusted certificate or a secret. Supports client_credentials (RFC 6749) and exchange for a narrower token (RFC 8693)"
       x-credence-scope: none
       security: []
@@ -6010,6 +9089,10 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthToken"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -6060,6 +9143,9 @@ paths:
                 "$ref": "#/components/schemas/OAuthError"
   "/statuslists/{number}":
     get:
+      operationId: getStatusList
+      tags:
+        - discovery
       summary: "Get a signed status list with one bit for each named token, which is 0 while the token is valid (IETF Token Status List)"
       x-credence-scope: none
       security: []
@@ -6073,18 +9159,48 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/statuslist+jwt":
+              schema:
+                type: string
+                format: binary
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/kubernetes/tokenreview":
     post:
+      operationId: reviewToken
+      tags:
+        - verification
       summary: "Review a token for Kubernetes. Accepts a TokenReview of authentication.k8s.io/v1 or v1beta1, and responds in the same version"
       x-credence-scope: none
       security: []
@@ -6104,22 +9220,57 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/TokenReview"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/rpc/v0":
     post:
+      operationId: callRPCV0
+      tags:
+        - rpc
       summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch of at most 64. Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, the caller has the read permission"
       x-credence-scope: none
       security: []
@@ -6139,25 +9290,66 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/RPCResponse"
+                  -
+                    type: array
+                    items:
+                      "$ref": "#/components/schemas/RPCResponse"
         "204":
           description: "No content"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     get:
+      operationId: openRPCWebSocketV0
+      tags:
+        - rpc
       summary: "Call the same JSON-RPC methods over a WebSocket. Each message is one call or a batch. Requires a token"
       x-credence-scope: read
       security:
@@ -6175,16 +9367,45 @@ paths:
           description: "Switched to the WebSocket protocol"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "426":
           description: "Protocol upgrade required"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/rpc/v1":
     post:
+      operationId: callRPCV1
+      tags:
+        - rpc
       summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch of at most 64. Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, the caller has the read permission"
       x-credence-scope: none
       security: []
@@ -6204,25 +9425,66 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                anyOf:
+                  -
+                    "$ref": "#/components/schemas/RPCResponse"
+                  -
+                    type: array
+                    items:
+                      "$ref": "#/components/schemas/RPCResponse"
         "204":
           description: "No content"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     get:
+      operationId: openRPCWebSocketV1
+      tags:
+        - rpc
       summary: "Call the same JSON-RPC methods over a WebSocket. Each message is one call or a batch. Requires a token"
       x-credence-scope: read
       security:
@@ -6240,34 +9502,45 @@ paths:
           description: "Switched to the WebSocket protocol"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "426":
           description: "Protocol upgrade required"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/metrics":
     get:
-      summary: "Get metrics in the Prometheus text format"
-      x-credence-scope: "read or metrics"
-      security:
-        -
-          bearer: []
-      responses:
-        "200":
-          description: Done
-        "400":
-          description: "Invalid request; the error gives the reason"
-        "401":
-          description: "Missing or invalid token"
-        "403":
-          description: "Permission denied"
-        "503":
-          description: "Temporarily unavailable; see Retry-After"
-  "/1.0/metrics":
-    get:
+      operationId: getMetrics
+      tags:
+        - monitoring
       summary: "Get metrics in the Prometheus text format"
       x-credence-scope: "read or metrics"
       security:
@@ -6277,9 +9550,6 @@ paths:
         "200":
           description: Done
           content:
-            "application/json":
-              schema:
-                "$ref": "#/components/schemas/Envelope"
             "text/plain":
               schema:
                 type: string
@@ -6288,21 +9558,77 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "401":
+          description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/metrics":
+    get:
+      operationId: getIncusMetrics
+      tags:
+        - monitoring
+      summary: "Get metrics in the Prometheus text format"
+      x-credence-scope: "read or metrics"
+      security:
+        -
+          bearer: []
+      responses:
+        "200":
+          description: Done
+          content:
+            "text/plain":
+              schema:
+                type: string
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/doctor":
     get:
+      operationId: runDoctor
+      tags:
+        - monitoring
       summary: "Run health checks on this member and the cluster, with advice for each problem"
       x-credence-scope: read
       security:
@@ -6314,27 +9640,36 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/FindingListResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/expiries":
     get:
+      operationId: listExpiries
+      tags:
+        - monitoring
       summary: "List trusted items by expiry time. The response has the total, the number that expire in each coming week ([renewed automatically, not renewed]), and one page of items"
       x-credence-scope: read
       security:
@@ -6358,7 +9693,8 @@ paths:
           in: query
           description: "Maximum number of items to return, 1 to 5000. Default: 1000."
           schema:
-            type: string
+            type: integer
+            format: int64
         -
           name: after
           in: query
@@ -6371,33 +9707,42 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ExpiryPageResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/history":
     get:
+      operationId: getMetricsHistory
+      tags:
+        - monitoring
       summary: "Get this member's recent metrics from memory: the last hour in 10 s steps, or the last day in 60 s steps. Values are null for periods when the member was not running"
       x-credence-scope: read
       security:
@@ -6409,34 +9754,44 @@ paths:
           in: query
           description: "Step in seconds: 10 (default) or 60."
           schema:
-            type: string
+            type: integer
+            format: int64
       responses:
         "200":
           description: Done
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/MetricsHistoryResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/Envelope"
+                "$ref": "#/components/schemas/ErrorResponse"
   "/ui":
     get:
+      operationId: redirectToConsole
+      tags:
+        - console
       summary: "Redirect to the web console at /ui/"
       x-credence-scope: none
       security: []
@@ -6445,28 +9800,74 @@ paths:
           description: "Permanent redirect; see Location"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/ui/":
     get:
+      operationId: getConsolePage
+      tags:
+        - console
       summary: "Open the web console"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "text/html":
+              schema:
+                type: string
         "304":
           description: "Not modified"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/ui/{version}/{file}":
     get:
+      operationId: getConsoleAsset
+      tags:
+        - console
       summary: "Get a static asset of the web console"
       x-credence-scope: none
       security: []
@@ -6486,31 +9887,84 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "*/*":
+              schema:
+                type: string
+                format: binary
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/ui/sign-in":
     get:
+      operationId: getConsoleSession
+      tags:
+        - console
       summary: "Get an access token for the current console session (used by the console)"
       x-credence-scope: none
       security: []
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ConsoleSession"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
+      operationId: createConsoleSession
+      tags:
+        - console
       summary: "Sign in to the console with a token or a client certificate"
       x-credence-scope: read
       security:
@@ -6525,21 +9979,68 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ConsoleSession"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     delete:
+      operationId: deleteConsoleSession
+      tags:
+        - console
       summary: "Sign out of the console and revoke the session's tokens"
       x-credence-scope: none
       security: []
@@ -6547,18 +10048,57 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ConsoleSignOut"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "401":
           description: "Missing or invalid token"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/ui/sign-in-provider":
     post:
+      operationId: startProviderSignIn
+      tags:
+        - console
       summary: "Start a console sign-in at an identity provider (used by the console)"
       x-credence-scope: none
       security: []
@@ -6587,22 +10127,63 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ProviderRedirect"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/ui/sign-in-answer":
     post:
+      operationId: completeProviderSignIn
+      tags:
+        - console
       summary: "Complete a console sign-in at an identity provider, or extend the session (used by the console)"
       x-credence-scope: none
       security: []
@@ -6621,20 +10202,58 @@ paths:
       responses:
         "200":
           description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ConsoleSession"
         "400":
           description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "413":
           description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "503":
           description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
 components:
   securitySchemes:
     bearer:
@@ -6642,26 +10261,2994 @@ components:
       scheme: bearer
       bearerFormat: JWT
   schemas:
-    Envelope:
+    AccessItem:
       type: object
+      required:
+        - kind
+        - id
+        - name
+        - state
+        - own
+        - created_at
+        - created_by
+        - created_by_name
+        - expires_at
+      properties:
+        kind:
+          type: string
+          x-extensible-enum:
+            - certificate
+            - token
+            - client
+            - add_token
+            - join_token
+            - authority
+            - issuer
+            - imported_key
+            - member
+            - role
+        id:
+          type: string
+        name:
+          type: string
+        subject:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        state:
+          type: string
+          x-extensible-enum:
+            - works
+            - revoked
+            - expired
+        own:
+          type: boolean
+          description: "True if the item belongs to the owner, and false if it is a descendant."
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        created_by_name:
+          type:
+            - string
+            - "null"
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day (YYYY-MM-DD) of the last use, or null if there was none since use_tracked_since. Only stored tokens, trusted certificates and OAuth clients have this field."
+        use_tracked_since:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+        previous_secret_last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which an OAuth client's previous secret was last used."
+      description: "A stored credential, or another item that grants access."
+    AccessRevocationResult:
+      type: object
+      required:
+        - id
+        - index
+        - effective_everywhere
+        - of
+        - complete
+        - revoked
+        - remaining
+        - revoked_count
+        - remaining_count
+        - warnings
+      properties:
+        id:
+          type: string
+        index:
+          type: integer
+          format: int64
+          description: "The log index of the revocation."
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member accepts the credential."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
+        of:
+          type: string
+        complete:
+          type: boolean
+          description: "If false, repeat the request."
+        revoked:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AccessItem"
+        remaining:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AccessItem"
+        revoked_count:
+          type: integer
+          format: int64
+        remaining_count:
+          type: integer
+          format: int64
+        warnings:
+          type: array
+          items:
+            type: string
+      description: "The result of revoking an owner's access."
+    AccessRevocationResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
       properties:
         type:
           type: string
-          enum:
-            - sync
-            - async
-            - error
         status:
           type: string
         status_code:
           type: integer
+          format: int64
         operation:
           type: string
         error_code:
           type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/AccessRevocationResult"
+      description: "An envelope whose metadata field holds the result."
+    AuditActor:
+      type: object
+      required:
+        - id
+        - name
+        - method
+        - address
+        - role
+      properties:
+        id:
+          type: string
+        name:
+          type:
+            - string
+            - "null"
+        method:
+          type: string
+        address:
+          type:
+            - string
+            - "null"
+        role:
+          type:
+            - string
+            - "null"
+          description: "The role through which the actor made the change."
+      description: "The caller that requested a change."
+    AuditEntry:
+      type: object
+      required:
+        - index
+        - term
+        - time
+        - kind
+        - actor
+        - request_id
+        - summary
+        - outcome
+        - code
+        - chain
+      properties:
+        index:
+          type: integer
+          format: int64
+        term:
+          type: integer
+          format: int64
+        time:
+          type:
+            - string
+            - "null"
+          format: date-time
+        kind:
+          type: string
+        actor:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/AuditActor"
+            -
+              type: "null"
+        request_id:
+          type:
+            - string
+            - "null"
+        summary:
+          type: object
+          additionalProperties: true
+          description: "The fields of the change, which depend on its kind."
+        outcome:
+          type:
+            - string
+            - "null"
+          x-extensible-enum:
+            - done
+            - refused
+            - repeated
+        code:
+          type:
+            - string
+            - "null"
+          description: "The cause, if the outcome is refused."
+        chain:
+          type: string
+          description: "The hash chain up to this entry, in hexadecimal."
+        raw:
+          "$ref": "#/components/schemas/AuditRawEntry"
+          description: "Present with raw=1."
+      description: "An entry of the audit log."
+    AuditHead:
+      type: object
+      required:
+        - index
+        - term
+        - chain
+        - from_index
+        - archived_through
+        - trouble
+        - refused_calls
+      properties:
+        index:
+          type: integer
+          format: int64
+        term:
+          type: integer
+          format: int64
+        chain:
+          type: string
+        from_index:
+          type: integer
+          format: int64
+        archived_through:
+          type: integer
+          format: int64
+        trouble:
+          type:
+            - string
+            - "null"
+        refused_calls:
+          type: integer
+          format: int64
+      description: "The extent of a member's audit log."
+    AuditHeadResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/AuditHead"
+      description: "An envelope whose metadata field holds the result."
+    AuditPage:
+      type: object
+      required:
+        - entries
+      properties:
+        entries:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AuditEntry"
+        base:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/AuditPosition"
+            -
+              type: "null"
+        through:
+          type: integer
+          format: int64
+        next_after:
+          type:
+            - integer
+            - "null"
+          format: int64
+        next_before:
+          type:
+            - integer
+            - "null"
+          format: int64
+      description: "One page of the audit log. With before, it has only entries and next_before."
+    AuditPageResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/AuditPage"
+      description: "An envelope whose metadata field holds the result."
+    AuditPosition:
+      type: object
+      required:
+        - index
+        - term
+        - chain
+      properties:
+        index:
+          type: integer
+          format: int64
+        term:
+          type: integer
+          format: int64
+        chain:
+          type: string
+      description: "A position in the hash chain of the audit log."
+    AuditRawEntry:
+      type: object
+      required:
+        - kind
+        - bytes
+      properties:
+        kind:
+          type: integer
+          format: int64
+        bytes:
+          type: string
+          description: "The payload in base64."
+      description: "A log entry as it is hashed."
+    Authority:
+      type: object
+      required:
+        - fingerprint
+        - certificate
+        - name
+        - type
+        - restricted
+        - projects
+        - description
+        - crl_overdue
+        - crl
+        - crl_url
+        - crl_refresh_seconds
+        - crl_fetch
+      properties:
+        fingerprint:
+          type: string
+        certificate:
+          type: string
+        name:
+          type: string
+        type:
+          type: string
+          x-extensible-enum:
+            - client
+            - metrics
+        restricted:
+          type: boolean
+        projects:
+          type: array
+          items:
+            type: string
+        description:
+          type: string
+        crl_overdue:
+          type: string
+          x-extensible-enum:
+            - refuse
+            - warn
+        crl:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/CRL"
+            -
+              type: "null"
+        crl_url:
+          type:
+            - string
+            - "null"
+        crl_refresh_seconds:
+          type: integer
+          format: int64
+        crl_fetch:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/CRLFetchStatus"
+            -
+              type: "null"
+      description: "A trusted client CA."
+    AuthorityResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Authority"
+      description: "An envelope whose metadata field holds the result."
+    AuthorityWarning:
+      type: object
+      required:
+        - warning
+      properties:
+        warning:
+          type: string
+      description: "A problem with a CA that was added anyway."
+    AuthorizationServerMetadata:
+      type: object
+      required:
+        - issuer
+        - jwks_uri
+        - introspection_endpoint
+        - introspection_endpoint_auth_methods_supported
+        - revocation_endpoint
+        - revocation_endpoint_auth_methods_supported
+        - scopes_supported
+        - authorization_endpoint
+        - response_types_supported
+        - subject_types_supported
+        - token_endpoint
+        - grant_types_supported
+        - token_endpoint_auth_methods_supported
+        - token_endpoint_auth_signing_alg_values_supported
+        - tls_client_certificate_bound_access_tokens
+        - id_token_signing_alg_values_supported
+      properties:
+        issuer:
+          type: string
+        jwks_uri:
+          type: string
+        introspection_endpoint:
+          type: string
+        introspection_endpoint_auth_methods_supported:
+          type: array
+          items:
+            type: string
+        revocation_endpoint:
+          type: string
+        revocation_endpoint_auth_methods_supported:
+          type: array
+          items:
+            type: string
+        scopes_supported:
+          type: array
+          items:
+            type: string
+        authorization_endpoint:
+          type: string
+        response_types_supported:
+          type: array
+          items:
+            type: string
+        subject_types_supported:
+          type: array
+          items:
+            type: string
+        token_endpoint:
+          type: string
+        grant_types_supported:
+          type: array
+          items:
+            type: string
+        token_endpoint_auth_methods_supported:
+          type: array
+          items:
+            type: string
+        token_endpoint_auth_signing_alg_values_supported:
+          type: array
+          items:
+            type: string
+        tls_client_certificate_bound_access_tokens:
+          type: boolean
+        id_token_signing_alg_values_supported:
+          type: array
+          items:
+            type: string
+      description: "The server metadata of RFC 8414 and OpenID Connect Discovery."
+    BootstrapResult:
+      type: object
+      required:
+        - state
+        - proof
+      properties:
+        state:
+          type: string
+          x-extensible-enum:
+            - empty
+            - member
+            - admitted
+            - not_admitted
+        proof:
+          type: string
+        instance:
+          type: string
+        addresses:
+          type: array
+          items:
+            type: string
+        peers:
+          type: array
+          items:
+            type: string
+        cluster_id:
+          type: string
+        join_token:
+          type: string
+        reason:
+          type: string
+      description: "The state of a process during bootstrap. Internal to Credence."
+    BootstrapResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/BootstrapResult"
+      description: "An envelope whose metadata field holds the result."
+    CRL:
+      type: object
+      required:
+        - number
+        - this_update
+        - next_update
+        - entries
+        - sha256
+      properties:
+        number:
+          type:
+            - string
+            - "null"
+          description: "The CRL number in hexadecimal."
+        this_update:
+          type: string
+          format: date-time
+        next_update:
+          type: string
+          format: date-time
+        entries:
+          type: integer
+          format: int64
+        sha256:
+          type: string
+        imported_at:
+          type: string
+          format: date-time
+          description: "Absent for the CRL of the cluster CA."
+        imported_by:
+          type: string
+        authority:
+          type:
+            - string
+            - "null"
+          description: "In the list of all CRLs: the fingerprint of the CA, or null for the cluster CA."
+        issuer:
+          type: string
+          description: "In the list of all CRLs: the name of the CA."
+        new:
+          type: boolean
+          description: "After a fetch: whether the CRL changed."
+      description: "A certificate revocation list."
+    CRLFetchStatus:
+      type: object
+      required:
+        - member
+        - attempted_at
+        - succeeded_at
+        - error
+        - failures
+        - next_at
+      properties:
+        member:
+          type: string
+        attempted_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        succeeded_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        error:
+          type:
+            - string
+            - "null"
+        failures:
+          type: integer
+          format: int64
+        next_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+      description: "One member's attempts to fetch a CRL."
+    CRLListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/CRL"
+      description: "An envelope whose metadata field holds the result."
+    CallerSources:
+      type: object
+      required:
+        - issuers
+        - clients
+        - certificates
+        - authorities
+      properties:
+        issuers:
+          type: array
+          items:
+            type: string
+        clients:
+          type: array
+          items:
+            type: string
+        certificates:
+          type: array
+          items:
+            type: string
+        authorities:
+          type: array
+          items:
+            type: string
+        issuer_claims:
+          type: object
+          additionalProperties: true
+          description: "The claims of the caller's token, if an external issuer signed it."
+      description: "The resources on which the caller's credential depends."
+    Certificate:
+      type: object
+      required:
+        - fingerprint
+        - name
+        - type
+        - certificate
+        - restricted
+        - projects
+        - description
+      properties:
+        fingerprint:
+          type: string
+        name:
+          type: string
+        type:
+          type: string
+          x-extensible-enum:
+            - client
+            - metrics
+            - server
+        certificate:
+          type: string
+          description: "The certificate in PEM."
+        restricted:
+          type: boolean
+        projects:
+          type: array
+          items:
+            type: string
+        description:
+          type: string
+        role:
+          type: string
+          description: "The role through which the certificate was issued, while that role exists."
+        renewable:
+          type: boolean
+          description: "Whether the holder can renew it. Absent for the certificate of a member."
+        renews_for_seconds:
+          type:
+            - integer
+            - "null"
+          format: int64
+          description: "The lifetime of each renewed certificate."
+        first_fingerprint:
+          type: string
+          description: "The fingerprint before the first renewal. Renewals do not change it."
+        previous:
+          type:
+            - object
+            - "null"
+          required:
+            - fingerprint
+            - trusted_until
+          properties:
+            fingerprint:
+              type: string
+            trusted_until:
+              type: string
+              format: date-time
+          description: "The certificate that the last renewal replaced."
+        revoked:
+          type: boolean
+          description: "Absent for the certificate of a member."
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day (YYYY-MM-DD) of the last use, or null if there was none since use_tracked_since. Only stored tokens, trusted certificates and OAuth clients have this field."
+        use_tracked_since:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+      description: "A trusted client certificate, or the certificate of a member."
+    CertificateResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Certificate"
+      description: "An envelope whose metadata field holds the result."
+    Cluster:
+      type: object
+      required:
+        - server_name
+        - enabled
+        - member_config
+      properties:
+        server_name:
+          type: string
+        enabled:
+          type: boolean
+        member_config:
+          type: array
+          items:
+            type: object
+            additionalProperties: true
+      description: "The clustering state, as in Incus."
+    ClusterAuthority:
+      type: object
+      required:
+        - fingerprint
+        - certificate
+        - expires_at
+        - former
+      properties:
+        fingerprint:
+          type: string
+        certificate:
+          type: string
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        former:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/PreviousClusterAuthority"
+            -
+              type: "null"
+      description: "The cluster CA."
+    ClusterAuthorityResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/ClusterAuthority"
+      description: "An envelope whose metadata field holds the result."
+    ClusterResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Cluster"
+      description: "An envelope whose metadata field holds the result."
+    ClusterStatus:
+      type: object
+      required:
+        - leader
+        - term
+        - commit_index
+        - applied_index
+        - feature_level
+        - halted
+        - out_of_service
+        - time
+        - log_ahead_ms
+        - recovering
+        - snapshot
+        - storage_trouble
+        - members
+      properties:
+        leader:
+          type:
+            - string
+            - "null"
+        term:
+          type: integer
+          format: int64
+        commit_index:
+          type: integer
+          format: int64
+        applied_index:
+          type: integer
+          format: int64
+        feature_level:
+          type: integer
+          format: int64
+        halted:
+          type:
+            - string
+            - "null"
+        out_of_service:
+          type:
+            - string
+            - "null"
+        time:
+          type:
+            - string
+            - "null"
+          format: date-time
+        log_ahead_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+        recovering:
+          type: boolean
+        snapshot:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/SnapshotProgress"
+            -
+              type: "null"
+        storage_trouble:
+          type:
+            - string
+            - "null"
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberStatus"
+      description: "The status of the cluster as one member sees it. Unknown values are null."
+    ClusterStatusResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/ClusterStatus"
+      description: "An envelope whose metadata field holds the result."
+    ConsoleCertificate:
+      type: object
+      required:
+        - name
+        - scopes
+      properties:
+        name:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+      description: "A client certificate with which the user can sign in."
+    ConsoleSession:
+      type: object
+      required:
+        - token
+        - cluster
+      properties:
+        token:
+          type:
+            - string
+            - "null"
+          description: "A short-lived access token, or null if the user is signed out."
+        cluster:
+          type: string
+        expires_in:
+          type: integer
+          format: int64
+        ends_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        user:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        renewable:
+          type: boolean
+        page:
+          type: string
+        refused:
+          type:
+            - string
+            - "null"
+          description: "When signed out: the reason why the session was rejected."
+        certificate:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/ConsoleCertificate"
+            -
+              type: "null"
+        providers:
+          type: array
+          items:
+            type: string
+      description: "The state of a console session."
+    ConsoleSignOut:
+      type: object
+      required:
+        - revoked
+      properties:
+        revoked:
+          type: boolean
+      description: "The result of signing out."
+    CreateAuthorityResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/AuthorityWarning"
+            -
+              type: "null"
+      description: "An envelope whose metadata field holds the result."
+    CreateCertificateResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/Operation"
+            -
+              type: "null"
+      description: "An envelope whose metadata field holds the result."
+    CreatedIssuerRule:
+      type: object
+      required:
+        - name
+        - version
+      properties:
+        name:
+          type: string
+        version:
+          type: integer
+          format: int64
+      description: "A rule that was added to an issuer."
+    CreatedIssuerRuleResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/CreatedIssuerRule"
+      description: "An envelope whose metadata field holds the result."
+    Empty:
+      type: object
+      description: "An object without fields."
+    EmptyResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Empty"
+      description: "An envelope whose metadata field holds the result."
+    EnrollmentRequest:
+      type: object
+      required:
+        - name
+        - type
+        - restricted
+        - projects
+        - token
+      properties:
+        name:
+          type: string
+        type:
+          type: string
+        restricted:
+          type: boolean
+        projects:
+          type: array
+          items:
+            type: string
+        token:
+          type: boolean
+      description: "The trust store entry that an enrollment token creates."
+    Envelope:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
         error:
           type: string
         metadata: {}
+      description: "The wrapper of every response under /1.0."
+    ErrorResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata: {}
+      description: "An error. The field error has the message, and error_code repeats the HTTP status."
+    ExpiringItem:
+      type: object
+      required:
+        - kind
+        - id
+        - name
+        - may
+        - ends_at
+        - renews
+      properties:
+        kind:
+          type: string
+          x-extensible-enum:
+            - certificate
+            - token
+            - client
+            - authority
+            - key
+            - member
+            - add_token
+            - join_token
+            - cluster
+        id:
+          type: string
+        name:
+          type: string
+        may:
+          type: string
+          description: "The access that the item grants."
+        ends_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        renews:
+          type: boolean
+        renewal_status:
+          type: string
+          x-extensible-enum:
+            - manual
+            - automatic
+            - overdue
+            - conflict
+          description: "Only for client certificates."
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day (YYYY-MM-DD) of the last use, or null if there was none since use_tracked_since. Only stored tokens, trusted certificates and OAuth clients have this field."
+        use_tracked_since:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+        previous_secret_last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which an OAuth client's previous secret was last used."
+      description: "A trusted item and its expiry time."
+    ExpiryPage:
+      type: object
+      required:
+        - total
+        - weeks
+        - items
+        - next_after
+      properties:
+        total:
+          type: integer
+          format: int64
+        weeks:
+          type: array
+          items:
+            type: array
+            items:
+              type: integer
+              format: int64
+          description: "For each coming week: the number of expiring items that are renewed automatically, and of the others."
+        items:
+          type: array
+          items:
+            "$ref": "#/components/schemas/ExpiringItem"
+        next_after:
+          type:
+            - string
+            - "null"
+          description: "The value of after for the next page, or null on the last page."
+      description: "One page of trusted items, by expiry time."
+    ExpiryPageResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/ExpiryPage"
+      description: "An envelope whose metadata field holds the result."
+    Explanation:
+      type: object
+      required:
+        - valid
+        - steps
+      properties:
+        valid:
+          type: boolean
+        reason:
+          type: string
+          description: "The rejection reason."
+        steps:
+          type: array
+          items:
+            "$ref": "#/components/schemas/ExplanationStep"
+      description: "The checks that led to accepting or rejecting a credential."
+    ExplanationResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Explanation"
+      description: "An envelope whose metadata field holds the result."
+    ExplanationStep:
+      type: object
+      required:
+        - check
+        - outcome
+        - detail
+      properties:
+        check:
+          type: string
+        outcome:
+          type: string
+          x-extensible-enum:
+            - pass
+            - fail
+            - skipped
+        detail:
+          type: string
+        hint:
+          type: string
+          description: "The likely cause, or what to do."
+      description: "One check of a token or a certificate."
+    FetchCRLResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/CRL"
+            -
+              type: "null"
+      description: "An envelope whose metadata field holds the result."
+    Finding:
+      type: object
+      required:
+        - check
+        - outcome
+        - detail
+        - advice
+        - alarm
+      properties:
+        check:
+          type: string
+        outcome:
+          type: string
+          x-extensible-enum:
+            - ok
+            - warning
+            - failure
+            - skipped
+        detail:
+          type: string
+        advice:
+          type: string
+          description: "What to do. Empty if no action is needed."
+        alarm:
+          type:
+            - string
+            - "null"
+          description: "The anchor of the runbook section that explains the problem."
+      description: "The result of one health check."
+    FindingListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Finding"
+      description: "An envelope whose metadata field holds the result."
+    Health:
+      type: object
+      required:
+        - status
+      properties:
+        status:
+          type: string
+          x-extensible-enum:
+            - ok
+            - ready
+        warning:
+          type: string
+          description: "Present if the member is serving from stale state."
+      description: "The result of a successful health check."
+    ImportCRLResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/CRL"
+            -
+              type: "null"
+      description: "An envelope whose metadata field holds the result."
+    Introspection:
+      type: object
+      required:
+        - active
+      properties:
+        active:
+          type: boolean
+        token_type:
+          type: string
+        scope:
+          type: string
+        sub:
+          type: string
+        jti:
+          type: string
+        exp:
+          type: integer
+          format: int64
+        client_id:
+          type: string
+        iss:
+          type: string
+        iat:
+          type: integer
+          format: int64
+        nbf:
+          type: integer
+          format: int64
+        aud:
+          anyOf:
+            -
+              type: string
+            -
+              type: array
+              items:
+                type: string
+        projects:
+          type: array
+          items:
+            type: string
+        cnf:
+          type: object
+          additionalProperties: true
+        claims:
+          type: object
+          additionalProperties: true
+          description: "The claims that the request named."
+      description: "The result of an introspection (RFC 7662). An inactive token has only the field active."
+    IssuedCertificate:
+      type: object
+      required:
+        - fingerprint
+        - certificate
+        - name
+        - serial
+        - expires_at
+        - authority
+      properties:
+        fingerprint:
+          type: string
+        certificate:
+          type: string
+          description: "The certificate in PEM."
+        name:
+          type: string
+        serial:
+          type:
+            - string
+            - "null"
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        authority:
+          type: string
+          description: "The certificate of the cluster CA in PEM."
+      description: "A client certificate that the cluster CA issued."
+    IssuedCertificateResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/IssuedCertificate"
+      description: "An envelope whose metadata field holds the result."
+    IssuedToken:
+      type: object
+      required:
+        - token
+        - id
+        - key_id
+        - expires_at
+      properties:
+        token:
+          type: string
+          description: "The JWT. It is returned only once."
+        id:
+          type: string
+          description: "The token ID (jti)."
+        key_id:
+          type: string
+        expires_at:
+          type: string
+          format: date-time
+      description: "A newly issued token."
+    IssuedTokenResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/IssuedToken"
+      description: "An envelope whose metadata field holds the result."
+    Issuer:
+      type: object
+      required:
+        - name
+        - issuer
+        - audiences
+        - client_id
+        - ca
+        - source
+        - keys_url
+        - discovery_url
+        - login_scopes
+        - refresh_seconds
+        - keys
+        - static_keys
+        - skipped_keys
+        - audience_claim
+        - subject_claim
+        - rules
+        - fetched_at
+        - fault
+        - fault_since
+        - created_at
+        - created_by
+      properties:
+        name:
+          type: string
+        issuer:
+          type: string
+        audiences:
+          type: array
+          items:
+            type: string
+        client_id:
+          type:
+            - string
+            - "null"
+        ca:
+          type:
+            - string
+            - "null"
+        source:
+          type: string
+          x-extensible-enum:
+            - discovery
+            - url
+            - file
+          description: "Where the keys come from."
+        keys_url:
+          type:
+            - string
+            - "null"
+        discovery_url:
+          type:
+            - string
+            - "null"
+        login_scopes:
+          type:
+            - array
+            - "null"
+          items:
+            type: string
+        refresh_seconds:
+          type:
+            - integer
+            - "null"
+          format: int64
+        keys:
+          type: array
+          items:
+            "$ref": "#/components/schemas/IssuerKey"
+        static_keys:
+          type:
+            - object
+            - "null"
+          additionalProperties: true
+          description: "The keys as a JWKS, if an administrator supplied them."
+        skipped_keys:
+          type: array
+          items:
+            "$ref": "#/components/schemas/SkippedIssuerKey"
+        audience_claim:
+          type:
+            - string
+            - "null"
+        subject_claim:
+          type:
+            - string
+            - "null"
+        rules:
+          type: array
+          items:
+            "$ref": "#/components/schemas/IssuerRule"
+        fetched_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        fault:
+          type:
+            - string
+            - "null"
+          description: "Why the last fetch of the keys failed."
+        fault_since:
+          type:
+            - string
+            - "null"
+          format: date-time
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+      description: "A trusted external issuer."
+    IssuerConditionResult:
+      type: object
+      required:
+        - claim
+        - patterns
+        - values
+        - matches
+      properties:
+        claim:
+          type: string
+        patterns:
+          type: array
+          items:
+            type: string
+        values:
+          type: array
+          items:
+            type: string
+        matches:
+          type: boolean
+      description: "Whether a sample token meets one condition of a rule."
+    IssuerKey:
+      type: object
+      required:
+        - id
+        - algorithm
+      properties:
+        id:
+          type:
+            - string
+            - "null"
+        algorithm:
+          type:
+            - string
+            - "null"
+      description: "A public key of an external issuer."
+    IssuerListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Issuer"
+      description: "An envelope whose metadata field holds the result."
+    IssuerResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Issuer"
+      description: "An envelope whose metadata field holds the result."
+    IssuerRule:
+      type: object
+      required:
+        - name
+        - match
+        - scopes
+        - projects
+        - version
+      properties:
+        name:
+          type: string
+        match:
+          type: object
+          additionalProperties:
+            type: array
+            items:
+              type: string
+          description: "The patterns for each claim."
+        scopes:
+          type: array
+          items:
+            type: string
+        projects:
+          type: array
+          items:
+            type: string
+        version:
+          type: integer
+          format: int64
+      description: "A rule that grants scopes to an issuer's tokens."
+    IssuerRuleResult:
+      type: object
+      required:
+        - name
+        - version
+        - matches
+        - conditions
+      properties:
+        name:
+          type: string
+        version:
+          type: integer
+          format: int64
+        matches:
+          type: boolean
+        conditions:
+          type: array
+          items:
+            "$ref": "#/components/schemas/IssuerConditionResult"
+      description: "Whether a sample token matches a rule."
+    IssuerTestResult:
+      type: object
+      required:
+        - issuer_matches
+        - audience_matches
+        - subject
+        - rules
+        - scopes
+        - projects
+      properties:
+        issuer_matches:
+          type: boolean
+        audience_matches:
+          type: boolean
+        subject:
+          type:
+            - string
+            - "null"
+        rules:
+          type: array
+          items:
+            "$ref": "#/components/schemas/IssuerRuleResult"
+        scopes:
+          type: array
+          items:
+            type: string
+        projects:
+          type: array
+          items:
+            type: string
+      description: "How an issuer's rules treat a sample token."
+    IssuerTestResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/IssuerTestResult"
+      description: "An envelope whose metadata field holds the result."
+    JWK:
+      type: object
+      required:
+        - kty
+        - kid
+        - alg
+        - use
+      properties:
+        kty:
+          type: string
+        kid:
+          type: string
+        alg:
+          type: string
+        use:
+          type: string
+        crv:
+          type: string
+        x:
+          type: string
+        y:
+          type: string
+        n:
+          type: string
+        e:
+          type: string
+      description: "A public key as a JSON Web Key (RFC 7517)."
+    JWKS:
+      type: object
+      required:
+        - keys
+      properties:
+        keys:
+          type: array
+          items:
+            "$ref": "#/components/schemas/JWK"
+      description: "The public signing keys of the cluster."
+    JoinResult:
+      type: object
+      required:
+        - cluster_id
+        - certificate
+        - ca_certificate
+        - data_key
+        - members
+      properties:
+        cluster_id:
+          type: string
+        certificate:
+          type: string
+        ca_certificate:
+          type: string
+        data_key:
+          type:
+            - string
+            - "null"
+        members:
+          type: array
+          items:
+            type: object
+            additionalProperties: true
+      description: "What a new member needs to start. Internal to Credence."
+    JoinResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/JoinResult"
+      description: "An envelope whose metadata field holds the result."
+    Key:
+      type: object
+      required:
+        - id
+        - algorithm
+        - state
+        - created_at
+      properties:
+        id:
+          type: string
+        algorithm:
+          type: string
+        state:
+          type: string
+          description: "The stage of a signing key, or imported for an imported secret."
+        created_at:
+          type: string
+          format: date-time
+        public_key:
+          type:
+            - string
+            - "null"
+          description: "The public key in PEM, or null for a symmetric key."
+        activate_after:
+          type:
+            - string
+            - "null"
+          format: date-time
+        activated_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        retiring_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        retire_after:
+          type:
+            - string
+            - "null"
+          format: date-time
+        retired_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        default:
+          type: boolean
+          description: "In a list: whether the key signs tokens that request no algorithm."
+        jwk:
+          "$ref": "#/components/schemas/JWK"
+        pem:
+          type: string
+        origin:
+          type: string
+          description: "Present only for an imported secret, as are name and created_by."
+        name:
+          type:
+            - string
+            - "null"
+        created_by:
+          type: string
+      description: "A signing key, or an imported secret that only verifies tokens."
+    KeyListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Key"
+      description: "An envelope whose metadata field holds the result."
+    KeyResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Key"
+      description: "An envelope whose metadata field holds the result."
+    Leader:
+      type: object
+      required:
+        - leader
+      properties:
+        leader:
+          type: string
+      description: "The leader after a transfer."
+    LeaderResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Leader"
+      description: "An envelope whose metadata field holds the result."
+    ListAPIVersionsResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            type: string
+      description: "An envelope whose metadata field holds the result."
+    ListAuthoritiesResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            anyOf:
+              -
+                "$ref": "#/components/schemas/Authority"
+              -
+                type: string
+      description: "An envelope whose metadata field holds the result."
+    ListCertificatesResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            anyOf:
+              -
+                "$ref": "#/components/schemas/Certificate"
+              -
+                type: string
+      description: "An envelope whose metadata field holds the result."
+    ListMembersResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            anyOf:
+              -
+                "$ref": "#/components/schemas/Member"
+              -
+                type: string
+      description: "An envelope whose metadata field holds the result."
+    Member:
+      type: object
+      required:
+        - server_name
+        - url
+        - database
+        - status
+        - message
+        - architecture
+        - verifier
+        - roles
+        - failure_domain
+        - description
+        - config
+        - groups
+        - role
+      properties:
+        server_name:
+          type: string
+        url:
+          type: string
+        database:
+          type: boolean
+          description: "Whether the member is a voter."
+        status:
+          type: string
+          x-extensible-enum:
+            - Online
+            - Offline
+        message:
+          type: string
+        architecture:
+          type: string
+        verifier:
+          type: boolean
+        roles:
+          type: array
+          items:
+            type: string
+        failure_domain:
+          type: string
+        description:
+          type: string
+        config:
+          type: object
+          additionalProperties:
+            type: string
+        groups:
+          type: array
+          items:
+            type: string
+        role:
+          type: string
+          x-extensible-enum:
+            - automatic
+            - voter
+            - replica
+          description: "The requested role."
+      description: "A member of the cluster."
+    MemberEffect:
+      type: object
+      required:
+        - name
+        - reason
+      properties:
+        name:
+          type: string
+        reason:
+          type: string
+          x-extensible-enum:
+            - applied
+            - stale
+            - unknown
+            - waiting
+        after_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+          description: "Milliseconds that the member took to apply the revocation."
+      description: "Whether one member enforces a revocation."
+    MemberResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Member"
+      description: "An envelope whose metadata field holds the result."
+    MemberStatus:
+      type: object
+      required:
+        - name
+        - id
+        - role
+        - leader
+        - state
+        - snapshot
+        - match_index
+        - lag
+        - age_ms
+        - version
+        - clock_skew_ms
+        - clock_error_ms
+        - addresses
+        - certificate_expires_at
+        - last_contact_ms
+        - hears
+        - accepted_total
+        - refused_total
+        - use_reported_at
+      properties:
+        name:
+          type: string
+        id:
+          type: string
+        role:
+          type: string
+        leader:
+          type: boolean
+        state:
+          type: string
+        snapshot:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/SnapshotProgress"
+            -
+              type: "null"
+        match_index:
+          type:
+            - integer
+            - "null"
+          format: int64
+        lag:
+          type:
+            - integer
+            - "null"
+          format: int64
+        age_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+        version:
+          type:
+            - string
+            - "null"
+        clock_skew_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+        clock_error_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+        addresses:
+          type: array
+          items:
+            type: string
+        certificate_expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        last_contact_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+        hears:
+          type:
+            - array
+            - "null"
+          items:
+            type: string
+          description: "The members from which this member receives heartbeats."
+        accepted_total:
+          type:
+            - integer
+            - "null"
+          format: int64
+        refused_total:
+          type:
+            - integer
+            - "null"
+          format: int64
+        use_reported_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+          description: "When the member last reported the use of credentials to a leader."
+      description: "The status of a member. Unknown values are null."
+    MetricsHistory:
+      type: object
+      required:
+        - member
+        - step
+        - from
+        - accepted
+        - refused
+        - answers
+        - p50_us
+        - p99_us
+        - changes
+        - log_bytes
+        - state_bytes
+        - audit_bytes
+        - free_bytes
+      properties:
+        member:
+          type: string
+        step:
+          type: integer
+          format: int64
+        from:
+          type: string
+          format: date-time
+        accepted:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        refused:
+          type: object
+          additionalProperties:
+            type: array
+            items:
+              type:
+                - integer
+                - "null"
+              format: int64
+          description: "Rejected tokens by reason."
+        answers:
+          type: object
+          additionalProperties:
+            type: array
+            items:
+              type:
+                - integer
+                - "null"
+              format: int64
+          description: "Responses by status class, such as 2xx."
+        p50_us:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        p99_us:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        changes:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        log_bytes:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        state_bytes:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        audit_bytes:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+        free_bytes:
+          type: array
+          items:
+            type:
+              - integer
+              - "null"
+            format: int64
+      description: "Recent metrics of a member. Each series has one value per step."
+    MetricsHistoryResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/MetricsHistory"
+      description: "An envelope whose metadata field holds the result."
+    OAuthClient:
+      type: object
+      required:
+        - client_id
+        - name
+        - scopes
+        - secret_since
+        - created_at
+        - created_by
+      properties:
+        client_id:
+          type: string
+        name:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        secret_since:
+          type: string
+          format: date-time
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        former_secret_until:
+          type: string
+          format: date-time
+          description: "The time until which the previous secret is valid."
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day (YYYY-MM-DD) of the last use, or null if there was none since use_tracked_since. Only stored tokens, trusted certificates and OAuth clients have this field."
+        use_tracked_since:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+        previous_secret_last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which an OAuth client's previous secret was last used."
+      description: "An OAuth client that authenticates with a secret."
+    OAuthClientListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/OAuthClient"
+      description: "An envelope whose metadata field holds the result."
+    OAuthClientResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/OAuthClient"
+      description: "An envelope whose metadata field holds the result."
+    OAuthClientSecret:
+      type: object
+      required:
+        - client_id
+        - client_secret
+      properties:
+        client_id:
+          type: string
+        client_secret:
+          type: string
+      description: "The credentials of an OAuth client. The secret is returned only once."
+    OAuthClientSecretResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/OAuthClientSecret"
+      description: "An envelope whose metadata field holds the result."
     OAuthError:
       type: object
       required:
@@ -6669,5 +13256,1475 @@ components:
       properties:
         error:
           type: string
+          description: "A machine-readable code."
         error_description:
           type: string
+      description: "An error in the format of RFC 6749, section 5.2."
+    OAuthToken:
+      type: object
+      required:
+        - access_token
+        - token_type
+        - expires_in
+        - scope
+      properties:
+        access_token:
+          type: string
+        token_type:
+          type: string
+        expires_in:
+          type: integer
+          format: int64
+        scope:
+          type: string
+        issued_token_type:
+          type: string
+          description: "Present after a token exchange."
+      description: "An access token (RFC 6749, section 5.1)."
+    Operation:
+      type: object
+      required:
+        - id
+        - class
+        - description
+        - created_at
+        - updated_at
+        - status
+        - status_code
+        - resources
+        - metadata
+        - may_cancel
+        - err
+        - location
+      properties:
+        id:
+          type: string
+        class:
+          type: string
+        description:
+          type: string
+        created_at:
+          type: string
+          format: date-time
+        updated_at:
+          type: string
+          format: date-time
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        resources:
+          type: object
+          additionalProperties:
+            type: array
+            items:
+              type: string
+        metadata:
+          "$ref": "#/components/schemas/OperationMetadata"
+        may_cancel:
+          type: boolean
+        err:
+          type: string
+        location:
+          type: string
+      description: "A join token or an enrollment token, in the form of an Incus operation."
+    OperationMetadata:
+      type: object
+      required:
+        - secret
+        - fingerprint
+        - addresses
+      properties:
+        secret:
+          type: string
+        fingerprint:
+          type: string
+        addresses:
+          type: array
+          items:
+            type: string
+        expiresAt:
+          type: string
+          format: date-time
+        serverName:
+          type: string
+          description: "The name of the new member. Present only for a join token."
+        verifier:
+          type: boolean
+        replicas:
+          type: integer
+          format: int64
+        request:
+          "$ref": "#/components/schemas/EnrollmentRequest"
+          description: "Present only for an enrollment token."
+        authority:
+          type: string
+          description: "The fingerprint of the CA that issued a custom server certificate."
+      description: "The content of a join token or an enrollment token."
+    OperationResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Operation"
+      description: "An envelope whose metadata field holds the result."
+    OperationsByStatus:
+      type: object
+      properties:
+        running:
+          type: array
+          items:
+            anyOf:
+              -
+                "$ref": "#/components/schemas/Operation"
+              -
+                type: string
+          description: "Absent if there are none."
+      description: "Operations, as URLs or objects."
+    OperationsByStatusResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/OperationsByStatus"
+      description: "An envelope whose metadata field holds the result."
+    OwnerAccess:
+      type: object
+      required:
+        - of
+        - items
+        - count
+        - warnings
+      properties:
+        of:
+          type: string
+        items:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AccessItem"
+        count:
+          type: integer
+          format: int64
+        warnings:
+          type: array
+          items:
+            type: string
+      description: "An owner's credentials and their descendants."
+    OwnerAccessResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/OwnerAccess"
+      description: "An envelope whose metadata field holds the result."
+    PreviousClusterAuthority:
+      type: object
+      required:
+        - fingerprint
+        - certificate
+        - expires_at
+        - overlap_ends_at
+      properties:
+        fingerprint:
+          type: string
+        certificate:
+          type: string
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        overlap_ends_at:
+          type: string
+          format: date-time
+      description: "The previous cluster CA during a rotation."
+    ProviderRedirect:
+      type: object
+      required:
+        - location
+      properties:
+        location:
+          type: string
+      description: "The URL at which the user signs in."
+    RPCError:
+      type: object
+      required:
+        - code
+        - message
+      properties:
+        code:
+          type: integer
+          format: int64
+        message:
+          type: string
+      description: "The error of a JSON-RPC call."
+    RPCResponse:
+      type: object
+      required:
+        - jsonrpc
+        - id
+      properties:
+        jsonrpc:
+          type: string
+        result: {}
+        error:
+          "$ref": "#/components/schemas/RPCError"
+        id: {}
+      description: "The response to a JSON-RPC call. It has either result or error."
+    RemovedRole:
+      type: object
+      required:
+        - certificates
+      properties:
+        certificates:
+          type: array
+          items:
+            "$ref": "#/components/schemas/RoleCertificate"
+          description: "The role's certificates, which stay trusted."
+      description: "What remains of a deleted role."
+    RemovedRoleResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/RemovedRole"
+      description: "An envelope whose metadata field holds the result."
+    RenameMemberResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          anyOf:
+            -
+              "$ref": "#/components/schemas/Empty"
+            -
+              type: "null"
+      description: "An envelope whose metadata field holds the result."
+    Revocation:
+      type: object
+      required:
+        - id
+        - kind
+        - reason
+        - created_at
+        - created_by
+        - index
+      properties:
+        id:
+          type: string
+        kind:
+          type: string
+          x-extensible-enum:
+            - token
+            - descendants
+            - subject
+            - certificate
+            - key
+            - everything
+            - issuer
+            - session
+            - former_certificate
+            - former_authority
+        token_id:
+          type: string
+        subject:
+          type: string
+        certificate:
+          type: string
+        key_id:
+          type: string
+        issuer:
+          type: string
+        session:
+          type: string
+        since:
+          type: integer
+          format: int64
+          description: "Unix time in seconds. Descendants issued earlier stay valid."
+        before:
+          type: integer
+          format: int64
+          description: "Unix time in seconds. Tokens issued in or before this second are revoked."
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        reason:
+          type:
+            - string
+            - "null"
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        index:
+          type: integer
+          format: int64
+      description: "A revocation. Its kind determines which optional fields are present."
+    RevocationListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Revocation"
+      description: "An envelope whose metadata field holds the result."
+    RevocationResult:
+      type: object
+      required:
+        - id
+        - index
+        - effective_everywhere
+      properties:
+        id:
+          type: string
+        index:
+          type: integer
+          format: int64
+          description: "The log index of the revocation."
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member accepts the credential."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
+        count:
+          type: integer
+          format: int64
+          description: "With token_ids: the number of IDs that were newly revoked."
+        confirmed:
+          type: integer
+          format: int64
+          description: "The number of requested tokens that are now revoked."
+        stored:
+          type: integer
+          format: int64
+          description: "The number of requested IDs that belong to stored tokens."
+      description: "A committed revocation."
+    RevocationResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/RevocationResult"
+      description: "An envelope whose metadata field holds the result."
+    RevocationStatus:
+      type: object
+      required:
+        - id
+        - kind
+        - reason
+        - created_at
+        - created_by
+        - index
+        - effective_everywhere
+        - members
+      properties:
+        id:
+          type: string
+        kind:
+          type: string
+          x-extensible-enum:
+            - token
+            - descendants
+            - subject
+            - certificate
+            - key
+            - everything
+            - issuer
+            - session
+            - former_certificate
+            - former_authority
+        token_id:
+          type: string
+        subject:
+          type: string
+        certificate:
+          type: string
+        key_id:
+          type: string
+        issuer:
+          type: string
+        session:
+          type: string
+        since:
+          type: integer
+          format: int64
+          description: "Unix time in seconds. Descendants issued earlier stay valid."
+        before:
+          type: integer
+          format: int64
+          description: "Unix time in seconds. Tokens issued in or before this second are revoked."
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        reason:
+          type:
+            - string
+            - "null"
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        index:
+          type: integer
+          format: int64
+        effective_everywhere:
+          type: boolean
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+      description: "A revocation, and whether each member enforces it."
+    RevocationStatusResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/RevocationStatus"
+      description: "An envelope whose metadata field holds the result."
+    Role:
+      type: object
+      required:
+        - name
+        - id
+        - allow
+        - subjects
+        - scopes
+        - audiences
+        - projects
+        - expires_in_max
+        - created_at
+        - created_by
+      properties:
+        name:
+          type: string
+        id:
+          type: string
+          description: "Random. A new role with the same name has another ID."
+        allow:
+          type: array
+          items:
+            type: string
+            x-extensible-enum:
+              - tokens
+              - certificates
+              - revoke
+              - audit
+              - backup
+        subjects:
+          type: array
+          items:
+            type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        audiences:
+          type: array
+          items:
+            type: string
+        projects:
+          type: array
+          items:
+            type: string
+        expires_in_max:
+          type: integer
+          format: int64
+          description: "Seconds. 0 means that only the cluster's limits apply."
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+      description: "A set of administrative permissions that callers hold through the scope role:NAME."
+    RoleCertificate:
+      type: object
+      required:
+        - fingerprint
+        - name
+      properties:
+        fingerprint:
+          type: string
+        name:
+          type: string
+      description: "A certificate that was issued through a role."
+    RoleListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Role"
+      description: "An envelope whose metadata field holds the result."
+    RoleResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Role"
+      description: "An envelope whose metadata field holds the result."
+    Server:
+      type: object
+      required:
+        - api_extensions
+        - api_status
+        - api_version
+        - auth
+        - public
+        - auth_methods
+        - config
+      properties:
+        api_extensions:
+          type:
+            - array
+            - "null"
+          items:
+            type: string
+        api_status:
+          type: string
+        api_version:
+          type: string
+        auth:
+          type: string
+          x-extensible-enum:
+            - trusted
+            - untrusted
+        public:
+          type: boolean
+        auth_methods:
+          type: array
+          items:
+            type: string
+        config:
+          type: object
+          additionalProperties:
+            type: string
+        auth_user_name:
+          type: string
+        auth_user_method:
+          type: string
+        auth_sources:
+          "$ref": "#/components/schemas/CallerSources"
+        environment:
+          "$ref": "#/components/schemas/ServerEnvironment"
+      description: "Server information. The optional fields are present only for an authenticated caller."
+    ServerEnvironment:
+      type: object
+      required:
+        - addresses
+        - architectures
+        - certificate
+        - certificate_fingerprint
+        - certificate_authority
+        - certificate_authority_next
+        - driver
+        - driver_version
+        - firewall
+        - kernel
+        - kernel_architecture
+        - kernel_version
+        - kernel_features
+        - lxc_features
+        - os_name
+        - os_version
+        - project
+        - server
+        - server_clustered
+        - server_event_mode
+        - server_name
+        - server_pid
+        - server_version
+        - storage
+        - storage_version
+        - storage_supported_drivers
+      properties:
+        addresses:
+          type: array
+          items:
+            type: string
+        architectures:
+          type: array
+          items:
+            type: string
+        certificate:
+          type: string
+        certificate_fingerprint:
+          type: string
+        certificate_authority:
+          type: string
+        certificate_authority_next:
+          type: string
+        driver:
+          type: string
+        driver_version:
+          type: string
+        firewall:
+          type: string
+        kernel:
+          type: string
+        kernel_architecture:
+          type: string
+        kernel_version:
+          type: string
+        kernel_features:
+          type: object
+          additionalProperties: true
+        lxc_features:
+          type: object
+          additionalProperties: true
+        os_name:
+          type: string
+        os_version:
+          type: string
+        project:
+          type: string
+        server:
+          type: string
+        server_clustered:
+          type: boolean
+        server_event_mode:
+          type: string
+        server_name:
+          type: string
+        server_pid:
+          type: integer
+          format: int64
+        server_version:
+          type: string
+        storage:
+          type: string
+        storage_version:
+          type: string
+        storage_supported_drivers:
+          type: array
+          items:
+            type: object
+            additionalProperties: true
+      description: "Details of a member. Fields that only apply to Incus are empty."
+    ServerResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Server"
+      description: "An envelope whose metadata field holds the result."
+    Settings:
+      type: object
+      required:
+        - nbf_leeway_seconds
+        - max_staleness_milliseconds
+        - staleness_policy
+        - join_token_seconds
+        - add_token_seconds
+        - token_seconds_default
+        - token_seconds_max
+        - key_rotation_seconds
+        - voters_max
+        - replace_after_seconds
+        - forget_after_seconds
+        - token_algorithm
+        - api_audience
+        - audit_tokens
+        - track_use
+        - use_report_seconds
+        - issuer
+      properties:
+        nbf_leeway_seconds:
+          type: integer
+          format: int64
+          description: "Clock skew allowed when checking a token's nbf (not before) claim."
+        max_staleness_milliseconds:
+          type: integer
+          format: int64
+          description: "Maximum age of a member's state when it accepts a token, and therefore the maximum delay before a revocation takes effect."
+        staleness_policy:
+          type: string
+          description: "What a member does when its state is older than the staleness limit: refuse (reject tokens) or serve (respond with a warning)."
+        join_token_seconds:
+          type: integer
+          format: int64
+          description: "Lifetime of a join token."
+        add_token_seconds:
+          type: integer
+          format: int64
+          description: "Lifetime of an enrollment token; 0 means valid until used or revoked."
+        token_seconds_default:
+          type: integer
+          format: int64
+          description: "Default lifetime of a token."
+        token_seconds_max:
+          type: integer
+          format: int64
+          description: "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long."
+        key_rotation_seconds:
+          type: integer
+          format: int64
+          description: "Interval between automatic rotations of a signing key pair; 0 disables automatic rotation."
+        voters_max:
+          type: integer
+          format: int64
+          description: "Maximum number of voters (1, 3, 5 or 7); other members are replicas."
+        replace_after_seconds:
+          type: integer
+          format: int64
+          description: "How long a voter may be offline before a replica is promoted in its place; 0 disables automatic replacement."
+        forget_after_seconds:
+          type: integer
+          format: int64
+          description: "How long a verifier, or a member with the role replica, may be offline before it is removed; 0 disables automatic removal."
+        token_algorithm:
+          type: string
+          description: "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256."
+        api_audience:
+          type: string
+          description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
+        audit_tokens:
+          type: string
+          description: "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry."
+        track_use:
+          type: boolean
+          description: "Whether to record the day on which each stored token, certificate and client secret was last used."
+        use_report_seconds:
+          type: integer
+          format: int64
+          description: "Interval at which members report used credentials to the leader, and at which the leader records them."
+        issuer:
+          type: string
+          description: "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid."
+      description: "The cluster settings."
+    SettingsResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Settings"
+      description: "An envelope whose metadata field holds the result."
+    SignInProvider:
+      type: object
+      required:
+        - name
+        - issuer
+        - client_id
+        - scopes
+      properties:
+        name:
+          type: string
+        issuer:
+          type: string
+        client_id:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        ca:
+          type: string
+        discovery_url:
+          type: string
+        exact_scopes:
+          type: boolean
+      description: "An identity provider at which users can sign in."
+    SignInProviderListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/SignInProvider"
+      description: "An envelope whose metadata field holds the result."
+    SkippedIssuerKey:
+      type: object
+      required:
+        - reason
+        - other_use
+      properties:
+        reason:
+          type: string
+        other_use:
+          type: boolean
+      description: "A published key that Credence does not use."
+    SnapshotProgress:
+      type: object
+      required:
+        - index
+        - bytes
+        - bytes_total
+      properties:
+        index:
+          type: integer
+          format: int64
+        bytes:
+          type: integer
+          format: int64
+        bytes_total:
+          type: integer
+          format: int64
+      description: "The progress of a snapshot transfer."
+    StoredRole:
+      type: object
+      required:
+        - name
+        - id
+        - allow
+        - subjects
+        - scopes
+        - audiences
+        - projects
+        - expires_in_max
+        - created_at
+        - created_by
+        - warnings
+      properties:
+        name:
+          type: string
+        id:
+          type: string
+          description: "Random. A new role with the same name has another ID."
+        allow:
+          type: array
+          items:
+            type: string
+            x-extensible-enum:
+              - tokens
+              - certificates
+              - revoke
+              - audit
+              - backup
+        subjects:
+          type: array
+          items:
+            type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        audiences:
+          type: array
+          items:
+            type: string
+        projects:
+          type: array
+          items:
+            type: string
+        expires_in_max:
+          type: integer
+          format: int64
+          description: "Seconds. 0 means that only the cluster's limits apply."
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "Known administrators whom the role's holders can revoke."
+      description: "A role that was just created or updated."
+    StoredRoleResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/StoredRole"
+      description: "An envelope whose metadata field holds the result."
+    Token:
+      type: object
+      required:
+        - id
+        - name
+        - subject
+        - scopes
+        - key_id
+        - created_at
+        - created_by
+        - created_by_name
+        - expires_at
+        - revoked
+        - role
+      properties:
+        id:
+          type: string
+        name:
+          type: string
+        subject:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        key_id:
+          type: string
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        created_by_name:
+          type:
+            - string
+            - "null"
+          description: "The name of the certificate in created_by, if it is one."
+        expires_at:
+          type: string
+          format: date-time
+        revoked:
+          type: boolean
+        role:
+          type:
+            - string
+            - "null"
+          description: "The role through which the token was issued, while that role exists."
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day (YYYY-MM-DD) of the last use, or null if there was none since use_tracked_since. Only stored tokens, trusted certificates and OAuth clients have this field."
+        use_tracked_since:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+      description: "The record of a stored token. It does not contain the JWT."
+    TokenExplanation:
+      type: object
+      required:
+        - valid
+        - steps
+        - now
+      properties:
+        valid:
+          type: boolean
+        reason:
+          type: string
+          description: "The rejection reason."
+        steps:
+          type: array
+          items:
+            "$ref": "#/components/schemas/ExplanationStep"
+        now:
+          type: string
+          format: date-time
+          description: "The time that the token's times were compared with."
+      description: "The checks that led to accepting or rejecting a token."
+    TokenExplanationResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/TokenExplanation"
+      description: "An envelope whose metadata field holds the result."
+    TokenListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Token"
+      description: "An envelope whose metadata field holds the result."
+    TokenResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Token"
+      description: "An envelope whose metadata field holds the result."
+    TokenReview:
+      type: object
+      required:
+        - apiVersion
+        - kind
+        - status
+      properties:
+        apiVersion:
+          type: string
+        kind:
+          type: string
+        status:
+          "$ref": "#/components/schemas/TokenReviewStatus"
+      description: "A TokenReview of authentication.k8s.io."
+    TokenReviewStatus:
+      type: object
+      required:
+        - authenticated
+      properties:
+        authenticated:
+          type: boolean
+        user:
+          "$ref": "#/components/schemas/TokenReviewUser"
+        audiences:
+          type: array
+          items:
+            type: string
+      description: "The result of a TokenReview."
+    TokenReviewUser:
+      type: object
+      required:
+        - username
+        - uid
+        - groups
+        - extra
+      properties:
+        username:
+          type: string
+        uid:
+          type: string
+        groups:
+          type: array
+          items:
+            type: string
+        extra:
+          type: object
+          additionalProperties:
+            type: array
+            items:
+              type: string
+      description: "The Kubernetes user of a valid token."
+    TokenVerification:
+      type: object
+      required:
+        - valid
+        - index
+        - age_ms
+      properties:
+        valid:
+          type: boolean
+        reason:
+          type: string
+          description: "The rejection reason, if valid is false. Treat an unknown reason as a rejection."
+        method:
+          type: string
+        subject:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        claims:
+          type: object
+          additionalProperties: true
+        token_id:
+          type: string
+        key_id:
+          type: string
+        projects:
+          type: array
+          items:
+            type: string
+        expires_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+        index:
+          type: integer
+          format: int64
+          description: "The log index of the state that was used."
+        age_ms:
+          type:
+            - integer
+            - "null"
+          format: int64
+          description: "Milliseconds since that state was confirmed to be up to date."
+        warning:
+          type: string
+          description: "member_stale, if the member accepted the token based on stale state."
+      description: "Whether a token is valid. The fields that describe the token are present if it is valid, and may be present if it is not."
+    TokenVerificationResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/TokenVerification"
+      description: "An envelope whose metadata field holds the result."

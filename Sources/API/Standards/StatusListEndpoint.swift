@@ -56,6 +56,6 @@ enum StatusListEndpoint {
 
     private static let document = EndpointDocument(
         id: "getStatusList", tag: .discovery, result: .noJSON,
-        summary: "Get a signed status list with one bit for each named token, which is 0 while the token is valid (IETF Token Status List)", statuses: [200, 304, 404, 429, 503],
+        summary: "Get a signed status list with one bit for each named token, which is 0 while the token is valid (IETF Token Status List)", statuses: [200, 304, 404, 409, 429, 503],
         plainType: StatusList.mediaType)
 }
