@@ -1,6 +1,7 @@
-@testable import MemberCore
 import Raft
 import Testing
+
+@testable import MemberCore
 
 @Suite("A member that differs from its leader finds out")
 struct DigestHistoryTests {
@@ -57,6 +58,9 @@ struct DigestHistoryTests {
         for index in 10_001..<UInt64(10_001 + DigestHistory.awaitedMax) {
             #expect(trail.applied(point(index), at: LogIndex(index)) == .logsDiffer(LogIndex(index)))
         }
-        #expect(trail.applied(point(UInt64(10_001 + DigestHistory.awaitedMax)), at: LogIndex(UInt64(10_001 + DigestHistory.awaitedMax))) == nil)
+        #expect(
+            trail.applied(
+                point(UInt64(10_001 + DigestHistory.awaitedMax)),
+                at: LogIndex(UInt64(10_001 + DigestHistory.awaitedMax))) == nil)
     }
 }
