@@ -3,6 +3,7 @@ import Raft
 import Testing
 
 @testable import Cluster
+@testable import MemberCore
 
 @Suite("Deciding whether to create or join a cluster")
 struct BootstrapPlanTests {
