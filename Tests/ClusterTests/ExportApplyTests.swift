@@ -59,7 +59,7 @@ extension ClusterTests {
                 let unreachable: String =
                     "  - {name: gone, issuer: 'https://127.0.0.1:\(try await FreePorts.take())', audiences: [a]}\n"
                 try Files.write(
-                    exported.replacing("\nauthorities:", with: unreachable + "\nauthorities:"), to: file + ".bad")
+                    exported.replacing("\ncertificates:", with: unreachable + "\ncertificates:"), to: file + ".bad")
                 let stopped: Command = try await target.operate("apply", "-f", file + ".bad")
                 #expect(
                     stopped.exitCode == 1 && stopped.errorOutput.contains("Applied 3 of 8 changes"),
@@ -93,6 +93,12 @@ extension ClusterTests {
                 try Files.write(edited, to: file)
                 #expect(try await Self.run(member, "apply", "-f", file).output.hasSuffix("Applied 6 changes.\n"))
                 #expect(try await Self.run(member, "apply", "-f", file, "--prune").output == "No changes are needed.\n")
+
+                let revoked: OpenSSLClient = try await OpenSSLClient(
+                    in: member.directory, name: "stolen", isAuthority: true)
+                try await Self.run(member, "authority", "add", revoked.certificateFile)
+                try await Self.run(member, "revoke", "certificate", revoked.fingerprint)
+                #expect(try await !Self.run(member, "export").output.contains("stolen"))
 
                 try Files.write("roles: []\nissuers: []\nauthorities: []\ncertificates: []\nclients: []\n", to: file)
                 let fingerprint: String =

@@ -99,6 +99,19 @@ struct ConfigurationPlanTests {
         }
     }
 
+    @Test("pruning a rule that limits projects warns, and fails if only the caller's own rule would widen access")
+    func wideningPrune() throws {
+        let limiting: String = "{name: limit, match: {groups: g}, scopes: [read], projects: [p]}, "
+        let cluster: String = Self.issuer("me=admin").replacing("rules: [", with: "rules: [" + limiting)
+        #expect(
+            try Self.plan(Self.issuer("me=admin"), on: cluster, prunes: true).notices.first?.contains("more access")
+                == true)
+        let signedIn: JSON = ["issuers": ["corp"], "issuer_claims": ["sub": "me", "aud": "a"]]
+        #expect(
+            Self.problem { try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: signedIn) }.contains(
+                "more access"))
+    }
+
     @Test("what the cluster would reject is reported before the first change")
     func problems() {
         let cluster: String = Self.issuer() + "\nsettings: {token_seconds_max: 7200}"
@@ -142,5 +155,13 @@ struct ConfigurationPlanTests {
         .map { ConfigurationEntry(.certificates, $0) }
         let plan: ConfigurationPlan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
         #expect(plan.changes.isEmpty && plan.notices.count == 3, "\(plan.notices)")
+
+        let replaced: ConfigurationEntry = ConfigurationEntry(.certificates, try resource(until: Self.now + 1))
+        let successor: JSON = try resource(until: Self.now + 1, ["former_fingerprints": [.string(replaced.id)]])
+        cluster.configuration.entries[.certificates] = [
+            ClusterConfiguration.entry(.certificates, successor, now: Self.now)
+        ]
+        file.entries[.certificates] = [replaced]
+        #expect(try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now).changes.isEmpty)
     }
 }

@@ -23,6 +23,7 @@ struct ClusterConfiguration: Sendable {
         var object: JSONObject = resource.objectValue ?? JSONObject()
         if kind == .issuers { object["keys"] = resource["static_keys"] }
         var entry: ConfigurationEntry = ConfigurationEntry(kind, .object(object))
+        entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
         if resource["type"] == "server" {
             entry.unmanagedReason = "belongs to a member"
         } else if resource["revoked"] == true {

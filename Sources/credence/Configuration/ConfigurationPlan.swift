@@ -52,9 +52,22 @@ struct ConfigurationPlan {
     private mutating func plan(_ wanted: [ConfigurationEntry], existing: [ConfigurationEntry]) {
         let matches: [Int?] = match(wanted, existing)
         let renewing: Set<String> = Set(existing.filter { $0.unmanagedReason == "renews itself" }.map(\.name))
+        var successors: [String: Int] = [:]
+        for (position, entry) in existing.enumerated() {
+            for fingerprint in entry.formerFingerprints { successors[fingerprint] = position }
+        }
+        var matched: Set<Int> = Set(matches.compactMap(\.self))
         for (entry, position) in zip(wanted, matches) {
+            if entry.values["restricted"] == false, !entry.texts("projects").isEmpty {
+                notices.append(
+                    "\(entry.label) grants administrator access, because projects has no effect without restricted: true"
+                )
+            }
             if let position {
                 planUpdate(of: existing[position], to: entry)
+            } else if let successor = successors[entry.id] {
+                matched.insert(successor)
+                notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
             } else if renewing.contains(entry.name) {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
                 notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
@@ -62,7 +75,6 @@ struct ConfigurationPlan {
                 planCreation(of: entry, among: existing + wanted)
             }
         }
-        let matched: Set<Int> = Set(matches.compactMap(\.self))
         for (position, entry) in existing.enumerated()
         where prunes && !matched.contains(position) && entry.unmanagedReason == nil {
             if cluster.caller.depends(on: entry) {
@@ -173,7 +185,28 @@ struct ConfigurationPlan {
                 "\(old.label) would have more than \(StateLimits.issuerRulesMax) rules; pass --prune to remove those that the file does not list"
             )
         }
+        checkRemovedRules(of: old, remaining: result + listed, file: entry)
         return result + listed
+    }
+
+    /// Removing a rule that limits tokens to some projects lets a later rule apply to them instead.
+    private mutating func checkRemovedRules(of old: ConfigurationEntry, remaining: [JSON], file: ConfigurationEntry) {
+        let before: [IssuerRule] = old.rules.map(ConfigurationRules.issuerRule)
+        let kept: Set<String> = Set(remaining.compactMap { $0["name"]?.stringValue })
+        let listed: Set<String> = Set(file.rules.compactMap { $0["name"]?.stringValue })
+        for removed in before where !kept.contains(removed.name) {
+            let rules: [IssuerRule] = before.filter { $0.name == removed.name || kept.contains($0.name) }
+            let widening: [String] = IssuerRuleRemoval.wideningRules(removing: removed.name, from: rules)
+            guard !widening.isEmpty else { continue }
+            let message: String =
+                "removing rule \(removed.name) of \(old.label) gives more access to tokens that also match a later rule: \(widening.joined(separator: ", "))"
+            // The file did not ask for a rule that stays only for the caller's sake, so it must not widen anybody's access.
+            if widening.allSatisfy(listed.contains) {
+                notices.append(message)
+            } else {
+                report(file.line, "\(message); apply the file with another credential")
+            }
+        }
     }
 
     private mutating func report(_ line: Int, _ message: String) {

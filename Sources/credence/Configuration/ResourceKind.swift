@@ -2,9 +2,9 @@ import JOSE
 import TrustStore
 
 /// A section of the configuration file. The cases are in the order in which `apply` creates resources: a role must exist
-/// before a client or an issuer rule names its scope.
+/// before a client or an issuer rule names its scope, and an entry that restricts a certificate must exist before its CA is trusted.
 enum ResourceKind: String, CaseIterable, Sendable {
-    case roles, issuers, authorities, certificates, clients
+    case roles, issuers, certificates, authorities, clients
 
     var noun: String {
         switch self {

@@ -28,6 +28,8 @@ struct ConfigurationEntry: Sendable {
     var fieldLines: [String: Int] = [:]
     /// Why `export` omits this entry of the cluster and `apply` leaves it alone, as a predicate such as "is revoked".
     var unmanagedReason: String?
+    /// The certificates that the holder of this entry of the cluster had before its current one.
+    var formerFingerprints: [String] = []
 
     init(_ kind: ResourceKind, _ object: JSON) {
         self.kind = kind

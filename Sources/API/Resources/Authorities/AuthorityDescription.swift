@@ -14,6 +14,7 @@ struct AuthorityDescription {
     /// The member asked, and what it knows of its own attempts to fetch the CRL.
     let member: String
     let attempt: RevocationListAttempt?
+    let isRevoked: Bool
 
     var url: String { "/1.0/authorities/\(record.fingerprint)" }
 
@@ -27,6 +28,7 @@ struct AuthorityDescription {
             .required("crl", .nullable(RevocationListRecord.schema)),
             .required("crl_url", .nullable(.string)), .required("crl_refresh_seconds", .integer),
             .required("crl_fetch", .nullable(RevocationListAttempt.schema)),
+            .required("revoked", .boolean, "Whether the CA's own certificate has been revoked."),
         ])
 
     var json: JSON {
@@ -38,6 +40,7 @@ struct AuthorityDescription {
             "crl_url": record.listURL.map(JSON.string) ?? .null,
             "crl_refresh_seconds": .integer(record.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault),
             "crl_fetch": attempt.map { $0.json(member: member) } ?? .null,
+            "revoked": .bool(isRevoked),
         ])
     }
 }
@@ -93,7 +96,8 @@ struct AuthorityLookup {
     func describe(_ record: AuthorityRecord) -> AuthorityDescription {
         AuthorityDescription(
             record: record, list: exchange.state.revocationList(ofAuthority: record.fingerprint), member: exchange.member.name,
-            attempt: record.listURL == nil ? nil : exchange.member.revocationListAttempt(of: record.fingerprint))
+            attempt: record.listURL == nil ? nil : exchange.member.revocationListAttempt(of: record.fingerprint),
+            isRevoked: exchange.state.broadRevocations[RevocationTarget.name(ofCertificate: record.fingerprint)] != nil)
     }
 
     /// The one authority whose fingerprint begins with what the path names.

@@ -68,6 +68,7 @@ struct CertificateDescription: Sendable {
             .optional("role", .string, "The role through which the certificate was issued, while that role exists."),
             .optional("renewable", .boolean, "Whether the holder can renew it. Absent for the certificate of a member."),
             .optional("renews_for_seconds", .nullable(.integer), "The lifetime of each renewed certificate."),
+            .optional("former_fingerprints", .strings, "Certificates that the holder has replaced or renewed, as far as the cluster remembers them."),
             .optional("first_fingerprint", .string, "The fingerprint before the first renewal. Renewals do not change it."),
             .optional(
                 "previous", .nullable(.object([.required("fingerprint", .string), .required("trusted_until", .time)])),
@@ -88,6 +89,7 @@ struct CertificateDescription: Sendable {
             object["renewable"] = .bool(record.isRenewable)
             object["renews_for_seconds"] = record.renewsForSeconds.map(JSON.integer) ?? .null
             object["first_fingerprint"] = .string(record.firstFingerprint)
+            object["former_fingerprints"] = .strings((record.renewal?.former ?? []) + (record.history?.fingerprints ?? []))
             object["previous"] = record.history.map(Self.previous) ?? .null
             object["role"] = roleName.map(JSON.string)
         case .member(let member):
