@@ -54,7 +54,7 @@ struct CertificateAuthTests {
                     answer.fields.filter { $0.key.hasPrefix("x-auth-") } == [
                         "x-auth-subject": certificate.fingerprint, "x-auth-name": "sensor%207",
                         "x-auth-projects": "plant lab",
-                        "x-auth-authority": "", "x-auth-method": "certificate",
+                        "x-auth-authority": "", "x-auth-method": "certificate", "x-auth-restricted": "true",
                     ])
             }
             #expect(
@@ -65,6 +65,18 @@ struct CertificateAuthTests {
                 let answer = try await served.send("GET", Self.path, fields: ["Client-Cert: \(value)"], over: .clear)
                 #expect(answer.status == 401 && !"\(answer)".contains("revoked"), "\(answer)")
             }
+        }
+    }
+
+    @Test("a certificate that is restricted to no projects differs from an unrestricted one", arguments: [true, false])
+    func noProjects(isRestricted: Bool) async throws {
+        try await ServedMember.with { served async throws in
+            let header = Self.header(try await Self.trusted(served, ["restricted": .bool(isRestricted)]))
+            let answer = try await served.send("GET", Self.path, fields: header)
+            #expect(answer.fields["x-auth-projects"] == "" && answer.fields["x-auth-restricted"] == "\(isRestricted)")
+            #expect(
+                try await served.send("GET", Self.path + "?project=p", fields: header).status
+                    == (isRestricted ? 403 : 200))
         }
     }
 

@@ -46,7 +46,7 @@ extension ClusterTests {
                 #expect(answers.map { $0["status"] } == [200, 403, 401], "\(run.transcript)")
                 #expect(
                     answers.first?["fields"]?["x-auth-name"] == "plant"
-                        && answers.first?["fields"]?.objectValue?.members.count == 5)
+                        && answers.first?["fields"]?.objectValue?.members.count == 6)
             }
         }
 
@@ -97,7 +97,7 @@ extension ClusterTests {
             for (name, result) in zip(names, results.prefix(3)) {
                 #expect(result.seen["x-auth-subject"] == [try await proxy.shell.fingerprint(name)])
                 #expect(result.seen["x-auth-name"] == [name] && result.seen["x-auth-projects"] == ["plant"])
-                #expect(result.seen["x-auth-method"] == ["certificate"])
+                #expect(result.seen["x-auth-method"] == ["certificate"] && result.seen["x-auth-restricted"] == ["true"])
                 #expect(
                     result.seen["x-auth-authority"].joined()
                         == (name == "below" ? try await proxy.shell.fingerprint("below-ca") : ""))
@@ -117,7 +117,9 @@ extension ClusterTests {
             }
             #expect(Set(try await proxy.send(steps).map(\.status)) == [401])
 
-            let names = ["subject", "name", "projects", "authority", "method", "scopes", "token-id", "claims"].map {
+            let names = [
+                "subject", "name", "restricted", "projects", "authority", "method", "scopes", "token-id", "claims",
+            ].map {
                 "x-auth-\($0)"
             }
             var claimed = JSONObject()

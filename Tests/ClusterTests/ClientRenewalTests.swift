@@ -232,6 +232,10 @@ private struct Run {
             #expect(try await statuses([name, "old-\(name)"]) == [200, 200])
             try await shell.run("credence \(command) \(try await shell.fingerprint("old-\(name)"))")
             #expect(try await statuses([name, "old-\(name)"]) == [401, 401], "\(command)")
+            if name == "fingerprint" {
+                // Both certificates must stay in the CRL when the revoked entry gets another one.
+                try await shell.run("credence trust edit fingerprint --certificate server.crt")
+            }
             for file in [name, "old-\(name)"] {
                 serials.append(try await shell.run("openssl x509 -in \(file).crt -noout -serial | cut -d = -f 2"))
             }

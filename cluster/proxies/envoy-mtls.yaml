@@ -66,11 +66,12 @@ static_resources:
                   - { key: Client-Cert, value: "%DOWNSTREAM_PEER_CERT%" }
                   - { key: Credence-Project, value: plant }
                 authorization_response:
-                  # These replace any headers of the same name from the client. Every 200 response contains all five.
+                  # These replace any headers of the same name from the client. Every 200 response contains all six.
                   allowed_upstream_headers:
                     patterns:
                     - { exact: x-auth-subject }
                     - { exact: x-auth-name }
+                    - { exact: x-auth-restricted }
                     - { exact: x-auth-projects }
                     - { exact: x-auth-method }
                     - { exact: x-auth-authority }

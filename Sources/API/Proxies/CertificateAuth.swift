@@ -108,6 +108,8 @@ struct CertificateAuth {
         bytes += record.fingerprint.utf8
         bytes += "\r\nX-Auth-Name: ".utf8
         HeaderText.append(record.name, to: &bytes)
+        // The list of projects is empty both for an unrestricted certificate and for one that may use no project.
+        bytes += (record.isRestricted ? "\r\nX-Auth-Restricted: true" : "\r\nX-Auth-Restricted: false").utf8
         bytes += "\r\nX-Auth-Projects: ".utf8
         for (position, project) in record.projects.enumerated() where record.isRestricted {
             if position > 0 { bytes.append(UInt8(ascii: " ")) }

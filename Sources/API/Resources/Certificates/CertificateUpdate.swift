@@ -54,11 +54,22 @@ struct CertificateUpdate {
         var conditional = change
         conditional.expectedVersion = version
         let isReplaced = replacement.map { $0.fingerprint != record.fingerprint } ?? false
+        if isReplaced { try await keepRevoked(record) }
         try await exchange.propose(
             inOrder: (isReplaced ? exchange.view.tokens.precaution(for: record, expecting: version) : []) + [
                 conditional
             ])
         return .sync(.object([:]))
+    }
+
+    /// A replacement drops the entry's history, through which one revocation covers both of its certificates.
+    private func keepRevoked(_ record: TrustedCertificateRecord) async throws(Problem) {
+        guard let history = record.history, exchange.view.tokens.isRevoked(record) else { return }
+        for fingerprint in [record.fingerprint, history.previousFingerprint] {
+            _ = try await exchange.proposeNext(
+                Revoke(
+                    .certificate(fingerprint: fingerprint), reason: "its revoked entry was given another certificate"))
+        }
     }
 
     private func isOwn(_ record: TrustedCertificateRecord) -> Bool {
