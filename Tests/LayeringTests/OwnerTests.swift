@@ -50,9 +50,13 @@ struct OwnerTests {
     func ownersDoNotCallEachOther() throws {
         let typeOrInitializer = /: (?:inout )?(\w+)(?:[,) ]|$)|= (\w+)\(/
         for file in try sources.files(of: "MemberCore") where !file.name.hasPrefix("MemberCore/Routing/") {
+            // A nested type with an owner's name, such as `PendingProposal.Leadership`, hides that owner in its file.
+            let owners = Self.coreOwners.keys.filter { name in
+                !file.lines.contains { $0.hasPrefix("    struct \(name):") }
+            }
             for line in file.lines where !line.contains("//") {
                 let names = line.matches(of: typeOrInitializer).compactMap { ($0.1 ?? $0.2).map(String.init) }
-                #expect(names.allSatisfy { Self.coreOwners[$0] == nil }, "\(file.name):\(line)")
+                #expect(names.allSatisfy { !owners.contains($0) }, "\(file.name):\(line)")
             }
         }
     }
