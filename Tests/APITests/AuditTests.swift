@@ -24,7 +24,7 @@ struct AuditTests {
             let found = entries(try await page(served, "?after=\(index - 1)&limit=1"))
             let entry = try #require(found.first)
             #expect(found.count == 1 && entry["index"] == .integer(index) && entry["kind"] == "revoke")
-            #expect(entry["actor"] == ["id": "admin", "name": .null, "method": "token", "address": "127.0.0.1:50000"])
+            #expect(entry["actor"] == ["id": "admin", "name": .null, "method": "token", "address": "127.0.0.1:50000", "role": .null])
             #expect(entry["summary"]?["subject"] == "bob" && entry["summary"]?["reason"] == "left")
             #expect(entry["outcome"] == "done" && entry["code"] == .null)
             let time = try #require(entry["time"]?.stringValue.flatMap { RFC3339.seconds($0) })

@@ -10,7 +10,10 @@ import Testing
 
 @Suite("Bad input", .timeLimit(.minutes(5)))
 struct BadInputTests {
-    private static let withBody = EndpointTable.all.endpoints.filter { !($0.document.body ?? []).isEmpty && $0.document.bodyType == .json }
+    /// A renewal needs a client certificate, so `RenewalEndpointTests` checks its body.
+    private static let withBody = EndpointTable.all.endpoints.filter {
+        !($0.document.body ?? []).isEmpty && $0.document.bodyType == .json && $0.path.template != "/1.0/certificates/renew"
+    }
 
     /// Not required of every body, but of those made here.
     private static let needed: Set = ["token_id", "nbf_leeway_seconds", "private_key", "audiences"]
@@ -45,7 +48,7 @@ struct BadInputTests {
             }
         case .integer: 1
         case .boolean: true
-        case .strings: ["read"]
+        case .strings: field.name == "allow" ? ["audit"] : ["read"]
         case .object: .object([:])
         case .objects: .array([])
         }

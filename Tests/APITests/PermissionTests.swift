@@ -196,6 +196,9 @@ struct PermissionTests {
             let loop = try EventLoop(name: "client")
             defer { loop.shutdown() }
             let member = members.served[0]
+            let certificateChecks: Set = [
+                "/auth/certificate/{header}", "/auth/bound/{header}", "/auth/envoy-certificate/{path}",
+            ]
             var found: Set<String> = []
             for endpoint in EndpointTable.all.endpoints {
                 let target = endpoint.path.template.replacing(/\{[a-z_]+\}/, with: "nobody")
@@ -209,9 +212,11 @@ struct PermissionTests {
                 if answer.status.code != 404 { found.insert(endpoint.path.template) }
                 if Self.servedInClear.contains(endpoint.path.template) {
                     #expect(answer.status.code == 200, "\(target): \(answer.status)")
+                } else if certificateChecks.contains(endpoint.path.template) {
+                    #expect(answer.status.code == 401, "\(target): \(answer.status)")
                 }
             }
-            #expect(found == Self.servedInClear)
+            #expect(found == Self.servedInClear.union(certificateChecks))
         }
     }
 
@@ -240,7 +245,7 @@ struct PermissionTests {
                 "PATCH /1.0/certificates/{fingerprint}: admin, restricted",
                 "POST /oauth2/revoke: admin, that-token", "POST /oauth2/token: client-certificate, client-secret",
                 "POST /ui/sign-in: read", "DELETE /ui/sign-in: console-cookie", "POST /ui/sign-in-provider: none",
-                "POST /oidc/backchannel-logout: none",
+                "POST /oidc/backchannel-logout: none", "POST /1.0/certificates/renew: renewable-certificate",
                 "POST /ui/sign-in-answer: none",
             ])
     }

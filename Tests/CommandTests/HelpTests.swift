@@ -47,7 +47,7 @@ struct HelpTests {
     func examplesParse() throws {
         let root: CommandDescription = .root
         for line in ([root] + root.verbs).flatMap(Self.examples) {
-            let words: [String] = Self.words(of: line)
+            let words: [String] = Array(Self.words(of: line).prefix { $0 != ">" })
             let command: any ParsableCommand = try Credence.parseAsRoot(Array(words.dropFirst()))
             #expect(words.first == "credence" && command is any Verb, "\(line)")
         }

@@ -16,7 +16,7 @@ struct DocumentedCommand {
         // A wrapper that only forwards its arguments has nothing to check.
         if arguments == ["$@"] { return nil }
         // Variables and placeholders get a value that is valid both as a string and as a number.
-        let words = arguments.filter { $0 != "..." && $0 != "$@" }.map {
+        let words = arguments.filter { !["...", "$@", "$OPTIONS"].contains($0) }.map {
             $0.contains("$") || $0.wholeMatch(of: /[A-Z_]+/) != nil ? "1" : $0
         }
         var command: any ParsableCommand.Type = Credence.self
