@@ -116,7 +116,8 @@ struct LastUseAPITests {
     func certificatesAndClients() async throws {
         try await withMember { served in
             let holder: TestClient = try TestClient("laptop")
-            _ = try await served.operate("POST", "/1.0/certificates", ["certificate": .string(holder.certificate.pem)])
+            _ = try await served.operate(
+                "POST", "/1.0/certificates", ["type": "client", "certificate": .string(holder.certificate.pem)])
             let client: JSON = try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["read"]])
             let id: String = try #require(client["client_id"]?.stringValue)
             _ = try await served.operate("POST", "/1.0/clients/\(id)/secret", ["overlap_seconds": 600])
@@ -154,7 +155,8 @@ struct LastUseAPITests {
             let used: String = try await served.mint("ann", ["write"], ["name": "used", "expires_in": 600])
             _ = try await served.mint("ann", ["orders"], ["name": "idle", "expires_in": 864_000])
             _ = try await served.operate(
-                "POST", "/1.0/certificates", ["certificate": .string(try TestClient("laptop").certificate.pem)])
+                "POST", "/1.0/certificates",
+                ["type": "client", "certificate": .string(try TestClient("laptop").certificate.pem)])
             for (name, scope) in [("app", "admin"), ("shop", "orders")] {
                 _ = try await served.operate(
                     "POST", "/1.0/clients", ["name": .string(name), "scopes": [.string(scope)]])
