@@ -18,7 +18,7 @@ private enum SwiftExample {
     }
 }
 
-/// Examples/ProtectedService, running in front of three members.
+/// docs/examples/ProtectedService, running in front of three members.
 private struct ProtectedService: Sendable {
     let cluster: TestCluster
     let port: Int
@@ -97,7 +97,7 @@ extension ClusterTests {
         @Test("The guide shows the example that is tested, and the README shows lines from it")
         func snippets() throws {
             let source: String = Files.text(
-                "\(DocumentationPage.root)/Examples/ProtectedService/Sources/ProtectedService/main.swift")
+                "\(DocumentationPage.root)/docs/examples/ProtectedService/Sources/ProtectedService/main.swift")
             let guide = try DocumentationPage("docs/guides/protect-your-service.md")
             #expect(guide.boxes.contains { $0.text + "\n" == source })
             let readme = try #require(try DocumentationPage("README.md").boxes.first { $0.words == ["swift"] })
