@@ -38,7 +38,6 @@ async function all(view) {
         Status: status,
         Expires: token => expiry(token.expires_at),
         'Last used': lastUse,
-        'Created by': creator,
         Actions: token => isActive(token) && changeButton('Revoke', () => revokeToken(token), 'small'),
       }, view.query.has('about') || view.query.has('unused') ? 'No tokens match your search.' : 'No tokens are stored.'),
       pager(view, 'after', next)),
