@@ -10,7 +10,7 @@ export const usedOn = day => day && h('time.unbroken', { datetime: day }, date(d
 export function lastUse({ last_used_on: current, previous_secret_last_used_on: previous, use_tracked_since: since }) {
   const day = [current, previous].filter(Boolean).sort().at(-1);
   if (day) return usedOn(day);
-  return since ? h('span.muted', 'Not since ', usedOn(since)) : none('Not tracked');
+  return since ? h('span.muted', 'Not since', h('br'), usedOn(since)) : none('Not tracked');
 }
 
 export const unusedField = {
