@@ -106,6 +106,8 @@ extension CredenceClient {
 
     /// Removes a certificate from the trust store.
     ///
+    /// If a response is lost, the retry can fail with ``CredenceError/Code/notFound`` and ``CredenceError/isOutcomeUnknown``.
+    ///
     /// - Parameter fingerprint: The certificate's SHA-256, as 64 hexadecimal digits.
     public func removeCertificate(fingerprint: String) async throws {
         // The API also accepts a prefix, which could match another certificate when the request is retried.
@@ -113,7 +115,7 @@ extension CredenceClient {
             throw CredenceError(.invalidRequest, "the fingerprint must have 64 hexadecimal digits")
         }
         try await api.send(MemberRequest(.change, .delete, "/1.0/certificates/\(fingerprint)")) { response in
-            if !response.isRepeatedRemoval { try response.requireSuccess() }
+            try response.requireSuccess()
         }
     }
 }

@@ -116,9 +116,10 @@ extension CredenceClient {
     /// Removes a role, which invalidates the tokens that were issued through it.
     ///
     /// The certificates that it issued stay trusted. To find them, check ``TrustedCertificate/role`` first.
+    /// If a response is lost, the retry can fail with ``CredenceError/Code/notFound`` and ``CredenceError/isOutcomeUnknown``.
     public func removeRole(named name: String) async throws {
         try await api.send(MemberRequest(.change, .delete, Self.path(ofRole: name))) { response in
-            if !response.isRepeatedRemoval { try response.requireSuccess() }
+            try response.requireSuccess()
         }
     }
 

@@ -111,11 +111,12 @@ struct ClientChangeTests {
             ])
     }
 
-    @Test("A removal succeeds if a lost attempt has removed the object, and fails if it never existed")
+    @Test("A removal of a missing object fails, and says whether a lost attempt may have removed it")
     func removal() async throws {
         let cluster = FakeCluster(replies: .frozen, .error(.notFound, "not found"))
         let client = try cluster.client()
-        try await client.removeCertificate(fingerprint: Self.fingerprint)
+        let repeated = try await failure { try await client.removeCertificate(fingerprint: Self.fingerprint) }
+        #expect(repeated.code == .notFound && repeated.isOutcomeUnknown)
         #expect(
             try await failure { try await client.removeCertificate(fingerprint: Self.fingerprint) }.code == .notFound)
         #expect(try await failure { try await client.removeCertificate(fingerprint: "ab") }.code == .invalidRequest)

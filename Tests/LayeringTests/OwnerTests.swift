@@ -7,7 +7,7 @@ struct OwnerTests {
     private static let coreOwners: [String: String] = [
         "StateMachine": "State", "Proposals": "Proposals", "Reads": "Reads", "Propagation": "Propagation",
         "PeerReports": "PeerReports", "Discovery": "Discovery", "Integrity": "Integrity", "Leadership": "Leadership",
-        "Timekeeper": "Clock", "TickSchedule": "Clock", "StatusMonitor": "Status",
+        "Timekeeper": "Clock", "TickSchedule": "Clock", "StatusMonitor": "Status", "UseReporting": "Usage",
     ]
 
     /// The folder of every owner, relative to `Sources`.
@@ -39,7 +39,9 @@ struct OwnerTests {
         let files = try sources.files(of: "MemberCore")
         for (owner, folder) in Self.coreOwners {
             let file = try #require(files.first { $0.name == "MemberCore/\(folder)/\(owner).swift" })
-            let body = file.lines.drop { !$0.hasPrefix("struct \(owner) ") }.prefix { $0 != "}" }
+            let body = file.lines.drop { !$0.trimmingPrefix("package ").hasPrefix("struct \(owner) ") }.prefix {
+                $0 != "}"
+            }
             #expect(body.count > 1)
             // A computed property has a body that starts on its first line.
             for line in body where line.hasPrefix("    var ") { #expect(line.contains("{"), "\(owner):\(line)") }

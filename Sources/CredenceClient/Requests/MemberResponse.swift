@@ -38,9 +38,6 @@ struct MemberResponse: Sendable {
     /// True if an earlier attempt of the same call may have applied the change.
     let followsUnknownOutcome: Bool
 
-    /// True if the object to remove is gone, and an earlier attempt of the same call may have removed it.
-    var isRepeatedRemoval: Bool { status == .notFound && followsUnknownOutcome }
-
     /// The status and the member's explanation. It is not redacted yet.
     var message: String {
         guard let failure = try? JSONDecoder().decode(Failure.self, from: body) else { return "HTTP \(status.code)" }

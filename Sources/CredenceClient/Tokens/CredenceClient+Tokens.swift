@@ -46,7 +46,7 @@ extension CredenceClient {
 
     /// Issues a token.
     ///
-    /// If the response for a named token is lost, the retry fails with ``CredenceError/Code/conflict``, because the
+    /// If the response for a named or admin token is lost, the retry fails with ``CredenceError/Code/conflict``, because the
     /// cluster cannot return the same token twice. Revoke that token by its ID and call this method again.
     ///
     /// - Parameters:
@@ -60,6 +60,8 @@ extension CredenceClient {
         subject: String, scopes: [String], audiences: [String], lifetime: Duration? = nil, name: String? = nil,
         claims: [String: JSONValue] = [:]
     ) async throws -> IssuedToken {
+        // The cluster stores every admin token under this default name, but recognizes a retry only if the request has a name.
+        let name: String? = name ?? (scopes.contains("admin") ? "administrator" : nil)
         var request = MemberRequest(.change, .post, "/1.0/tokens")
         try request.setBody([
             "subject": .string(subject), "scopes": .strings(scopes),
