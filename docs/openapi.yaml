@@ -10666,6 +10666,7 @@ components:
         - crl_url
         - crl_refresh_seconds
         - crl_fetch
+        - revoked
       properties:
         fingerprint:
           type: string
@@ -10710,6 +10711,9 @@ components:
               "$ref": "#/components/schemas/CRLFetchStatus"
             -
               type: "null"
+        revoked:
+          type: boolean
+          description: "Whether the CA's own certificate has been revoked."
       description: "A trusted client CA."
     AuthorityResponse:
       type: object
@@ -11059,6 +11063,11 @@ components:
             - "null"
           format: int64
           description: "The lifetime of each renewed certificate."
+        former_fingerprints:
+          type: array
+          items:
+            type: string
+          description: "Certificates that the holder has replaced or renewed, as far as the cluster remembers them."
         first_fingerprint:
           type: string
           description: "The fingerprint before the first renewal. Renewals do not change it."
