@@ -57,6 +57,7 @@ struct ClientVerificationTests {
 
     private static let undecided: [FakeCluster.Reply] =
         [
+            .response(.unauthorized, ["Credence-Stale": "true"]), .response(.forbidden, ["Credence-Stale": "true"]),
             .stale, .refused, .frozen, .foreign(.ok), .foreign(.unauthorized), .foreign(.forbidden),
             .error(.badRequest, "unknown query parameter"), .error(.tooManyRequests, "wait"), .response(.notFound),
             .response(.internalServerError), .response(.found, FakeCluster.Reply.identity),

@@ -38,4 +38,5 @@ extension HTTPField.Name {
     static let credenceClaims = Self("Credence-Claims")!
     /// The reason for a rejection. The error codes of `WWW-Authenticate` cannot express a wrong audience.
     static let credenceReason = Self("Credence-Reason")!
+    static let credenceStale = Self("Credence-Stale")!
 }

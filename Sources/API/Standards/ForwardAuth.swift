@@ -133,7 +133,10 @@ extension APIHandler {
             return OutgoingResponse(status: .ok, preencodedFields: fields)
         case .rejected(let reason, _):
             settings.counters.refused(reason, since: request.requestStart)
-            throw Self.problem(reason, question.expectation)
+            var problem = Self.problem(reason, question.expectation)
+            // A member with a newer state may decide differently.
+            if !freshness.vouches { problem.fields[.credenceStale] = "true" }
+            throw problem
         }
     }
 

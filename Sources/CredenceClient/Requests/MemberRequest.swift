@@ -73,4 +73,5 @@ extension HTTPField.Name {
     static let credenceMinIndex = Self("Credence-Min-Index")!
     static let credenceTimeout = Self("Credence-Timeout")!
     static let credenceReason = Self("Credence-Reason")!
+    static let credenceStale = Self("Credence-Stale")!
 }

@@ -35,6 +35,9 @@ extension CredenceClient {
             switch response.status {
             case .ok:
                 return .accepted(try Caller(response.fields, requestedClaims: claims))
+            case .unauthorized where response.fields.contains(.credenceStale),
+                .forbidden where response.fields.contains(.credenceStale):
+                throw MemberResponse.Unusable(description: "the member rejected the token, but its state is stale")
             case .unauthorized:
                 return .rejected(Rejection(reason ?? .invalidToken, status: .unauthorized, requiredScopes: []))
             case .forbidden:
