@@ -48,10 +48,13 @@ put_for_a_round() {
     rm -f "$work/puts"
     h2load --threads 1 --clients "$connections" --max-concurrent-streams 1 --warm-up-time "$(warm_up_seconds)" --duration "$seconds" --data "$work/put" \
         --log-file "$work/puts" -H 'content-type: application/grpc' -H 'te: trailers' "${url[$leader]}/etcdserverpb.KV/Put" >"$work/h2load.log"
+    # h2load logs the status 0 for each request that was still in flight when the round ended.
+    [ "$(awk '$2 == 0' "$work/puts" | wc -l)" -le "$connections" ] || fail "etcd did not respond to every put"
+    sed -i '/^[0-9]*\t0\t/d' "$work/puts"
     count="$(wc -l <"$work/puts")"
     # gRPC errors also have HTTP status 200, so the revision has to show that the puts were stored.
     if [ "$count" = 0 ] || [ "$(cut -f 2 "$work/puts" | sort -u)" != 200 ] || [ "$(etcd_status "$leader" .header.revision)" -lt "$((before + count))" ]; then
-        fail "etcd did not store every put"
+        fail "etcd did not store every put: $count responses with the statuses $(cut -f 2 "$work/puts" | sort | uniq -c | xargs), $(($(etcd_status "$leader" .header.revision) - before)) new revisions"
     fi
     load_rate=$((count / seconds)) load_median="$(cut -f 3 "$work/puts" | median)"
 }
