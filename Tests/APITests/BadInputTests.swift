@@ -10,7 +10,7 @@ import Testing
 
 @Suite("Bad input", .timeLimit(.minutes(5)))
 struct BadInputTests {
-    /// A renewal needs a client certificate, so `RenewalEndpointTests` checks its body.
+    /// A renewal needs a client certificate that is due, so `ClientRenewalTests` checks its body.
     private static let withBody = EndpointTable.all.endpoints.filter {
         !($0.document.body ?? []).isEmpty && $0.document.bodyType == .json && $0.path.template != "/1.0/certificates/renew"
     }

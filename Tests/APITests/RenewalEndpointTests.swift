@@ -71,21 +71,6 @@ struct RenewalEndpointTests {
         }
     }
 
-    @Test("an unknown, missing or mistyped field of a renewal is rejected by its name")
-    func badBodies() async throws {
-        try await ServedMember.with { served async throws in
-            let certificate = try await Self.certificate(served, ["days": 2, "renewable": true])
-            let bodies: [(body: JSON, field: String)] = [
-                (["certificate_request": try Self.request(), "surprise": 1], "surprise"),
-                (["certificate_request": true], "certificate_request"), (.object([:]), "certificate_request"),
-            ]
-            for (body, field) in bodies {
-                let answer = try await served.send("POST", Self.path, body, over: .tlsWith(certificate))
-                #expect(answer.status == 400 && answer.error.contains(field), "\(answer)")
-            }
-        }
-    }
-
     @Test("a certificate from another issuer cannot be made renewable")
     func foreignCertificate() async throws {
         try await ServedMember.with { served async throws in

@@ -181,6 +181,17 @@ private struct Run {
         _ = try await eventually("the certificates are due") {
             try await shell.attempt("openssl x509 -in leader.crt -noout -checkend 63").exitCode == 1 ? true : nil
         }
+        let bodies: [(body: JSON, field: String)] = [
+            (["certificate_request": "x", "surprise": 1], "surprise"),
+            (["certificate_request": true], "certificate_request"), (.object([:]), "certificate_request"),
+        ]
+        let holder: [String] = [
+            "--cert", "\(shell.directory)/old-curl.crt", "--key", "\(shell.directory)/old-curl.key",
+        ]
+        for (body, field) in bodies {
+            let answer: Answer = try await members[2].call("POST", "/1.0/certificates/renew", body, options: holder)
+            #expect(answer.status == 400 && answer.error.contains(field), "\(answer.summary)")
+        }
         try await shell.run("\(request("curl.csr")) --fail > curl.crt; \(request("curl.der")) --fail | cmp - curl.crt")
         let text = try await shell.run("openssl x509 -in curl.crt -noout -text")
         #expect(text.contains("Subject: CN = curl\n") || text.contains("Subject: CN=curl\n"), "\(text)")

@@ -47,6 +47,9 @@ data: /var/lib/credence
 # The number of threads that serve requests. Default: one per core.
 # request-loops: 4
 
+# The memory limit in MiB for remembering tokens whose signature was valid, or 0 to disable this cache. Default: 64.
+# signature-cache: 64
+
 # The number of log entries to keep for lagging members. A member that is further behind receives a snapshot.
 # log-keep: 16384
 
