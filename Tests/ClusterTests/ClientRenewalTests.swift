@@ -286,6 +286,8 @@ private struct Run {
         _ = try await eventually("the overlap ends") {
             try await status("old-sensor", at: members[0]) == 403 ? true : nil
         }
-        #expect(try await statuses(["old-sensor", "leader"]) == [401, 200])
+        // The overlap ended because the certificate expired. nginx rejects such a certificate itself, with 400.
+        let throughProxy: [Int] = try await statuses(["old-sensor", "leader"])
+        #expect(throughProxy == [400, 200])
     }
 }
