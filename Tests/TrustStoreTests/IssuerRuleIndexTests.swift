@@ -9,6 +9,16 @@ struct IssuerRuleIndexTests {
     private static let values: [String] = ["", "a", "b", "a b", "a/b", "ab", "caf\u{E9}", "cafe\u{301}", "1", "true"]
     private static let wildcards: [String] = ["*", "**", "a*", "*b", "a*b", "a**b", "a *", "a*a"]
 
+    @Test("a pattern with a space matches the whole scope claim, and other patterns match its words")
+    func wholeClaim() {
+        let rules: [IssuerRule] = ["a b", "b", "b a"].map { pattern in
+            var rule = IssuerRule(name: pattern, match: [ClaimMatch("scope", [pattern])], scopes: ["read"])
+            rule.version = 2
+            return rule
+        }
+        #expect(IssuerRuleIndex(rules).rules(matching: ["scope": "a b"]).map(\.name) == ["a b", "b"])
+    }
+
     @Test("it selects the same rules as checking each rule", arguments: UInt64(0)..<4)
     func equivalence(seed: UInt64) {
         var random = SeededRandom(seed: seed)
