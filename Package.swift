@@ -147,10 +147,16 @@ for target in package.targets where target.dependencies.contains(where: { if cas
     target.swiftSettings?.append(.unsafeFlags(["-module-alias", "Crypto=CredenceCrypto"]))
 }
 
-/// `CREDENCE_TESTS=TokensTests,APITests swift build --build-tests` builds no other tests, while one thing is being changed.
+/// `CREDENCE_TESTS=TokensTests,APITests swift test` builds only the named targets and their dependencies.
 if let wanted = Context.environment["CREDENCE_TESTS"]?.split(separator: ",").map(String.init) {
-    package.targets.removeAll { target in
-        (target.type == .test || ["Chaos", "RaftSimulation", "MemberSimulation"].contains(target.name))
-            && !wanted.contains(target.name) && !wanted.contains(target.name + "Tests")
+    // The cluster tests run the binary without importing it.
+    let needsBinary = wanted.contains("ClusterTests") && Context.environment["CREDENCE_BINARY"] == nil
+    var pending = wanted + (needsBinary ? ["credence"] : [])
+    var needed: Set<String> = ["EmbedConsole"]
+    while let name = pending.popLast() {
+        guard needed.insert(name).inserted, let target = package.targets.first(where: { $0.name == name }) else { continue }
+        for case .byNameItem(let dependency, _) in target.dependencies { pending.append(dependency) }
     }
+    package.targets.removeAll { !needed.contains($0.name) }
+    package.products.removeAll { !needed.contains($0.name) }
 }
