@@ -68,7 +68,8 @@ struct ReplayTests {
         case 10: return Bool.random(using: &random) ? RemoveSigningKey(kid: kid) : RemoveNamedToken(id: jti, reason: nil)
         case 11: return RevokeToken(tokenID: jti, expiresAt: nil, reason: "r")
         // Seldom: from then on joiners of the first level are refused.
-        case 12 where Int.random(in: 0..<20, using: &random) == 0: return RaiseFeatureLevel(Int64(small))
+        // The recorded histories use fewer kinds, and stay within the released feature levels.
+        case 12 where Int.random(in: 0..<20, using: &random) == 0: return RaiseFeatureLevel(min(Int64(small), kinds > 33 ? .max : 3))
         case 13:
             let policy = StalenessPolicy.allCases.randomElement(using: &random) ?? .refuse
             guard Bool.random(using: &random) else { return ChangeSettings(SettingsChange([.issuer: .string("https://h\(UInt64.random(in: 0...20, using: &random))")])) }
