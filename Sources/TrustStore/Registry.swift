@@ -29,6 +29,7 @@ enum Registry {
         Thing(BroadRevocationRecord.self, changes: Revoke.self, WithdrawRevocation.self, ForgetBroadRevocations.self),
         Thing(DescendantRevocationRecord.self, TracingStartRecord.self, changes: RevokeDescendants.self),
         Thing(changes: NoteIssuedToken.self),
+        Thing(TrustChangeRecord.self),
         Thing(UseTrackingRecord.self, changes: NoteUse.self),
         Thing(NamedTokenRecord.self, changes: RecordToken.self, RemoveNamedToken.self),
         Thing(
@@ -36,7 +37,7 @@ enum Registry {
         Thing(AddTokenRecord.self, changes: NewAddToken.self, RemoveAddToken.self, RedeemAddToken.self),
         Thing(OAuthClientRecord.self, changes: NewOAuthClient.self, ChangeOAuthClient.self, RemoveOAuthClient.self),
         Thing(RoleRecord.self, changes: PutRole.self, RemoveRole.self),
-        Thing(ImportedKeyRecord.self, changes: ImportKey.self, RemoveImportedKey.self),
+        Thing(ImportedKeyRecord.self, RemovedSecretRecord.self, changes: ImportKey.self, RemoveImportedKey.self),
         Thing(
             IssuerRecord.self, changes: NewIssuer.self, ChangeIssuer.self, RemoveIssuer.self, SetIssuerKeys.self,
             NoteIssuerFetch.self, AskForIssuerKeys.self, AddIssuerRule.self, RemoveIssuerRule.self),

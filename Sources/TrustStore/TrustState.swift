@@ -14,7 +14,8 @@ package struct TrustState: Sendable, Equatable {
     /// 1: 41cbdf6. 2: what trust that was taken away leaves behind, and how it was renewed; clients with a secret; an issuer that can change;
     /// tokens of other issuers; verifiers, and join tokens for several.
     /// 3: revocation of everything that a credential issued, and the other changes that are declared with `since: 3`.
-    package static let featureLevel: Int64 = 3
+    /// 4: stacked revocations, records of changes to trust, earlier fingerprints, and revocation of imported secrets.
+    package static let featureLevel: Int64 = 4
 
     /// For so long a token must be over before its revocation may be forgotten.
     package static let endedSecondsMin: Int64 = ForgetRevocations.endedSecondsMin

@@ -52,7 +52,7 @@ package struct IssueCertificate: AppliedChange {
         step.put(
             IssuedCertificateRecord(
                 fingerprint: entry.fingerprint, serial: serial, subject: entry.name, expiresAt: expiresAt,
-                issuedAt: step.now, issuedBy: step.author))
+                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(step.trace)))
         return result
     }
 }
@@ -69,6 +69,8 @@ package struct IssuedCertificateRecord: Sendable, Equatable {
     package var issuedBy = ""
     /// True after a renewal replaced it. A trusted CA must not admit it once its entry no longer does.
     package var isSuperseded = false
+    /// Links the certificate to its issuer after its trust store entry is removed.
+    package var trace = IssuanceTrace()
 
     /// A revoked certificate stands in one list more after its end (RFC 5280 §3.3); this is longer than any list holds.
     package static let keptSeconds: Int64 = 8 * 86_400
@@ -89,6 +91,7 @@ extension IssuedCertificateRecord: TableRow {
         visit("issued_at", &issuedAt)
         visit("issued_by", &issuedBy)
         visit("is_superseded", &isSuperseded, absent: false)
+        visit("trace", &trace, absent: IssuanceTrace())
     }
 }
 

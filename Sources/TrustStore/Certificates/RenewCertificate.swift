@@ -100,7 +100,8 @@ package struct RenewCertificate: AppliedChange {
             firstFingerprint: old.firstFingerprint, previousFingerprint: fingerprint,
             previousCertificate: old.certificate,
             previousTrustedUntil: min(step.now + CertificateRenewalRules.overlapSeconds, superseded.expiresAt),
-            conflictAt: old.history?.conflictAt)
+            conflictAt: old.history?.conflictAt,
+            earlierPrefixes: old.history?.prefixesAfterRenewal(in: step.state) ?? [])
         var record = old
         record.entry.fingerprint = newFingerprint
         record.entry.certificate = certificate
@@ -115,7 +116,7 @@ package struct RenewCertificate: AppliedChange {
         step.put(
             IssuedCertificateRecord(
                 fingerprint: newFingerprint, serial: serial, subject: superseded.subject, expiresAt: expiresAt,
-                issuedAt: step.now, issuedBy: step.author))
+                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(old.trace)))
         superseded.isSuperseded = true
         step.put(superseded)
         return step.done(newFingerprint)

@@ -1,7 +1,6 @@
 import HashTreeCollections
 
-/// What a trust store entry remembers after the cluster CA has renewed its certificate. Its size does not depend on
-/// the number of renewals.
+/// What a trust store entry remembers after the cluster CA has renewed its certificate. Its size is bounded.
 package struct RenewalHistory: Sendable, Equatable, Record {
     /// The entry's certificate before the first renewal. Issuance traces identify the entry by it.
     package var firstFingerprint = ""
@@ -12,6 +11,17 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     package var previousTrustedUntil: Int64 = 0
     /// When a superseded certificate tried to renew with another key. Later renewals keep it.
     package var conflictAt: Int64?
+    /// The first digits of the most recent fingerprints before the previous one. Operators find them in old logs.
+    package var earlierPrefixes: [String] = []
+
+    package static let prefixDigitsCount: Int = 16
+    static let prefixesMax: Int = 64
+    private static let prefixesLevel: Int64 = 4
+
+    func prefixesAfterRenewal(in state: TrustState) -> [String] {
+        guard state.featureLevel >= Self.prefixesLevel else { return [] }
+        return (earlierPrefixes + [String(previousFingerprint.prefix(Self.prefixDigitsCount))]).suffix(Self.prefixesMax)
+    }
 
     /// The superseded certificates that still identify the entry.
     package var fingerprints: [String] {
@@ -24,6 +34,7 @@ package struct RenewalHistory: Sendable, Equatable, Record {
         visit("previous_certificate", &previousCertificate)
         visit("previous_trusted_until", &previousTrustedUntil)
         visit("conflict_at", &conflictAt)
+        visit("earlier_prefixes", &earlierPrefixes, absent: [], max: Self.prefixesMax)
     }
 }
 

@@ -77,6 +77,9 @@ package struct RaiseFeatureLevel: AppliedChange {
         if step.state.featureLevel < IssuanceTrace.featureLevel, level >= IssuanceTrace.featureLevel {
             step.beginTracing()
         }
+        if step.state.featureLevel < TrustChangeRecord.featureLevel, level >= TrustChangeRecord.featureLevel {
+            step.beginRecordingTrustChanges()
+        }
         step.putMeta { $0.featureLevel = level }
         return step.done(String(level))
     }

@@ -84,7 +84,7 @@ package struct SetTime: AppliedChange {
     private func redateRevocations(_ step: inout Step) {
         let now = step.now
         let ahead = step.state.broadRevocations.values.filter { ($0.target.before ?? 0) > now || $0.createdAt > now }
-        for record in ahead.sorted(by: { $0.target.name < $1.target.name }) {
+        for record in ahead.sorted(by: { $0.key < $1.key }) {
             var changed = record
             switch record.target {
             case .subject(let subject, let before): changed.target = .subject(subject, before: min(before, now))

@@ -5,6 +5,7 @@ import Raft
 extension BroadRevocationRecord {
     static let indexes: [TableIndex<Self>] = [
         byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates,
+        StackedRevocations.coveredBySubject,
     ]
     static let byPlace = TableIndex<Self>("revocations by place") { IndexRank(RevocationPlace(index: $0.index)) }
     static let sessionsByEnd = TableIndex<Self>("sessions by end") { record in

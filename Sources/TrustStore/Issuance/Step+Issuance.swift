@@ -5,6 +5,7 @@ extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
     package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
         guard !trace.isEmpty, level < IssuanceTrace.featureLevel || !change.applied.recordsTrace else { return self }
+        if level >= TrustChangeRecord.featureLevel, TrustChangeRecord.resource(of: change) != nil { return self }
         var actor = self
         actor.trace = IssuanceTrace()
         return actor
@@ -14,6 +15,11 @@ extension Actor {
 extension Step {
     /// The trace of a credential that this command creates.
     var trace: IssuanceTrace { command.actor.trace }
+
+    /// The value for `IssuedCertificateRecord.trace`, which older members do not store.
+    func traceOfIssued(_ trace: IssuanceTrace) -> IssuanceTrace {
+        state.featureLevel >= TrustChangeRecord.featureLevel ? trace : IssuanceTrace()
+    }
 
     /// A member can authenticate a caller just before a revocation, and its proposal can reach the log just after it.
     func checkTrace() throws(CommandRefusal) {

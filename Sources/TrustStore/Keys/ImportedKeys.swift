@@ -45,11 +45,18 @@ package struct ImportKey: AppliedChange {
         if let known = step.state.importedKeys[id] ?? (origin == .cluster ? step.state.clusterImportedKey : nil) {
             return CommandResult(id: known.id, index: known.version)
         }
+        guard
+            step.state.featureLevel < RemovedSecretRecord.featureLevel
+                || step.state.broadRevocations[RevocationTarget.key(kid: id).name] == nil
+        else {
+            throw CommandRefusal(.signingKeyState, "this secret was revoked; generate a new secret and import that")
+        }
         try step.checkSealing(sealedSecret)
         try step.checkRoom(step.state.importedKeys.count, below: StateLimits.importedKeysMax, "imported keys")
         step.put(
             ImportedKeyRecord(
-                imported: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index))
+                imported: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index,
+                isFirstImport: step.isFirstImport(of: id)))
         return step.done(id)
     }
 }
@@ -63,6 +70,8 @@ package struct ImportedKeyRecord: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// The entry that stored this record; see `SigningKeyRecord.version`.
     package var version = LogIndex.zero
+    /// If true, an earlier revocation of all tokens does not apply to the undated tokens of this secret.
+    package var isFirstImport: Bool = false
 
     package var id: String { imported.id }
     package var origin: ImportedKeyOrigin { imported.origin }
@@ -81,6 +90,7 @@ extension ImportedKeyRecord: TableRow {
         visit("created_by", &createdBy)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("version", &version)
+        visit("is_first_import", &isFirstImport, absent: false)
     }
 }
 
@@ -102,6 +112,7 @@ package struct RemoveImportedKey: AppliedChange {
             throw CommandRefusal(.importedKeyUnknown, "no such imported key")
         }
         step.remove(ImportedKeyRecord.self, id)
+        if step.isFirstImport(of: id) { step.put(RemovedSecretRecord(id: id)) }
         return step.done(id)
     }
 }

@@ -141,7 +141,10 @@ struct Step {
         if state.cluster == nil, !(change is FoundCluster) { _ = try cluster() }
         if change.recordsTrace { try checkTrace() }
         if let role = command.actor.role { try check(change, against: role) }
-        return try change.apply(to: &self)
+        let trustChanges: [TrustChangeRecord] = trustChanges(of: change)
+        let result: CommandResult = try change.apply(to: &self)
+        for record in trustChanges { store(record) }
+        return result
     }
 
     /// A request is remembered for as many entries as it may be old, so one that is applied twice is

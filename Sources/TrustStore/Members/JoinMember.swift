@@ -234,6 +234,10 @@ package struct JoinMember: AppliedChange {
         token.admission.restrict(&record)
         // A verifier gets no secret, so it gives no access.
         if !record.isVerifier { record.trace = token.trace }
+        if !record.isVerifier, state.featureLevel >= TrustChangeRecord.featureLevel {
+            step.store(
+                TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))
+        }
         step.put(record)
         return step.done(member.id.description)
     }

@@ -9,6 +9,8 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     package var createdBy = ""
     /// The entry that revoked.
     package var index = LogIndex.zero
+    /// See `StackedRevocations`.
+    var isCovered: Bool = false
 
     package var id: String { String(index.rawValue) }
 }
@@ -16,7 +18,7 @@ package struct BroadRevocationRecord: Sendable, Equatable {
 extension BroadRevocationRecord: TableRow {
     static let collection = StateCollection.broadRevocations
     static var table: WritableKeyPath<TrustState, TreeDictionary<String, BroadRevocationRecord>>? { \.broadRevocations }
-    var key: String { target.name }
+    var key: String { isCovered ? "\(target.name):\(id)" : target.name }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("target", &target)
@@ -24,6 +26,7 @@ extension BroadRevocationRecord: TableRow {
         visit("created_at", &createdAt)
         visit("created_by", &createdBy)
         visit("index", &index)
+        visit("is_covered", &isCovered, absent: false)
     }
 }
 
@@ -121,7 +124,7 @@ package struct Revoke: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
-    /// One revocation stands for each target. A second one that reaches no further is answered with the first, whose promise
+    /// Except for subjects, one revocation stands for each target. A second one that reaches no further is answered with the first, whose promise
     /// stands since then.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let target = target(at: step.now)
@@ -137,11 +140,19 @@ package struct Revoke: AppliedChange {
         // At later levels the leader removes them.
         if case .session = target, step.state.featureLevel < SignOuts.featureLevel { step.forgetEndedSessions() }
         // Each time: what an earlier revocation says must be so.
-        if case .key(let kid) = target,
+        if case .key(let kid) = target, step.state.featureLevel >= RemovedSecretRecord.featureLevel,
+            step.state.importedKeys[kid] != nil
+        {
+            _ = try RemoveImportedKey(id: kid).apply(to: &step)
+            if step.state.signingKeys[kid] != nil {
+                _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step)
+            }
+        } else if case .key(let kid) = target,
             step.state.broadRevocations[target.name] == nil || step.state.signingKeys[kid] != nil
         {
             _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step)
         }
+        if let stacked = step.stackRevocation(of: target, reason: reason) { return stacked }
         if let earlier = step.state.broadRevocations[target.name],
             earlier.target.before ?? .max >= target.before ?? .max
         {
@@ -180,7 +191,7 @@ package struct WithdrawRevocation: AppliedChange {
         guard record.target.canBeWithdrawn else {
             throw CommandRefusal(.revocationFinal, "only revocations of subjects and certificates can be withdrawn")
         }
-        step.remove(BroadRevocationRecord.self, record.target.name)
+        step.removeRevocation(record)
         return step.done(id)
     }
 }

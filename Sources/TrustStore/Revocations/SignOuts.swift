@@ -70,7 +70,8 @@ package struct ForgetBroadRevocations: AppliedChange {
         let old = Self.oldest(of: Self.oldLogouts(in: step.state, at: step.now))
         guard let issuer = old.first.flatMap(SignOuts.issuer) else { return }
         let logouts = old.filter { SignOuts.issuer(of: $0) == issuer }
-        for record in logouts { step.remove(BroadRevocationRecord.self, record.key) }
+        // Covered ones come first, because removing another one changes their keys.
+        for record in logouts.filter(\.isCovered) + logouts.filter({ !$0.isCovered }) { step.removeRevocation(record) }
         let latest = logouts.compactMap(\.target.before).reduce(0, max)
         guard !SignOuts.isCovered(.issuer(issuer, before: latest), in: step.state, at: step.now) else { return }
         try step.putRevocation(of: .issuer(issuer, before: latest), reason: "replaces old logouts")

@@ -70,6 +70,7 @@ package enum RoleQuota {
         case let revocation as RevokeTokens: return revoking(revocation.tokens.map(\.id))
         case let removal as RemoveNamedToken: return revoking([removal.id])
         case let revocation as Revoke:
+            if StackedRevocations.applies(to: revocation.target(at: 0), in: state) { return [(.broadRevocations, 1)] }
             guard state.broadRevocations[revocation.target(at: 0).name] == nil else { return [] }
             if case .certificate(let fingerprint) = revocation.target, state.issuedCertificates[fingerprint] != nil {
                 return [(.broadRevocations, 1), (.clusterList, 1)]

@@ -19,7 +19,7 @@ package struct RecordToken: AppliedChange {
     package var certificateFingerprint: String?
     /// A JSON object of the claims that tie the token to a client or to other tokens. Nil if it has none.
     package var originClaims: [UInt8]?
-    /// Stored only for a token that is issued through a role, which limits its audiences.
+    /// Nil if an earlier version issued the token, unless it was issued through a role.
     package var audiences: [String]?
 
     fileprivate static let originClaimsBytesMax = 16_384

@@ -1,0 +1,73 @@
+import HashTreeCollections
+package import Raft
+
+/// Records who changed a source of trust. Such a change can give access that no revocation of a credential ends, so
+/// a revocation reports it. The record outlives its resource and the retention of the audit log.
+package struct TrustChangeRecord: Sendable, Equatable {
+    package enum Kind: String, Sendable, FieldValue {
+        case authority, issuer, role, key, client, certificate, backup, settings, revocation
+        case serverCertificate = "server_certificate"
+        /// A join token was redeemed. The trace is the token's.
+        case member
+        /// An enrollment token was redeemed. The trace is the token's, `id` is its role, and `name` is the fingerprint.
+        case enrollment
+        /// A credential that could issue others was deleted. It remains identifiable, so a thief cannot hide it.
+        case deletedToken = "deleted_token"
+        case deletedCertificate = "deleted_certificate"
+        case deletedClient = "deleted_client"
+        /// Changes up to this time may have no record.
+        case gap
+    }
+
+    package static let featureLevel: Int64 = 4
+    /// Beyond this number, the oldest record is replaced with a gap.
+    static let countMax: Int = 20_000
+
+    package var kind: Kind = .gap
+    package var id: String = ""
+    package var name: String = ""
+    /// The subject of a deleted token.
+    package var subject: String?
+    /// The fingerprint of a deleted certificate before its first renewal.
+    package var firstFingerprint: String?
+    package var changedAt: Int64 = 0
+    package var changedBy: String = ""
+    package var trace = IssuanceTrace()
+    package var index: LogIndex = .zero
+}
+
+extension TrustChangeRecord: TableRow {
+    static let collection = StateCollection("trust_changes")
+    static let indexes: [TableIndex<Self>] = [byAge, byResource]
+    static let byAge = TableIndex<Self>("trust changes by age") {
+        $0.kind == .gap ? nil : IndexRank(Int64(clamping: $0.index.rawValue))
+    }
+    static let byResource = TableIndex<Self>("trust changes by resource") { IndexRank(hashing: $0.identity) }
+
+    var key: String { "\(kind.rawValue):\(index.rawValue)" }
+    /// A later change replaces an earlier one that the same principals made to the same resource.
+    var identity: String { ([kind.rawValue, id] + trace.steps.map(\.principal)).joined(separator: " ") }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("kind", &kind)
+        visit("id", &id, absent: "")
+        visit("name", &name, absent: "")
+        visit("subject", &subject)
+        visit("first_fingerprint", &firstFingerprint)
+        visit("changed_at", &changedAt)
+        visit("changed_by", &changedBy, absent: "")
+        visit("trace", &trace, absent: IssuanceTrace())
+        visit("index", &index)
+    }
+}
+
+extension TrustState {
+    /// Oldest first.
+    package var trustChanges: AnySequence<TrustChangeRecord> { records(TrustChangeRecord.byAge) }
+
+    /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing.
+    package var trustChangesMissingUntil: Int64? {
+        guard featureLevel >= TrustChangeRecord.featureLevel else { return .max }
+        return self[TrustChangeRecord.self][TrustChangeRecord().key]?.changedAt
+    }
+}

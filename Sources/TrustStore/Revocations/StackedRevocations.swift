@@ -1,0 +1,64 @@
+import HashTreeCollections
+import Raft
+
+/// Several revocations of one subject can be in effect, and each can be undone separately.
+///
+/// The one with the latest cutoff is stored under the subject's key, so verification needs one lookup. The others are
+/// *covered*, and have keys of their own.
+enum StackedRevocations {
+    static let featureLevel: Int64 = 4
+    /// Beyond this number, an author's new revocation of a subject replaces that author's narrowest one.
+    static let countPerAuthorMax: Int = 16
+
+    static let coveredBySubject = TableIndex<BroadRevocationRecord>("covered revocations by subject") {
+        $0.isCovered ? IndexRank(hashing: $0.target.name) : nil
+    }
+
+    /// The covered revocations of a target, with the earliest cutoff first.
+    static func covered(_ name: String, in state: TrustState) -> [BroadRevocationRecord] {
+        state.records(coveredBySubject, at: IndexRank(hashing: name)).filter { $0.target.name == name }
+            .sorted { ($0.target.before ?? 0, $0.index) < ($1.target.before ?? 0, $1.index) }
+    }
+
+    static func applies(to target: RevocationTarget, in state: TrustState) -> Bool {
+        target.kind == .subject && state.featureLevel >= featureLevel
+    }
+}
+
+extension Step {
+    /// Adds a further revocation of a subject. Returns nil if it does not stack, and the caller must store it.
+    mutating func stackRevocation(of target: RevocationTarget, reason: String?) -> CommandResult? {
+        guard StackedRevocations.applies(to: target, in: state), var top = state.broadRevocations[target.name],
+            // A full table must not prevent a revocation that can replace the previous one.
+            state.broadRevocations.count < StateLimits.broadRevocationsMax
+        else { return nil }
+        var new = BroadRevocationRecord(target: target, reason: reason, createdAt: now, createdBy: author, index: index)
+        // Users sign out daily, and only their latest logout matters.
+        if SignOuts.issuer(of: top) != nil, SignOuts.issuer(of: new) != nil { return nil }
+        let own: [BroadRevocationRecord] = (StackedRevocations.covered(target.name, in: state) + [top])
+            .filter { $0.createdBy == new.createdBy }
+        if let same = own.first(where: { $0.target == target && $0.reason == reason }) {
+            return CommandResult(id: same.id, index: same.index)
+        }
+        if own.count >= StackedRevocations.countPerAuthorMax { remove(BroadRevocationRecord.self, own[0].key) }
+        if top.target.before ?? 0 >= target.before ?? 0 {
+            new.isCovered = true
+        } else {
+            top.isCovered = true
+            put(top)
+        }
+        put(new)
+        return done(new.id)
+    }
+
+    /// Removes one revocation. The widest one that it covered takes its place.
+    mutating func removeRevocation(_ record: BroadRevocationRecord) {
+        remove(BroadRevocationRecord.self, record.key)
+        guard !record.isCovered, var next = StackedRevocations.covered(record.target.name, in: state).last else {
+            return
+        }
+        remove(BroadRevocationRecord.self, next.key)
+        next.isCovered = false
+        put(next)
+    }
+}
