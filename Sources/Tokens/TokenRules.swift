@@ -114,12 +114,12 @@ enum TokenRules {
     /// Whether a token's key says that it was made after everything was revoked, which destroys the cluster's own imported key.
     /// One that reaches into the future counts keys by their time as well.
     private static func isYounger(_ token: VerifiedToken, than record: BroadRevocationRecord, in view: TokenView) -> Bool {
-        guard token.method == .imported else { return false }
+        guard token.method == .imported, token.issuedAt == nil else { return false }
         return isYounger(importedKey: token.keyID, than: record, in: view)
     }
 
     static func isYounger(importedKey id: String, than record: BroadRevocationRecord, in view: TokenView) -> Bool {
-        guard let key = view.state.importedKeys[id], key.origin == .cluster, let before = record.target.before else { return false }
+        guard let key = view.state.importedKeys[id], key.origin == .cluster || key.isFirstImport, let before = record.target.before else { return false }
         return before <= record.createdAt ? key.version > record.index : key.createdAt > before
     }
 

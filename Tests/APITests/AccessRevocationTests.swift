@@ -119,7 +119,7 @@ struct AccessRevocationTests {
     func limit() async throws {
         try await ServedMember.with { served in
             let actor = TrustStore.Actor(id: "test", method: "unix", address: nil)
-            for _ in 0...AccessRevocationRun.itemChangesMax {
+            for _ in 0...RevocationRun.itemChangesMax {
                 let id = OAuthClientID.of(random: Hex.encode(SecureRandom.bytes(OAuthClientID.randomByteCount)))
                 try await served.member.propose(
                     NewOAuthClient(id: id, name: "fleet", scopes: ["app"], secretHash: SecureRandom.bytes(32)),

@@ -13,28 +13,6 @@ struct IssuerSettingsTests {
     private static let unlimited: RequestRateLimit.Settings = .init(
         perSecond: 1_000_000, burst: 1_000_000, sourcesMax: 16)
 
-    /// SplitMix64, so that a failure can be repeated.
-    private struct Generator: RandomNumberGenerator {
-        var state: UInt64
-
-        mutating func next() -> UInt64 {
-            state &+= 0x9E37_79B9_7F4A_7C15
-            let mixed: UInt64 = (state ^ state >> 30) &* 0xBF58_476D_1CE4_E5B9
-            return mixed ^ mixed >> 27
-        }
-
-        /// Mostly 1, and otherwise at or just beyond the limit.
-        mutating func count(near limit: Int) -> Int {
-            [1, 1, 1, 1, limit, limit, limit + 1].randomElement(using: &self) ?? 1
-        }
-
-        mutating func text(near limit: Int) -> JSON { .string(String(repeating: "a", count: count(near: limit))) }
-
-        mutating func list(near limit: Int, of bytesMax: Int) -> JSON {
-            .array([text(near: bytesMax)] + (1..<count(near: limit)).map { .string("item\($0)") })
-        }
-    }
-
     private static func authorities(_ count: Int) throws -> [String] {
         let key: PrivateKey = try PrivateKey.generate(.p256)
         return try (0..<count).map { number in
@@ -174,7 +152,7 @@ struct IssuerSettingsTests {
             }
             var (bundles, rules) = (Set<Int>(), 0)
             for seed in UInt64(0)..<72 {
-                var random: Generator = Generator(state: seed)
+                var random: SeededGenerator = SeededGenerator(state: seed)
                 let bundle: Int = Int(seed) % authorities.count + 1
                 let keys: [JSON] = try (0..<random.count(near: StateLimits.issuerKeysMax)).map {
                     try issuer.jwk(["kid": .string("k\($0)")])
@@ -211,7 +189,7 @@ struct IssuerSettingsTests {
             try await issuer.add(to: served, match: ["sub": "**"], scopes: ["admin"])
             var verified: Int = 0
             for seed in UInt64(0)..<40 {
-                var random: Generator = Generator(state: seed)
+                var random: SeededGenerator = SeededGenerator(state: seed)
                 let length: Int = [1, 252, 600, 1_019, 1_020].randomElement(using: &random) ?? 1
                 var subject: String = ""
                 while subject.utf8.count + 4 < length { subject += pieces.randomElement(using: &random) ?? "a" }
@@ -229,5 +207,20 @@ struct IssuerSettingsTests {
             }
             #expect(verified > 20)
         }
+    }
+}
+
+extension SeededGenerator {
+    /// Mostly 1, and otherwise at or just beyond the limit.
+    fileprivate mutating func count(near limit: Int) -> Int {
+        [1, 1, 1, 1, limit, limit, limit + 1].randomElement(using: &self) ?? 1
+    }
+
+    fileprivate mutating func text(near limit: Int) -> JSON {
+        .string(String(repeating: "a", count: count(near: limit)))
+    }
+
+    fileprivate mutating func list(near limit: Int, of bytesMax: Int) -> JSON {
+        .array([text(near: bytesMax)] + (1..<count(near: limit)).map { .string("item\($0)") })
     }
 }

@@ -262,7 +262,9 @@ struct PermissionTests {
                     "GET /1.0/certificates/{fingerprint}", "DELETE /1.0/certificates/{fingerprint}",
                     "GET /1.0/operations", "GET /1.0/operations/{id}", "DELETE /1.0/operations/{id}",
                 ],
-                "revoke": ["POST /1.0/revocations", "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke"],
+                "revoke": [
+                    "POST /1.0/revoke", "POST /1.0/revocations", "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke",
+                ],
                 "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
                 "backup": ["GET /1.0/snapshot"],
             ])

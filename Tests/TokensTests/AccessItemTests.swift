@@ -42,7 +42,9 @@ struct AccessItemTests {
         token("other", for: "y", ["read"], by: "reader")
 
         func found(_ holder: String) -> [String] {
-            AccessGraph(of: holder, in: world.view, at: world.now).items.map { ($0.isMade ? "+" : "") + $0.name }
+            AccessGraph(of: .holder(holder), in: world.view, at: world.now).items.map {
+                ($0.isMade ? "+" : "") + $0.name
+            }
         }
         #expect(Set(found("alice")) == ["alice", "own", "+backup", "+reader", "+friend", "+late"])
         #expect(Set(found(String(laptop.prefix(12)))) == ["alice", "+backup", "+reader", "+friend", "+late"])
@@ -59,13 +61,14 @@ struct AccessItemTests {
         world.apply(Revoke(.certificate(fingerprint: laptop), reason: nil))
         world.apply(RevokeToken(tokenID: "late", expiresAt: nil, reason: nil))
         let standings = Dictionary(
-            AccessGraph(of: "alice", in: world.view, at: world.now).items.map { ($0.name, $0.standing) }
+            AccessGraph(of: .holder("alice"), in: world.view, at: world.now).items.map { ($0.name, $0.standing) }
         ) {
             first, _ in first
         }
         #expect(standings["alice"] == .revoked && standings["late"] == .revoked && standings["friend"] == .works)
         #expect(
-            AccessGraph(of: "alice", in: world.view, at: World.now + 9_000).items.first { $0.name == "own" }?.standing
+            AccessGraph(of: .holder("alice"), in: world.view, at: World.now + 9_000).items.first { $0.name == "own" }?
+                .standing
                 == .expired)
     }
 
@@ -75,8 +78,8 @@ struct AccessItemTests {
         world.apply(RaiseFeatureLevel(2))
         world.apply(
             NewIssuer(name: "own", issuer: "https://own.example", audiences: ["a"], source: .discovery), by: "alice")
-        #expect(AccessGraph(of: "alice", in: world.view, at: world.now).items.map(\.kind) == [.issuer])
-        #expect(AccessGraph(of: "own", in: world.view, at: world.now).items.isEmpty)
+        #expect(AccessGraph(of: .holder("alice"), in: world.view, at: world.now).items.map(\.kind) == [.issuer])
+        #expect(AccessGraph(of: .holder("own"), in: world.view, at: world.now).items.isEmpty)
     }
 
     @Test("whoever came by an invitation counts as let in by whoever wrote it")

@@ -170,6 +170,10 @@ struct ClusterRenewalTests {
             sensor.history.view.trace(ofCaller: sensor.current.fingerprint, at: sensor.history.now).steps.count == 3)
         #expect(state.certificates.count == 1 && state.issuedCertificates.count == 2 && state.broadRevocations.isEmpty)
         #expect(sensor.clients.count { state.certificateEntry(everNamed: $0.fingerprint) != nil } == 3)
+        let resolver = Resolver(in: sensor.history.view, at: sensor.history.now)
+        let found = sensor.clients.map { resolver.resolve($0.fingerprint).map(\.id) == [sensor.current.fingerprint] }
+        #expect(
+            found.indices.filter { !found[$0] } == [1, 2, 3, 4], "the first and the latest 66 fingerprints are known")
     }
 
     @Test(
@@ -191,7 +195,8 @@ struct ClusterRenewalTests {
         #expect(sensor.history.view.certificatesToDisconnect(after: [named]).isSuperset(of: both.map(\.fingerprint)))
     }
 
-    @Test("access revocation by name or fingerprint reaches what every generation issued", arguments: [nil, 0, 3, 4])
+    @Test(
+        "access revocation by name or fingerprint reaches what every generation issued", arguments: [nil, 0, 1, 3, 4])
     func accessRevocation(generation: Int?) throws {
         var sensor = try Sensor(lifetime: 300)
         var tokens = [try sensor.minted(by: sensor.current, for: "child")]
@@ -202,7 +207,7 @@ struct ClusterRenewalTests {
         #expect(tokens.allSatisfy { sensor.accepts($0) })
         sensor.history.now += 5
         var plan = AccessRevocation(
-            of: generation.map { sensor.clients[$0].fingerprint } ?? "sensor", extent: .ownAndDescendants)
+            of: .holder(generation.map { sensor.clients[$0].fingerprint } ?? "sensor"), extent: .ownAndDescendants)
         while case let actions = plan.nextRound(in: sensor.history.view, at: sensor.history.now), !actions.isEmpty {
             for action in actions { sensor.history.apply(action.change) }
         }

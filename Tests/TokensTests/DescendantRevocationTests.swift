@@ -111,7 +111,7 @@ struct DescendantRevocationTests {
                 let trace = history.view.trace(ofCaller: "ann", at: history.now)
                 tokens.append((try mint("x", trace, in: history), isRevoked))
             }
-            var plan = AccessRevocation(of: "ann", extent: .descendants, since: history.now)
+            var plan = AccessRevocation(of: .holder("ann"), extent: .descendants, since: history.now)
             for action in plan.nextRound(in: history.view, at: history.now) { history.apply(action.change) }
         }
         try history.restart()
@@ -128,7 +128,7 @@ struct DescendantRevocationTests {
         trace.add(.init(principal: Principal.digest(of: "ann"), index: LogIndex(5_000), seconds: history.now))
         let token = try mint("x", trace, in: history)
         history.now += 600
-        var plan = AccessRevocation(of: "ann", extent: .descendants)
+        var plan = AccessRevocation(of: .holder("ann"), extent: .descendants)
         for action in plan.nextRound(in: history.view, at: history.now) { history.apply(action.change) }
         #expect(verdict(token, history.view, now: history.now).reason == .tokenRevoked)
     }
@@ -148,7 +148,7 @@ struct DescendantRevocationTests {
         let upgradedAt = history.now
         history.now += 100
         let child = try mint("x", history.view.trace(ofCaller: "ghost", at: history.now), in: history)
-        var plan = AccessRevocation(of: "ann", extent: .ownAndDescendants)
+        var plan = AccessRevocation(of: .holder("ann"), extent: .ownAndDescendants)
         for action in plan.nextRound(in: history.view, at: history.now) { history.apply(action.change) }
         #expect(history.state.revokedTokens.contains("old"))
         #expect(verdict(child, history.view, now: history.now).reason == .tokenRevoked)
@@ -177,7 +177,7 @@ struct DescendantRevocationTests {
         let child = try mint("x", history.view.trace(ofCaller: certificate.fingerprint, at: history.now), in: history)
         let unrelated = try mint("y", history.view.trace(ofCaller: "shared", at: history.now), in: history)
         history.apply(RemoveCertificate(fingerprint: certificate.fingerprint, expectedVersion: nil))
-        var plan = AccessRevocation(of: "ann", extent: .ownAndDescendants)
+        var plan = AccessRevocation(of: .holder("ann"), extent: .ownAndDescendants)
         for action in plan.nextRound(in: history.view, at: history.now) { history.apply(action.change) }
         #expect(verdict(child, history.view, now: history.now).reason == .tokenRevoked)
         #expect(verdict(unrelated, history.view, now: history.now).reason == nil)
@@ -195,7 +195,7 @@ struct DescendantRevocationTests {
             id: MemberID(high: 2, low: 2), name: "m2", addresses: ["10.0.0.2:8443"], publicKey: [3], certificate: [4])
         member.featureLevel = TrustState.featureLevel
         history.apply(JoinMember(tokenID: "j", secretHash: hash, member: member))
-        #expect(AccessGraph(of: "ann", in: history.view, at: history.now).items.map(\.kind) == [.member])
+        #expect(AccessGraph(of: .holder("ann"), in: history.view, at: history.now).items.map(\.kind) == [.member])
     }
 
     @Test("a trace survives encoding, and a damaged one is rejected or encodes again", arguments: UInt64(0)..<4)

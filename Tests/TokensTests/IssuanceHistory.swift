@@ -152,7 +152,7 @@ struct IssuanceHistory {
     mutating func revoke(_ root: Int, since: Int64, thieves: [Int]) {
         log.append("\(history.now): revoke \(nodes[root].name) since \(since)")
         let lagging = history.view
-        var plan = AccessRevocation(of: nodes[root].name, extent: .ownAndDescendants, since: since)
+        var plan = AccessRevocation(of: .holder(nodes[root].name), extent: .ownAndDescendants, since: since)
         while case let actions = plan.nextRound(in: history.view, at: history.now), !actions.isEmpty {
             for action in actions {
                 history.apply(action.change)

@@ -3,7 +3,7 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Lists and revokes the access of one holder. The command line and the console both use these routes.
+/// Lists and revokes the access of one holder.
 enum AccessEndpoints {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/access", listing) { (exchange) async throws(Problem) in try await list(exchange) },
@@ -32,7 +32,11 @@ enum AccessEndpoints {
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
         return try await exchange.list {
-            let items = AccessGraph(of: holder, since: since, in: view, at: now).items
+            var items = AccessGraph(of: .holder(holder), since: since, in: view, at: now).items
+            if items.isEmpty, case let matches = Resolver(in: view, at: now).resolve(holder), matches.count == 1 {
+                items = AccessGraph(of: matches[0], since: since, in: view, at: now).items
+            }
+            items.removeAll(where: \.isDeleted)
             let warning = AccessReport.untracedWarning(since: since, in: view, at: now)
             return [
                 "of": .string(holder), "items": AccessReport.json(of: items, in: view.state),
@@ -92,10 +96,6 @@ struct AccessRevocationRequest: Sendable {
         guard given == nil || extent != .own else { throw reader.error("since", "requires with_descendants") }
         since = given ?? 0
         reason = try reader.optionalString("reason", min: 1, max: StateLimits.textBytesMax)
-        switch try reader.optionalString("wait") {
-        case nil, "committed": waitsEverywhere = false
-        case "everywhere": waitsEverywhere = true
-        default: throw reader.error("wait", "must be committed or everywhere")
-        }
+        waitsEverywhere = try RevokeRequest.waitsEverywhere(&reader) ?? false
     }
 }

@@ -4,28 +4,19 @@ import Raft
 import Tokens
 import TrustStore
 
-/// Carries out one `POST /1.0/access/revoke`. It runs to its end even if it revokes the caller's own credential.
+/// Carries out one `POST /1.0/access/revoke`.
 struct AccessRevocationRun {
-    /// Bounds the duration of one request. The client repeats the request for the rest.
-    static let itemChangesMax = 500
-    private static let roundsMax = 10
-
     private let request: AccessRevocationRequest
     private let exchange: Exchange
-    private var plan: AccessRevocation
-    private var revoked: [AccessItem] = []
-    private var itemChangesCount = 0
-    /// The id of the first revocation that is not of a stored item.
-    private var revocationID: String?
+    private var run: RevocationRun
 
     init(_ request: AccessRevocationRequest, _ exchange: Exchange) throws(Problem) {
-        guard request.since <= exchange.member.time.roughSeconds else {
-            throw .field("since", "is in the future, so nothing was revoked")
-        }
         self.request = request
         self.exchange = exchange
-        plan = AccessRevocation(
-            of: request.holder, extent: request.extent, since: request.since, reason: request.reason)
+        run = try RevocationRun(
+            AccessRevocation(
+                of: .holder(request.holder), extent: request.extent, since: request.since, reason: request.reason),
+            exchange)
     }
 
     static let schema: Schema = .component(
@@ -37,18 +28,16 @@ struct AccessRevocationRun {
             .required("remaining", .array(AccessReport.itemSchema)),
             .required("revoked_count", .integer), .required("remaining_count", .integer),
             .required("warnings", .strings),
-        ])
+        ] + PlanReport.stillWorksProperties)
 
     mutating func perform() async throws(Problem) -> JSON {
         do throws(ProposeError) { try await exchange.member.readBarrier() } catch { throw Problem(error) }
         let before = try await currentItems()
-        for _ in 0..<Self.roundsMax where itemChangesCount < Self.itemChangesMax {
-            let actions = try await nextRound()
-            if actions.isEmpty { break }
-            for action in actions where action.items.isEmpty || itemChangesCount < Self.itemChangesMax {
-                try await apply(action)
-            }
+        let advice: [String] = try await run.evaluate {
+            $0.extent == .descendants ? [] : Resolver(in: $1, at: $2).warnings(forSubject: $0.holder.id)
         }
+        try await run.perform()
+        var revoked: [AccessItem] = run.revoked
         let index = exchange.member.view.index
         let remaining = try await currentItems().filter { $0.standing == .works }
         // Tokens that were revoked by subject or by trace had no change of their own.
@@ -56,48 +45,23 @@ struct AccessRevocationRun {
         revoked += before.filter { $0.standing == .works && $0.kind == .token && !listed.contains($0.id) }
 
         var answer = await RevocationEffect.json(
-            id: revocationID ?? String(index.rawValue), index: index, waitsEverywhere: request.waitsEverywhere,
+            id: run.revocationID ?? String(index.rawValue), index: index, waitsEverywhere: request.waitsEverywhere,
             at: exchange.member)
         let state = exchange.member.view.state
         answer["of"] = .string(request.holder)
-        answer["complete"] = .bool(!remaining.contains(where: plan.includes))
+        answer["complete"] = .bool(!remaining.contains(where: run.revocation.includes))
         answer["revoked"] = AccessReport.json(of: revoked.map(\.afterRevocation), in: state)
         answer["revoked_count"] = .integer(Int64(revoked.count))
         answer["remaining"] = AccessReport.json(of: remaining, in: state)
         answer["remaining_count"] = .integer(Int64(remaining.count))
-        answer["warnings"] = .strings(warnings(before: before, remaining: remaining))
+        let plan: RevocationPlan = try await run.plan(isApplied: true)
+        answer["warnings"] = .strings(warnings(before: before, remaining: remaining) + advice + plan.warnings)
+        PlanReport.add(plan.stillWorks, as: "still_works", to: &answer)
         return .object(answer)
     }
 
     private func currentItems() async throws(Problem) -> [AccessItem] {
-        let (plan, view, now) = (plan, exchange.member.view.tokens, exchange.member.time.roughSeconds)
-        return try await exchange.offLoop { plan.graph(in: view, at: now).items }
-    }
-
-    private mutating func nextRound() async throws(Problem) -> [AccessRevocation.Action] {
-        let (current, view, now) = (plan, exchange.member.view.tokens, exchange.member.time.roughSeconds)
-        let (next, actions) = try await exchange.offLoop {
-            var next = current
-            let actions = next.nextRound(in: view, at: now)
-            return (next, actions)
-        }
-        plan = next
-        return actions
-    }
-
-    private mutating func apply(_ action: AccessRevocation.Action) async throws(Problem) {
-        if !action.items.isEmpty { itemChangesCount += 1 }
-        do throws(ProposeError) {
-            let committed = try await exchange.member.propose(action.change, by: exchange.actor)
-            if action.items.isEmpty, revocationID == nil { revocationID = committed.result.id }
-            revoked += action.items
-        } catch .refused(let refusal)
-            where [.clientUnknown, .addTokenUnknown, .joinTokenUnknown].contains(refusal.code)
-        {
-            // It was removed or redeemed meanwhile. The next round finds a certificate that it brought.
-        } catch {
-            throw Problem(error)
-        }
+        try await run.evaluate { $0.graph(in: $1, at: $2).items }
     }
 
     private func warnings(before: [AccessItem], remaining: [AccessItem]) -> [String] {

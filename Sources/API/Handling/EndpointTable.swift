@@ -17,6 +17,7 @@ struct EndpointTable: Sendable {
         endpoints: [
             ServerEndpoints.all,
             TokenEndpoints.all,
+            RevokeEndpoint.all,
             RevocationEndpoints.all,
             AccessEndpoints.all,
             AuditEndpoints.all,
@@ -29,6 +30,7 @@ struct EndpointTable: Sendable {
             MemberEndpoints.all,
             ServerCertificateEndpoints.all,
             DataKeyEndpoints.all,
+            SecretRotationEndpoint.all,
             ClusterTimeEndpoint.all,
             ClusterAuthorityEndpoints.all,
             SettingEndpoints.all,

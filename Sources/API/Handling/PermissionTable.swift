@@ -31,6 +31,7 @@ enum PermissionTable {
         "GET /1.0/operations/{id}": .certificates,
         "DELETE /1.0/operations/{id}": .certificates,
 
+        "POST /1.0/revoke": .revoke,
         "POST /1.0/revocations": .revoke,
         "DELETE /1.0/tokens/{id}": .revoke,
         "POST /oauth2/revoke": .revoke,
@@ -57,6 +58,7 @@ enum PermissionTable {
 
         "GET /1.0/revocations": .scope(.read),
         "GET /1.0/revocations/{id}": .scope(.read),
+        "POST /1.0/revoke": .scope(.admin),
         "POST /1.0/revocations": .scope(.admin),
         "DELETE /1.0/revocations/{id}": .scope(.admin),
 
@@ -96,6 +98,7 @@ enum PermissionTable {
         "PUT /1.0/cluster/certificate": .scope(.admin),
         "DELETE /1.0/cluster/certificate": .scope(.admin),
         "POST /1.0/cluster/data-key": .scope(.admin),
+        "POST /1.0/cluster/rotate-secrets": .scope(.admin),
         "GET /1.0/cluster/authority": .scope(.read),
         "POST /1.0/cluster/authority": .scope(.admin),
         "DELETE /1.0/cluster/authority/former": .scope(.admin),

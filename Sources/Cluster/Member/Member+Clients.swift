@@ -18,7 +18,7 @@ extension Member {
     {
         guard freshness(of: view).isFresh else { throw .memberStale }
         guard let now = time.seconds else { throw .clockUnsure }
-        let hash = ClientSecret.hash(of: secret)
+        let hash = ClientSecretHash.of(secret)
         guard OAuthClientID.isValid(id), let record = view.state.oauthClients[id],
             record.secretHashes(at: now).contains(where: { constantTimeEqual($0, hash) })
         else { throw .unknownClient }
@@ -33,7 +33,7 @@ extension Member {
             id: OAuthClientID.of(random: Hex.encode(SecureRandom.bytes(OAuthClientID.randomByteCount))),
             secret: ClientSecret.make())
         let new = NewOAuthClient(
-            id: grant.id, name: name, scopes: scopes, secretHash: ClientSecret.hash(of: grant.secret))
+            id: grant.id, name: name, scopes: scopes, secretHash: ClientSecretHash.of(grant.secret))
         let committed = try await propose(new, by: actor, requestID: requestID)
         // A client's retry finds its first request done, and the secret of that is gone.
         guard committed.result.id == grant.id else { throw .refused(ClientSecret.isGone) }
@@ -45,7 +45,7 @@ extension Member {
         ofClient id: String, overlapSeconds: Int64, by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> ClientGrant {
         let grant = ClientGrant(id: id, secret: ClientSecret.make())
-        let hash = ClientSecret.hash(of: grant.secret)
+        let hash = ClientSecretHash.of(grant.secret)
         let change = ChangeOAuthClient(id: id, secret: .init(hash: hash, formerSeconds: overlapSeconds))
         _ = try await propose(change, by: actor, requestID: requestID)
         guard view.state.oauthClients[id]?.secretHash == hash else { throw .refused(ClientSecret.isGone) }
@@ -59,8 +59,6 @@ enum ClientSecret {
     private static let bytes = 32
 
     static func make() -> String { Hex.encode(SecureRandom.bytes(bytes)) }
-
-    static func hash(of secret: String) -> [UInt8] { SHA256.hash(Array("credence client secret\0\(secret)".utf8)) }
 
     static let isGone = CommandRefusal(
         .requestReused,

@@ -14,66 +14,58 @@ package struct AccessGraph: Sendable {
     /// The principals whose descendants count, by digest.
     private(set) var sources: [String: RevokeDescendants.Source]
 
-    /// A shorter run of hexadecimal digits could be a name.
-    private static let fingerprintPrefixCountMin = 12
+    /// Members' clocks differ by less than this.
+    private static let clockToleranceSeconds: Int64 = 2
 
-    /// - Parameters:
-    ///   - holder: a subject, the name or id of a client, or the name, fingerprint or fingerprint prefix of a certificate.
-    ///   - since: what the holder issued before this second does not count.
-    package init(of holder: String, since: Int64 = 0, in view: TokenView, at now: Int64) {
+    /// - Parameter since: what the holder issued before this second does not count.
+    package init(of holder: Match, since: Int64 = 0, in view: TokenView, at now: Int64) {
         self.init(of: holder, since: since, knowing: [:], in: view, at: now)
     }
 
     /// - Parameter known: the sources of an earlier graph, whose records may have been removed since.
     init(
-        of holder: String, since: Int64, knowing known: [String: RevokeDescendants.Source], in view: TokenView,
+        of holder: Match, since: Int64, knowing known: [String: RevokeDescendants.Source], in view: TokenView,
         at now: Int64
     ) {
-        spellings = [holder]
+        spellings = [holder.principal(in: view.state)].compactMap(\.self)
         sources = known
-        fingerprint = FingerprintText.whole(holder)
-        let digits = FingerprintText.digits(holder).flatMap {
-            $0.utf8.count >= Self.fingerprintPrefixCountMin ? $0 : nil
-        }
+        fingerprint =
+            holder.kind == .certificate || holder.kind == .owner && holder.way == .id
+            ? FingerprintText.whole(holder.id) : nil
+        let isOwn: (AccessItem) -> Bool = holder.owns(in: view.state)
         var others: [AccessItem] = []
         for item in view.accessItems(at: now) {
-            if Self.isOwn(item, of: holder, digits: digits, in: view.state) {
-                addOwn(item, of: holder, since: since, in: view.state)
+            if isOwn(item) {
+                addOwn(view.judged(item, at: now), of: holder.id, since: since, in: view.state)
             } else {
                 others.append(item)
             }
         }
         for name in spellings + [fingerprint].compactMap(\.self) { addSource(name, since: since) }
-        addDescendants(among: others, in: view.state)
+        for position in items.indices { items[position].isSelfIssued = covers(items[position].trace) }
+        if !sources.isEmpty { addDescendants(among: others, in: view, at: now) }
         items.sort { ($0.isMade ? 1 : 0, $0.createdAt, $0.id) < ($1.isMade ? 1 : 0, $1.createdAt, $1.id) }
     }
 
-    /// Swift's `==` treats Unicode normalizations as equal. That is intended here: a person cannot see the difference.
-    private static func isOwn(_ item: AccessItem, of holder: String, digits: String?, in state: TrustState) -> Bool {
-        switch item.kind {
-        case .certificate:
-            if item.name == holder || state.issuedCertificates[item.id]?.subject == holder { return true }
-            if state.certificates[item.id]?.previousNames.contains(holder) == true { return true }
-            return digits.map { digits in principals(of: item, in: state).contains { $0.hasPrefix(digits) } } ?? false
-        case .token: return item.subject == holder
-        case .addToken: return item.name == holder
-        case .oauthClient:
-            return item.id == holder || item.name == holder
-                || state.oauthClients[item.id]?.previousNames.contains(holder) == true
-        case .joinToken, .authority, .issuer, .importedKey, .member, .role: return false
-        }
-    }
+    /// Whether something with this trace descends from the holder.
+    func covers(_ trace: IssuanceTrace) -> Bool { trace.steps.contains { counts($0.principal, at: $0.seconds) } }
 
     private mutating func addOwn(_ item: AccessItem, of holder: String, since: Int64, in state: TrustState) {
         items.append(item)
-        let name = item.subject ?? item.name
+        let name = item.owner
         if name == holder, !spellings.contains(where: { $0.hasSameBytes(as: name) }) { spellings.append(name) }
         for principal in Self.principals(of: item, in: state) { addSource(principal, since: since) }
+        guard item.kind == .certificate || item.kind == .oauthClient else { return }
+        let firstName: String = Identifier.names(ofID: item.id, in: state).first ?? item.name
+        if Principal.isTracedByName(firstName, trace: item.trace) {
+            addSource(firstName, since: max(since, item.createdAt - Self.clockToleranceSeconds))
+        }
     }
 
     /// A trace names every principal above an item. An item from before traces names only its creator, so the items
     /// that it created in turn are found in a further pass.
-    private mutating func addDescendants(among candidates: [AccessItem], in state: TrustState) {
+    private mutating func addDescendants(among candidates: [AccessItem], in view: TokenView, at now: Int64) {
+        let state: TrustState = view.state
         let untracedUntil = state.untracedUntil ?? -1
         var rest = candidates.map { item in
             let isUntraced = item.trace.isEmpty || item.createdAt <= untracedUntil
@@ -87,7 +79,7 @@ package struct AccessGraph: Sendable {
             countBefore = rest.count
             var unrelated: [(item: AccessItem, creator: String?)] = []
             for (var item, creator) in rest {
-                let isTraced = item.trace.steps.contains { counts($0.principal, at: $0.seconds) }
+                let isTraced = covers(item.trace)
                 let isCreated =
                     creator.map { creator in
                         counts(creator, at: item.createdAt)
@@ -97,6 +89,7 @@ package struct AccessGraph: Sendable {
                     unrelated.append((item, creator))
                     continue
                 }
+                item = view.judged(item, at: now)
                 item.isMade = true
                 items.append(item)
                 guard creator != nil else { continue }
@@ -126,7 +119,7 @@ package struct AccessGraph: Sendable {
     private static func principals(of item: AccessItem, in state: TrustState) -> [String] {
         switch item.kind {
         case .certificate:
-            [item.id] + (state.certificates[item.id]?.renewal?.former ?? [])
+            [item.id, item.firstFingerprint ?? item.id] + (state.certificates[item.id]?.renewal?.former ?? [])
                 + (state.certificates[item.id]?.history?.fingerprints ?? [])
         case .oauthClient: [item.id]
         case .token: ScopeSet(item.scopes ?? []).permits(ScopeSet.administration) ? [item.subject ?? ""] : []

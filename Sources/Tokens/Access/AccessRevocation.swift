@@ -16,15 +16,19 @@ package struct AccessRevocation: Sendable {
         package var items: [AccessItem] = []
     }
 
-    private let holder: String
-    private let extent: Extent
-    private let since: Int64
+    package let holder: Match
+    package let extent: Extent
+    package let since: Int64
+    /// The caller's roles, or nil for an administrator.
+    let roles: [RoleRecord]?
     private let reason: String?
     private var isFirstRound = true
     private var sources: [String: RevokeDescendants.Source] = [:]
 
     /// - Parameter since: descendants that the holder issued before this second stay valid.
-    package init(of holder: String, extent: Extent, since: Int64 = 0, reason: String? = nil) {
+    package init(of holder: Match, extent: Extent, since: Int64 = 0, reason: String? = nil, roles: [RoleRecord]? = nil)
+    {
+        self.roles = roles
         self.holder = holder
         self.extent = extent
         self.since = since
@@ -38,12 +42,14 @@ package struct AccessRevocation: Sendable {
 
     /// Whether this revocation is meant to revoke the item.
     package func includes(_ item: AccessItem) -> Bool {
-        !item.kind.isShared && extent != (item.isMade ? .own : .descendants)
+        !item.kind.isShared && (item.isMade ? extent != .own : extent != .descendants || item.isSelfIssued)
     }
 
     package mutating func nextRound(in view: TokenView, at now: Int64) -> [Action] {
         let graph = graph(in: view, at: now)
-        let working = graph.items.filter { $0.standing == .works && includes($0) }
+        let working = graph.items.filter {
+            $0.standing == .works && includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
+        }
         guard isFirstRound || !working.isEmpty else { return [] }
         let byTrace = extent != .own && view.state.featureLevel >= IssuanceTrace.featureLevel
         let traceActions = byTrace ? revocations(ofDescendants: graph.sources) : []
@@ -59,7 +65,7 @@ package struct AccessRevocation: Sendable {
             + working.reversed().compactMap(removal)
 
         var actions = certificates.filter { !$0.isMade }.map(revocation(ofCertificate:))
-        if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph) }
+        if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph, view) }
         actions += traceActions + later
         // The credentials in `later` could issue until they were revoked.
         if !later.isEmpty { actions += traceActions }
@@ -67,9 +73,25 @@ package struct AccessRevocation: Sendable {
         return actions
     }
 
-    private func revocations(ofHolderIn graph: AccessGraph) -> [Action] {
-        var targets = graph.spellings.map { Revoke.Target.subject($0, before: nil) }
-        if let fingerprint = graph.fingerprint, !graph.items.contains(where: { $0.id == fingerprint }) {
+    private func revocations(ofHolderIn graph: AccessGraph, _ view: TokenView) -> [Action] {
+        var targets: [Revoke.Target] = []
+        switch holder.kind {
+        case .owner, .client: targets = graph.spellings.map { .subject($0, before: nil) }
+        case .issuer: targets = [.issuer(holder.id, before: nil)]
+        case .key:
+            if view.state.importedKeys[holder.id] != nil, view.state.featureLevel < TrustChangeRecord.featureLevel {
+                return [Action(change: RemoveImportedKey(id: holder.id))]
+            }
+            targets = [.key(kid: holder.id)]
+        case .token:
+            var change = RevokeToken(tokenID: holder.id, expiresAt: holder.token?.expiresAt, reason: reason)
+            if roles != nil { change.verifiedSubject = holder.token?.subject }
+            return [Action(change: change)]
+        case .certificate, .addToken, .joinToken: break
+        }
+        if let fingerprint = graph.fingerprint,
+            !graph.items.contains(where: { $0.id == fingerprint && $0.standing == .works })
+        {
             targets.append(.certificate(fingerprint: fingerprint))
         }
         return targets.map { Action(change: Revoke($0, reason: reason)) }

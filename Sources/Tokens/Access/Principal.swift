@@ -10,6 +10,17 @@ package enum Principal {
     /// The claim in which a token carries its `IssuanceTrace`.
     package static let traceClaim = "credence_trace"
 
+    /// A trace of this length stops growing when a credential issues a successor with its own name.
+    private static let successionStepsMin: Int = IssuanceTrace.stepsMax / 2
+
+    /// Whether what this certificate or client issues is traced to its first name only, and not to its ID. Revoking its
+    /// descendants then covers everything that was issued under that name since it was created.
+    static func isTracedByName(_ firstName: String, trace: IssuanceTrace) -> Bool {
+        guard trace.steps.count >= successionStepsMin else { return false }
+        let principal: String = digest(of: firstName)
+        return trace.steps.contains { $0.principal == principal }
+    }
+
     /// Traces contain digests, so that a token does not show who issued it. A collision could only revoke too much.
     package static func digest(of name: String) -> String {
         let hash = SHA256.hash(Array("credence principal\n".utf8) + Array(name.utf8))
@@ -22,27 +33,36 @@ extension TokenView {
     /// - Parameter id: a certificate's fingerprint, an OAuth client's id, or any other principal.
     package func trace(ofCaller id: String, at now: Int64) -> IssuanceTrace {
         var trace = IssuanceTrace()
-        var names = [id]
+        var ids: [String] = [id]
+        var names: [String] = []
         if let certificate = state.certificateEntry(everNamed: id) {
             trace = stored(certificate.trace, createdBy: certificate.createdBy, at: certificate.createdAt)
-            names += [certificate.name] + certificate.previousNames + (certificate.renewal?.former ?? [])
+            names = certificate.previousNames + [certificate.name]
+            ids += certificate.renewal?.former ?? []
             // The first fingerprint stands for all renewals, so that the trace does not grow with them.
-            names.append(certificate.firstFingerprint)
+            ids.append(certificate.firstFingerprint)
         } else if let client = state.oauthClients[id] {
             trace = stored(client.trace, createdBy: client.createdBy, at: client.createdAt)
-            names += [client.name] + client.previousNames
+            names = client.previousNames + [client.name]
         }
-        for name in names { trace.add(step(of: name, at: now)) }
+        if state.featureLevel >= TrustChangeRecord.featureLevel, let first = names.first,
+            Principal.isTracedByName(first, trace: trace)
+        {
+            ids = []
+        }
+        for name in ids + names { trace.add(step(of: name, at: now)) }
         return trace
     }
 
     /// A token acts for its subject, and for every client that obtained or signed it or a token it was exchanged from.
     package func trace(ofCaller token: VerifiedToken, at now: Int64) -> IssuanceTrace {
         var trace = token.trace
-        trace.add(step(of: token.subject, at: now))
         let own = token.method == .certificate ? token.keyID : token.client
-        let clients = token.lineage.clients + [own].compactMap(\.self)
-        for id in clients where Fingerprint.isValid(id) || OAuthClientID.isValid(id) {
+        let clients = (token.lineage.clients + [own].compactMap(\.self)).filter {
+            Fingerprint.isValid($0) || OAuthClientID.isValid($0)
+        }
+        if !clients.contains(token.subject) { trace.add(step(of: token.subject, at: now)) }
+        for id in clients {
             trace = trace.merging(self.trace(ofCaller: id, at: now))
         }
         return trace

@@ -24,12 +24,14 @@ extension TokenMinter {
             in: view, at: now)
     }
 
-    /// The cluster's own imported key, if a revocation of everything has ended it: its tokens do not say when they were
+    /// The cluster's own imported key, if a revocation of everything or of its subject has ended it: its tokens do not say when they were
     /// issued, so the key's age tells. Throws while a new key would be as dead.
     package static func deadImportedKey(in view: TokenView, now: Int64) throws(MintError) -> String? {
-        guard let record = view.state.broadRevocations[RevocationTarget.nameOfEverything] else { return nil }
         let own = view.state.clusterImportedKey
-        if let own, TokenRules.isYounger(importedKey: own.id, than: record, in: view) { return nil }
+        let subject: String? = own.map { RevocationTarget.name(ofSubject: VerifiedToken.importedSubject(keyID: $0.id)) }
+        let revoked: String? = subject.flatMap { view.state.broadRevocations[$0] } == nil ? nil : own?.id
+        guard let record = view.state.broadRevocations[RevocationTarget.nameOfEverything] else { return revoked }
+        if let own, TokenRules.isYounger(importedKey: own.id, than: record, in: view) { return revoked }
         if let end = record.target.before, end >= now { throw .dead(.tokenRevoked, until: end) }
         return own?.id
     }

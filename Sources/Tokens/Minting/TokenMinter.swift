@@ -36,6 +36,8 @@ package struct TokenDraft: Sendable {
     package let certificateFingerprint: String?
     let audiences: [String]
     package let trace: IssuanceTrace
+    /// Whether every member can store the audiences in the token's record.
+    let storesAudiences: Bool
     /// For `RecordToken.originClaims`.
     let hasOrigin: Bool
 
@@ -116,7 +118,8 @@ package enum TokenMinter {
         return TokenDraft(
             claims: claims, type: request.type.rawValue, key: key, id: id, subject: request.subject,
             scopes: request.scopes, issuedAt: issuedAt, expiresAt: expiresAt, certificateFingerprint: thumbprint.map(Hex.encode),
-            audiences: audiences, trace: trace, hasOrigin: request.client != nil && view.state.featureLevel >= IssuanceTrace.featureLevel)
+            audiences: audiences, trace: trace, storesAudiences: view.state.featureLevel >= RoleRecord.featureLevel,
+            hasOrigin: request.client != nil && view.state.featureLevel >= IssuanceTrace.featureLevel)
     }
 
     /// - Parameters:

@@ -21,7 +21,7 @@ extension TokenDraft {
             expiresAt: expiresAt,
             certificateFingerprint: certificateFingerprint)
         if hasOrigin { record.originClaims = StoredTokenRules.originClaims(of: claims) }
-        if claims[TokenRoles.issuedClaim] != nil { record.audiences = audiences }
+        if storesAudiences || claims[TokenRoles.issuedClaim] != nil { record.audiences = audiences }
         return record
     }
 }

@@ -58,7 +58,7 @@ struct AuditItem {
             .required("code", .nullable(.string), "The cause, if the outcome is refused."),
             .required("chain", .string, "The hash chain up to this entry, in hexadecimal."),
             .optional("raw", rawSchema, "Present with raw=1."),
-        ])
+        ] + TokenLabel.properties)
 
     /// - Parameter state: remembers what became of entries that are not archived yet.
     func json(_ state: TrustState, isRaw: Bool) -> JSON {
@@ -71,6 +71,7 @@ struct AuditItem {
             "outcome": outcome.map { .string($0.name) } ?? .null, "code": outcome?.code.map(JSON.string) ?? .null,
             "chain": .string(Hex.encode(record.chain)),
         ]
+        if !isRaw { TokenLabel.add(of: command?.proposal.change(RevokeToken.self)?.tokenID, in: state, to: &object) }
         if isRaw {
             object["raw"] = [
                 "kind": .integer(Int64(record.entry.kind.rawValue)), "bytes": .string(Base64.encode(record.entry.payload)),

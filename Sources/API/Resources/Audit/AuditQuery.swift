@@ -2,6 +2,7 @@ import HashTreeCollections
 import Intake
 import JOSE
 import Raft
+import Tokens
 import TrustStore
 
 /// What `GET /1.0/audit` was asked for.
@@ -27,8 +28,7 @@ struct AuditQuery: Sendable {
     /// In lower case.
     let about: String?
     let limit: Int
-    let actor: String?
-    private let actorFingerprint: String?
+    let actor: Identifier?
     let kind: String?
     /// Unix seconds.
     let since: Int64?
@@ -47,8 +47,7 @@ struct AuditQuery: Sendable {
         }
         about = try query.value("about")?.lowercased()
         limit = try Self.number(query, "limit", in: 1...Self.limitMax) ?? Self.limitDefault
-        actor = try query.value("actor")
-        actorFingerprint = actor.flatMap(FingerprintText.whole)
+        actor = try query.value("actor").map(Identifier.init)
         kind = try query.value("kind")
         since = try Self.time(query, "since", now)?.lowerBound
         until = try Self.time(query, "until", now)?.upperBound
@@ -83,10 +82,7 @@ struct AuditQuery: Sendable {
     /// - Parameter state: knows the certificates that are trusted under an actor's name.
     func takes(_ item: AuditItem, _ state: TrustState) -> Bool {
         if let actor {
-            // That of a client is its certificate's fingerprint.
-            guard let id = item.command?.actor.id,
-                id == actor || id == actorFingerprint || state.certificateEntry(everNamed: id)?.name == actor
-            else { return false }
+            guard let id = item.command?.actor.id, actor.matches(actor: id, in: state) else { return false }
         }
         // The raw form is for verifying the hash chain, which needs every entry.
         if kind == nil, !isRaw, item.kind == NoteUse.kindName { return false }
@@ -118,7 +114,8 @@ extension EndpointDocument.Parameter {
         Self(
             name: "actor",
             summary:
-                "Return only entries by this actor: a subject, or the fingerprint or name of a trusted certificate."),
+                "Return only entries by this actor: a subject, or the name, ID or fingerprint of a certificate or client."
+        ),
         Self(
             name: "kind",
             summary:

@@ -20,7 +20,7 @@ enum RevocationEndpoints {
             return try await exchange.list {
                 guard page.after == nil || page.after.flatMap({ RevocationPlace($0) }) != nil else { return .array([]) }
                 let place = page.after.flatMap { RevocationPlace($0) }
-                return .array(RevocationDescription.all(in: state, past: place).prefix(page.limit).map(\.json))
+                return .array(RevocationDescription.all(in: state, past: place).prefix(page.limit).map { $0.json(in: state) })
             }
         },
         Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting {
@@ -30,8 +30,10 @@ enum RevocationEndpoints {
             let exchange = try await RoleAccess(exchange: received).acting(.revoke, making: [change])
             if case .many(let ids) = request.subject { return try await Revoker(exchange: exchange).revoke(ids, request) }
             let committed = try await exchange.propose(change)
+            let answer = await RevocationConfirmation.adding(
+                to: try await Revoker(exchange: exchange).answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange)
             return .created(
-                await RevocationConfirmation.adding(to: try await Revoker(exchange: exchange).answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange),
+                await RevocationAdvice.adding(to: answer, after: change, token: request.verifiedToken(received), received),
                 location: "/1.0/revocations/\(committed.result.id)")
         }).acceptingLongBodies(RevocationRequest.bodyBytesMax),
         .getWaiting("/1.0/revocations/{id}", EndpointDocument(
@@ -52,7 +54,7 @@ enum RevocationEndpoints {
             .optional("count", .integer, "With token_ids: the number of IDs that were newly revoked."),
             .optional("confirmed", .integer, "The number of requested tokens that are now revoked."),
             .optional("stored", .integer, "The number of requested IDs that belong to stored tokens."),
-        ])
+        ] + RevocationAdvice.properties)
 
     private static let statusSchema: Schema = .component(
         "RevocationStatus", "A revocation, and whether each member enforces it.",
@@ -129,7 +131,13 @@ enum RevocationDescription: Sendable {
             .optional("before", .integer, "Unix time in seconds. Tokens issued in or before this second are revoked."),
             .optional("expires_at", .nullable(.time)), .required("reason", .nullable(.string)), .required("created_at", .time),
             .required("created_by", .string), .required("index", .integer),
-        ])
+        ] + TokenLabel.properties)
+
+    func json(in state: TrustState) -> JSON {
+        guard case .token(let record) = self, case .object(var object) = json else { return json }
+        TokenLabel.add(of: record.tokenID, in: state, to: &object)
+        return .object(object)
+    }
 
     var json: JSON {
         switch self {
@@ -208,11 +216,7 @@ struct RevocationRequest: Sendable {
         expiresAt = try reader.optionalInteger("expires_at", in: 0...(StateLimits.timeMillisecondsMax / 1_000))
         let before = try reader.optionalInteger("before", in: 0...(StateLimits.timeMillisecondsMax / 1_000))
         reason = try reader.optionalString("reason", min: 1, max: StateLimits.textBytesMax)
-        switch try reader.optionalString("wait") {
-        case nil, "committed": waitsEverywhere = false
-        case "everywhere": waitsEverywhere = true
-        default: throw reader.error("wait", "must be committed or everywhere")
-        }
+        waitsEverywhere = try RevokeRequest.waitsEverywhere(&reader) ?? false
         for (field, ids) in [("token_id", tokenID.map { [$0] }), ("token_ids", tokenIDs)] where ids?.contains(where: Self.isToken) == true {
             throw reader.error(field, "contains a complete token instead of a token ID, so nothing was revoked; send it in the token field")
         }
@@ -271,9 +275,23 @@ struct RevocationRequest: Sendable {
         case .keyID(let id):
             // An imported key may have any kid, one that looks like a fingerprint too.
             let certificate = exchange.state.signingKeys[id] == nil ? FingerprintText.whole(id) : nil
-            return Revoke(certificate.map { .certificate(fingerprint: $0) } ?? .key(kid: id), reason: reason)
+            return Revoke(certificate.map { Self.target(ofCertificate: $0, in: exchange.state) } ?? .key(kid: id), reason: reason)
+        case .broad(.certificate(let fingerprint)): return Revoke(Self.target(ofCertificate: fingerprint, in: exchange.state), reason: reason)
         case .broad(let target): return Revoke(target, reason: reason)
         }
+    }
+
+    /// Verification does not know the older fingerprints of a renewed certificate, so the current one is revoked for them.
+    private static func target(ofCertificate fingerprint: String, in state: TrustState) -> Revoke.Target {
+        guard state.certificateEntry(everNamed: fingerprint) == nil, let entry = Identifier(fingerprint).certificateEntry(in: state),
+            entry.renewal?.former.contains(fingerprint) != true
+        else { return .certificate(fingerprint: fingerprint) }
+        return .certificate(fingerprint: entry.fingerprint)
+    }
+
+    func verifiedToken(_ exchange: Exchange) -> VerifiedToken? {
+        guard case .token(let bytes) = subject else { return nil }
+        return try? genuine(bytes, exchange)
     }
 
     /// A token that is not genuine has no id to revoke: what stands in it is anybody's writing.

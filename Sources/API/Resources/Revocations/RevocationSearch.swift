@@ -31,7 +31,8 @@ extension RevocationEndpoints {
         return try await exchange.list {
             let matcher = about.map { RevocationMatcher($0, in: state) }
             let all = RevocationDescription.all(in: state, past: place, newestFirst: isNewestFirst)
-            return .array(Array(all.lazy.filter { matcher?.takes($0) ?? true }.prefix(limit)).map(\.json))
+            return .array(
+                Array(all.lazy.filter { matcher?.takes($0) ?? true }.prefix(limit)).map { $0.json(in: state) })
         }
     }
 
@@ -42,7 +43,7 @@ extension RevocationEndpoints {
         }
         var following = RevocationDescription.all(in: exchange.state, past: place.previous)
         let found = following.next().flatMap { $0.place == place ? $0 : nil }
-        guard case .object(var object)? = found?.json else { throw .notFound("no such revocation") }
+        guard case .object(var object)? = found?.json(in: exchange.state) else { throw .notFound("no such revocation") }
         let effects = await exchange.member.effectsByNow(of: place.index)
         object["effective_everywhere"] = .bool(effects.allSatisfy(\.isCertain))
         object["members"] = .array(

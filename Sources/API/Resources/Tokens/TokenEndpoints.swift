@@ -19,10 +19,16 @@ enum TokenEndpoints {
             let visible = visibleRoles(exchange)
             let previous = try page.previous { view.state.namedTokens[$0] }
             let wanted = try exchange.query.value("name_or_id")
+            let resolves = exchange.query.isGiven("resolve", as: "true")
             let filter = try CredentialFilter(exchange.query, supporting: CredentialFilter.Parameter.ofTokens, state: view.state, now: now)
             return try await exchange.list {
                 let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous)
-                return .array(tokens.lazy.filter { visible.includes($0.roleID) && filter.admits($0) }.prefix(page.limit).map { json($0, in: view, at: now) })
+                let resolved = (resolves ? wanted : nil).map { text in
+                    AnySequence(Resolver.storedTokens(text, in: view, at: now) { visible.includes($0.roleID) }.filter { token in
+                        previous.map { ($0.createdAt, $0.id) < (token.createdAt, token.id) } ?? true
+                    })
+                }
+                return .array((resolved ?? tokens).lazy.filter { visible.includes($0.roleID) && filter.admits($0) }.prefix(page.limit).map { json($0, in: view, at: now) })
             }
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, result: schema, summary: "Get a stored token's record")) {
@@ -87,6 +93,7 @@ enum TokenEndpoints {
             .required("created_by_name", .nullable(.string), "The name of the certificate in created_by, if it is one."),
             .required("expires_at", .time), .required("revoked", .boolean),
             .required("role", .nullable(.string), "The role through which the token was issued, while that role exists."),
+            .optional("audience", .nullable(.strings), "Null if a version before 0.4.0 issued the token and did not store its audience."),
         ] + LastUseFields.properties)
 
     private static func json(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> JSON {
@@ -100,14 +107,18 @@ enum TokenEndpoints {
             "revoked": .bool(token.expiresAt > now && !StatusList.isGood(token, in: view, at: now)),
         ]
         LastUseFields.add(UseTracking(view.state)?.lastUse(of: token), to: &object)
+        object["audience"] = token.audiences.map(JSON.strings) ?? .null
         return .object(object)
     }
+
+    private static let resolveParameter = EndpointDocument.Parameter(
+        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, and valid tokens to revoked or expired ones.")
 
     private static let listing = EndpointDocument(
         id: "listTokens", tag: .tokens, result: .array(schema),
         summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope",
         query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")]
-            + CredentialFilter.Parameter.ofTokens.map(\.document),
+            + [resolveParameter] + CredentialFilter.Parameter.ofTokens.map(\.document),
         statuses: [200, 400, 409])
 
     private static let creation = EndpointDocument(

@@ -1,0 +1,98 @@
+internal import HashTreeCollections
+internal import Notation
+internal import TrustStore
+
+/// Describes recorded changes to trust as things that an operator must review.
+package struct TrustChangeReview {
+    private let view: TokenView
+    private let now: Int64
+    private let since: Int64
+    private let items: [AccessItem]
+
+    package init(in view: TokenView, at now: Int64, since: Int64) {
+        self.view = view
+        self.now = now
+        self.since = since
+        items = view.accessItems(at: now)
+    }
+
+    /// Every credential or source of trust that was created or changed in the period, apart from the cluster's own secrets.
+    package var everything: [PlanEntry] {
+        let created: [PlanEntry] = items.filter { ![.token, .addToken, .joinToken].contains($0.kind) && !$0.isDeleted }
+            .filter { $0.createdAt >= since && view.judged($0, at: now).standing == .works }
+            .sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
+            .map { PlanEntry($0, note: ", added at \(RFC3339.text($0.createdAt))") }
+        let changes: [TrustChangeRecord] = view.state.trustChanges.filter {
+            $0.changedAt >= since && $0.kind != .key && $0.kind != .backup
+        }
+        return (created + entries(for: changes) + gap).distinct
+    }
+
+    /// An entry if the records do not reach back far enough.
+    var gap: [PlanEntry] {
+        guard let until = view.state.trustChangesMissingUntil, until >= since else { return [] }
+        let period: String = until == .max ? "before all members are upgraded" : "until \(RFC3339.text(until))"
+        return [
+            PlanEntry(
+                kind: "unrecorded",
+                summary: "Any changes to issuers, CAs, roles or keys \(period), which appear only in the audit log",
+                command: PlanEntry.auditCommand(since: since))
+        ]
+    }
+
+    func entries(for changes: [TrustChangeRecord]) -> [PlanEntry] {
+        let resources = Dictionary(
+            items.filter { $0.kind != .token && !$0.isDeleted }.map {
+                ([$0.kind.rawValue, $0.kind == .role ? $0.name : $0.id], $0)
+            }
+        ) { first, _ in first }
+        return changes.reversed().compactMap { change in
+            let id: String =
+                (change.kind == .certificate
+                    ? Identifier(change.id).certificateEntry(in: view.state)?.fingerprint : nil) ?? change.id
+            let kind: String = change.kind == .key ? AccessItem.Kind.importedKey.rawValue : change.kind.rawValue
+            guard let item = resources[[kind, id]] else { return entry(withoutItem: change) }
+            guard view.judged(item, at: now).standing == .works else { return nil }
+            return PlanEntry(item, note: ", added or changed at \(RFC3339.text(change.changedAt))")
+        }
+    }
+
+    private func entry(withoutItem change: TrustChangeRecord) -> PlanEntry? {
+        let time: String = RFC3339.text(change.changedAt)
+        func entry(_ summary: String, _ command: String) -> PlanEntry {
+            PlanEntry(kind: change.kind.rawValue, id: change.id, summary: summary, command: command)
+        }
+        switch change.kind {
+        case .key where view.state.signingKeys[change.id]?.isRetired(at: now) == false:
+            return entry("Signing key \(change.id), added at \(time)", PlanEntry.revokeCommand(.key, change.id))
+        case .key, .authority, .issuer:
+            return entry(
+                "Any credentials that were obtained through the removed \(change.kind.rawValue) \(change.id)",
+                PlanEntry.auditCommand(since: since))
+        case .backup, .member:
+            guard !wereSecretsReplaced(after: change.changedAt) else { return nil }
+            let copy: String = change.kind == .backup ? "in a backup" : "on the removed member \"\(change.name)\""
+            return entry("The cluster's keys \(copy), copied at \(time)", PlanEntry.rotateCommand)
+        case .serverCertificate:
+            guard view.state.cluster?.isServerCertificateOperators == true else { return nil }
+            return entry("The server certificate, uploaded at \(time)", "credence cluster update-certificate --reset")
+        case .settings:
+            return entry(
+                "Settings that were changed at \(time)", PlanEntry.auditCommand(kind: "change_settings", since: since))
+        case .revocation:
+            return entry(
+                "The credentials of revocation \(change.id), which was undone at \(time)",
+                PlanEntry.auditCommand(kind: "revoke", since: 0))
+        case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient, .gap:
+            return nil
+        }
+    }
+
+    private func wereSecretsReplaced(after time: Int64) -> Bool {
+        let state: TrustState = view.state
+        let keys: [Int64] =
+            state.signingKeys.values.filter { !$0.isRetired(at: now) }.map(\.createdAt)
+            + state.importedKeys.values.map(\.createdAt)
+        return (keys + [state.cluster?.dataKeySince ?? 0, state.cluster?.caSince ?? 0]).allSatisfy { $0 > time }
+    }
+}

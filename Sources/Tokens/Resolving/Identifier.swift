@@ -1,0 +1,78 @@
+internal import HashTreeCollections
+internal import Intake
+package import TrustStore
+
+/// A text that a user gives for a credential, and the rules by which it matches one.
+///
+/// Swift's `==` treats Unicode normalizations as equal. That is intended here, because users cannot see the difference.
+package struct Identifier: Sendable {
+    let text: String
+    /// The text without the quotes or markup that surround a copied ID.
+    let id: String
+    /// Set if the text is a fingerprint or the beginning of one.
+    let digits: String?
+
+    /// Lists show this many digits. A shorter run of hexadecimal digits could be a name.
+    private static let digitsMin: Int = 12
+    /// How the console displays these actors.
+    private static let actorLabels: [String: String] = ["root": "uid:0", "The cluster": "cluster"]
+
+    package init(_ text: String) {
+        self.text = text
+        id = TokenIDText.unwrapped(text)
+        digits = FingerprintText.digits(id).flatMap { $0.utf8.count >= Self.digitsMin ? $0 : nil }
+    }
+
+    var fingerprint: String? { digits.flatMap { Fingerprint.isValid($0) ? $0 : nil } }
+
+    func isOwner(of item: AccessItem, in state: TrustState) -> Bool {
+        switch item.kind {
+        case .token, .addToken: item.owner == text
+        case .certificate, .oauthClient: item.name == text || Self.names(ofID: item.id, in: state).contains(text)
+        case .joinToken, .authority, .issuer, .importedKey, .member, .role: false
+        }
+    }
+
+    func wayByID(to item: AccessItem, in state: TrustState) -> Match.Way? {
+        guard item.kind == .certificate else { return item.id == id || item.id == text ? .id : nil }
+        return way(toCertificate: item.id, in: state)
+            ?? item.firstFingerprint.flatMap { way(toCertificate: $0, in: state) }
+    }
+
+    /// Whether the text identifies this actor of the audit log.
+    package func matches(actor: String, in state: TrustState) -> Bool {
+        if actor == text || actor == Self.actorLabels[text] { return true }
+        if let issuer = IssuerName.prefix(ofSubject: actor), state.issuers[issuer] != nil {
+            return actor == "\(issuer):\(text)"
+        }
+        let current: String = state.certificateEntry(everNamed: actor)?.fingerprint ?? actor
+        return Self.names(ofID: current, in: state).contains(text) || digits.map(actor.hasPrefix) == true
+    }
+
+    /// The trust store entry that has or had this fingerprint.
+    package func certificateEntry(in state: TrustState) -> TrustedCertificateRecord? {
+        guard let fingerprint else { return nil }
+        return state.certificateEntry(everNamed: fingerprint)
+            ?? state.certificates.values.first { way(toCertificate: $0.fingerprint, in: state) != nil }
+    }
+
+    private func way(toCertificate current: String, in state: TrustState) -> Match.Way? {
+        guard let digits else { return nil }
+        if current == digits { return .id }
+        let record: TrustedCertificateRecord? = state.certificates[current]
+        let known: [String] = [current] + (record?.renewal?.former ?? []) + (record?.history?.fingerprints ?? [])
+        let start: Substring = digits.prefix(RenewalHistory.prefixDigitsCount)
+        guard
+            known.contains(where: { $0.hasPrefix(digits) })
+                || record?.history?.earlierPrefixes.contains(where: { $0.hasPrefix(start) }) == true
+        else { return nil }
+        return fingerprint == nil ? .fingerprintPrefix : .earlierFingerprint
+    }
+
+    /// The names of a certificate or a client, beginning with its first one.
+    static func names(ofID id: String, in state: TrustState) -> [String] {
+        if let client = state.oauthClients[id] { return client.previousNames + [client.name] }
+        return (state.certificates[id].map { $0.previousNames + [$0.name] } ?? [])
+            + [state.issuedCertificates[id]?.subject].compactMap(\.self)
+    }
+}

@@ -1,0 +1,104 @@
+internal import HashTreeCollections
+internal import Intake
+internal import TrustStore
+
+/// One thing that a text identifies.
+package struct Match: Sendable {
+    package enum Kind: String, Sendable, CaseIterable {
+        /// All credentials with one name: a subject's tokens, and certificates, clients and enrollment tokens.
+        case owner
+        case token, certificate, client, key, issuer
+        case addToken = "add_token"
+        case joinToken = "join_token"
+    }
+
+    package enum Way: String, Sendable, CaseIterable {
+        /// The text is the token or the secret itself.
+        case secret
+        case id
+        case earlierFingerprint = "earlier_fingerprint"
+        case fingerprintPrefix = "fingerprint_prefix"
+        case name
+        case subjectWithoutIssuer = "subject_without_issuer"
+        /// The text has the format of an ID, but the cluster has no record of it.
+        case format
+
+        /// Users choose names, but they cannot choose these.
+        var isUnique: Bool { self == .secret || self == .id || self == .earlierFingerprint }
+    }
+
+    package let kind: Kind
+    /// With `kind`, this identifies the match uniquely. It is never a secret.
+    package let id: String
+    package let name: String
+    package let way: Way
+    /// False only if the cluster knows that the credential is revoked or expired.
+    package internal(set) var works: Bool = true
+    /// The subject of a token, if it is known.
+    package internal(set) var subject: String?
+    /// Set if the text was a whole token.
+    package internal(set) var token: VerifiedToken?
+
+    /// What the access routes mean by a holder: an owner, together with the certificate or client that has this ID.
+    package static func holder(_ text: String) -> Match { Match(kind: .owner, id: text, name: text, way: .id) }
+
+    /// For a caller that already has the kind and the ID.
+    package static func known(_ kind: Kind, id: String, token: VerifiedToken? = nil) -> Match {
+        Match(kind: kind, id: id, name: id, way: .id, subject: token?.subject, token: token)
+    }
+
+    /// Returns a test for the stored items that this match stands for.
+    func owns(in state: TrustState) -> (AccessItem) -> Bool {
+        let identifier = Identifier(id)
+        // Other software accepts a certificate that its holder replaced until it is in the cluster's CRL.
+        let earlier: [String] =
+            kind != .certificate
+            ? []
+            : state.certificates[id]?.renewal?.former
+                ?? state.trustChanges.filter { $0.id == id }.compactMap(\.firstFingerprint)
+        return { item in
+            switch (kind, item.kind) {
+            case (.owner, _):
+                identifier.isOwner(of: item, in: state)
+                    || way == .id && (item.kind == .certificate || item.kind == .oauthClient)
+                        && identifier.wayByID(to: item, in: state) != nil
+            case (.certificate, .certificate):
+                earlier.contains(item.id) || identifier.wayByID(to: item, in: state) != nil
+            case (.certificate, .token), (.client, .token): item.subject == id
+            case (.key, .token): state.namedTokens[item.id]?.keyID == id
+            case (.issuer, .token): item.owner.hasPrefix(id + ":") && state.namedTokens[item.id]?.originClaims != nil
+            default: item.id == id && Kind(item.kind) == kind
+            }
+        }
+    }
+
+    /// The name under which the match appears in the traces of what it issued. Nil if there is none, or it is unknown.
+    func principal(in state: TrustState) -> String? {
+        switch kind {
+        case .owner, .certificate, .client: return id
+        case .key: return state.importedKeys[id] == nil ? nil : VerifiedToken.importedSubject(keyID: id)
+        case .issuer, .addToken, .joinToken: return nil
+        case .token:
+            // An issuer's rules or a certificate's entry may have granted more earlier.
+            if let token, token.method == .issuer || token.method == .certificate { return token.subject }
+            guard let scopes = token?.scopes.names ?? state.namedTokens[id]?.scopes else { return subject }
+            let canIssue: Bool = scopes.contains { $0 == ScopeSet.administration || RoleScope.name(in: $0) != nil }
+            return canIssue ? subject ?? state.namedTokens[id]?.subject : nil
+        }
+    }
+}
+
+extension Match.Kind {
+    /// Nil for a source of trust that is not a credential.
+    init?(_ kind: AccessItem.Kind) {
+        guard !kind.isShared else { return nil }
+        self.init(rawValue: kind.rawValue)
+    }
+}
+
+extension TokenView {
+    /// False if the match is a token that cannot have issued anything. This needs no scan.
+    package func mayHaveDescendants(_ match: Match) -> Bool {
+        match.kind != .token || match.principal(in: state) != nil
+    }
+}

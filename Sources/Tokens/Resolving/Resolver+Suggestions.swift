@@ -1,0 +1,80 @@
+internal import HashTreeCollections
+internal import Intake
+internal import Notation
+internal import TrustStore
+
+/// Advice for a text that may not identify what the user meant. Nothing here is ever acted on, and no sentence
+/// repeats a text that matched nothing, because it could be a secret.
+extension Resolver {
+    package static let suggestionsMax: Int = 5
+    private static let prefixLengthMin: Int = 3
+
+    /// Identifiers that differ from the text only in case, punctuation or encoding, or that begin with it.
+    package func nearMatches(of text: String) -> [String] {
+        let wanted: [UInt8] = Self.folded(text)
+        func near(_ names: [String]) -> [String] {
+            Set(names).filter { name in
+                guard name != text else { return false }
+                return [name[...], name.drop { $0 != ":" }].map(Self.folded).contains {
+                    !$0.isEmpty && ($0 == wanted || wanted.count >= Self.prefixLengthMin && $0.starts(with: wanted))
+                }
+            }.sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
+        }
+        let credentials: [AccessItem] = items.filter { !$0.kind.isShared && !$0.isDeleted }
+        let owners: [String] = near(credentials.map(\.owner) + (roles == nil ? Array(view.state.issuers.keys) : []))
+        // A token's name reaches only that token, so it is suggested only if no owner is similar.
+        return Array(
+            (owners.isEmpty ? near(credentials.map(\.name) + credentials.map(\.id)) : owners).prefix(
+                Self.suggestionsMax))
+    }
+
+    /// What to do when the text matches nothing.
+    package func advice(forUnmatched text: String) -> String {
+        let identifier = Identifier(text)
+        if identifier.fingerprint != nil {
+            return
+                "If a trusted CA issued this certificate, add --unseen. For a certificate that was renewed many times, use its name."
+        }
+        if TokenIDText.isStandard(identifier.id) { return "If this is the ID of an unnamed token, add --unseen." }
+        if PastedToken.isWhole(in: text) {
+            return "Run `credence token explain` to see why this token is not recognized."
+        }
+        let subject: String = view.state.issuers.isEmpty ? "SUBJECT" : "[ISSUER:]SUBJECT"
+        return "For a subject that has only unnamed tokens, use `credence revoke subject \(subject)`."
+            + (view.state.authorities.isEmpty
+                ? "" : " For a certificate that a trusted CA issued, use its fingerprint.")
+    }
+
+    /// Warnings for a request that takes the text literally as a subject or an owner.
+    package func warnings(forSubject text: String) -> [String] {
+        let found: [Match] = matches(of: text)
+        guard !found.contains(where: { $0.kind == .owner && $0.way == .name }) else { return [] }
+        var warnings: [String] = found.filter { $0.works && $0.kind != .certificate && $0.kind != .client }
+            .prefix(Self.suggestionsMax).map {
+                "This text also identifies a credential that was not revoked. To revoke it, run `\(PlanEntry.revokeCommand($0.kind, $0.id))`."
+            }
+        let near: [String] = found.isEmpty ? nearMatches(of: text) : []
+        if !near.isEmpty {
+            warnings.append(
+                "No stored credential has this subject. Did you mean \(near.map(ShellWord.quoted).joined(separator: " or "))?"
+            )
+        } else if text.hasPrefix("'") {
+            warnings.append(
+                "The subject begins with an apostrophe. If you copied it from CSV output, remove the apostrophe and revoke again."
+            )
+        }
+        if text.unicodeScalars.contains("\u{FFFD}") {
+            warnings.append(
+                "The subject contains a replacement character (U+FFFD), so it probably matches no token. Enter it in UTF-8."
+            )
+        }
+        return warnings
+    }
+
+    /// The ASCII letters and digits in lower case, or the whole text in lower case if it has none.
+    private static func folded(_ text: some StringProtocol) -> [UInt8] {
+        let bytes = Array(text.lowercased().utf8)
+        let plain: [UInt8] = bytes.filter { (0x30...0x39).contains($0) || (0x61...0x7A).contains($0) }
+        return plain.isEmpty ? bytes : plain
+    }
+}
