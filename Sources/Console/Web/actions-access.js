@@ -1,89 +1,107 @@
-// The dialogs for a lost laptop or a user who leaves. The server decides what is revoked, exactly as for `credence access revoke`.
+// The dialogs that revoke whatever a text identifies. The server resolves the text and plans, exactly as for `credence revoke`.
 
-import { get, post } from './api.js';
+import { post } from './api.js';
 import { openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
-import { livePropagation } from './propagation.js';
+import { propagation } from './propagation.js';
 import { cli } from './shell.js';
-import { count, kindLabel, list, now, number, sentence, shortId } from './text.js';
+import { kindLabel, list, now, number, shortId } from './text.js';
 import { notice } from './widgets.js';
 
-const listedMax = 10;
-const suggestionsMax = 5;
+const stopsListedMax = 10;
 /** The server revokes a limited number of items per request. */
 const roundsMax = 50;
 
-const itemName = item => item.name || shortId(item.id);
-const warningNotices = (warnings = []) => warnings.map(warning => notice('warn', sentence(warning)));
+const matchName = match => match.name || shortId(match.id);
+const plan = body => post('/revoke', { ...body, dry_run: true });
+const couldBeSecret = text => /eyJ|[0-9a-f]{64}/i.test(text);
 
-function itemList(title, items, total = items.length) {
-  const listed = items.slice(0, listedMax);
+function entryList(title, entries, total) {
   return total > 0 && h('section', h('h3', title), h('ul.bullets',
-    listed.map(item => h('li', `${kindLabel(item.kind)} `, h('strong', itemName(item)))),
-    total > listed.length && h('li', `and ${number(total - listed.length)} more`)));
+    entries.map(entry => h('li', entry.summary, entry.command && h('div.small', h('code', entry.command)))),
+    total > entries.length && h('li', `and ${number(total - entries.length)} more`)));
 }
 
-/** @param {string} [holder] fills in the name */
-export const revokeAccess = holder => openDialog({
-  title: 'Revoke a user’s access',
-  description: 'Use this when a laptop is lost or a user leaves. The next step shows what will be revoked.',
-  fields: [{ name: 'holder', label: 'Subject, certificate or client', value: holder, required: true }],
-  command: values => cli('access list', {}, values.holder),
+const remainder = result => [
+  entryList('Still works', result.still_works, result.still_works_count), ...result.warnings.map(warning => notice('warn', warning)),
+];
+
+/** @param {string} [text] fills in the identifier */
+export const revokeAccess = text => openDialog({
+  title: 'Revoke access',
+  description: 'The next step shows what will be revoked.',
+  fields: [
+    { name: 'text', label: 'Subject, name, ID or token', value: text, required: true },
+    {
+      name: 'descendants', label: 'Also revoke everything it issued', type: 'checkbox',
+      hint: 'Select this after a theft. It covers tokens that are not stored, at any depth.',
+    },
+    {
+      name: 'since', label: 'Time since the theft', when: values => values.descendants,
+      hint: 'Optional, for example 12h or 3d. What it issued to others before then stays valid.',
+    },
+  ],
+  command: values => cli('revoke', { ...flags(values), 'dry-run': true }, couldBeSecret(values.text) ? 'TEXT' : values.text),
   button: 'Next',
   submit: async values => {
-    const access = await get('/access', { of: values.holder });
-    const similar = access.items.length ? [] : (await get('/expiries', { about: values.holder, limit: suggestionsMax })).items;
-    return { ...access, similar };
+    const { since } = flags(values);
+    const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
+    const found = await plan(body);
+    if (found.outcome !== 'no_match') return { body, found };
+    if (values.text.includes('eyJ')) throw new Error(found.message);
+    // The user can still revoke an ID or a subject that is not stored, after a warning.
+    let unseen = await plan({ ...body, unseen: true });
+    if (unseen.outcome === 'no_match') unseen = await plan({ ...body, unseen: true, kind: 'owner' });
+    return { body, found: { ...unseen, near_matches: found.near_matches } };
   },
-  then: (access, values) => confirmRevocation(values.holder, access),
+  then: ({ body, found }, values) => (found.outcome === 'ambiguous' ? choose : confirm)(body, found, flags(values)),
 });
 
-function confirmRevocation(holder, { items, warnings, similar }) {
-  const working = items.filter(item => item.state === 'works');
-  const since = values => (values.descendants ? values.since : '');
+const flags = values => ({ 'with-descendants': values.descendants, since: values.descendants ? values.since : '' });
+
+/** A request for exactly this match. A whole token is sent again, because it may not be stored. */
+const exactly = (body, { kind, id, matched_by: way }) => ({ ...body, kind, unseen: true, text: kind === 'token' && way === 'secret' ? body.text : id });
+
+const command = ({ kind, id, matched_by: way }, options) =>
+  cli('revoke credential', { kind, unseen: way === 'format', ...options }, kind === 'token' && way === 'secret' ? 'TOKEN' : id);
+
+function choose(body, { matches }, options) {
+  const label = match => `${kindLabel(match.kind)} ${matchName(match)}${match.subject ? ` of ${match.subject} (${match.id})` : ''}`;
   openDialog({
-    title: `Revoke all access of ${holder}?`,
+    title: 'Which one do you mean?',
+    fields: [{ name: 'choice', label: 'Match', value: '0', options: matches.map((match, index) => [String(index), label(match)]) }],
+    command: ({ choice }) => command(matches[choice], { ...options, 'dry-run': true }),
+    button: 'Next',
+    submit: ({ choice }) => plan(exactly(body, matches[choice])),
+    then: found => confirm(body, found, options),
+  });
+}
+
+function confirm(body, found, options) {
+  const [match] = found.matches;
+  openDialog({
+    title: `Revoke ${matchName(match)}?`,
     description: [
-      `This revokes every token with the subject ${holder} that has been issued so far, including tokens that are not stored.`,
-      itemList('Credentials that will be revoked', working.filter(item => item.own)),
-      itemList(`Issued or added by ${holder}`, working.filter(item => !item.own)),
-      ...warningNotices(warnings),
-      similar.length > 0 && `Did you mean ${list(similar.map(itemName), 'or')}?`,
+      found.near_matches?.length > 0 && notice('warn', `Did you mean ${list(found.near_matches, 'or')}?`),
+      entryList('Stops working', found.stops.slice(0, stopsListedMax), found.stops_count),
+      ...remainder(found),
     ],
-    fields: [
-      {
-        name: 'descendants', label: 'Also revoke everything it issued', type: 'checkbox',
-        hint: 'Select this after a theft. It covers tokens that are not stored, at any depth. Trusted CAs, issuers and imported keys are kept.',
-      },
-      {
-        name: 'since', label: 'Time since the theft', when: values => values.descendants,
-        hint: 'Optional, for example 12h or 3d. What it issued to others before then stays valid.',
-      },
-      reasonField,
-    ],
-    command: values => cli('access revoke', { 'with-descendants': values.descendants, since: since(values), reason: values.reason }, holder),
+    fields: [reasonField],
+    confirmation: () => (match.kind === 'key' ? match.id : null),
+    command: ({ reason }) => command(match, { ...options, reason }),
     button: 'Revoke access', isDestructive: true,
-    submit: values => revokeUntilComplete({
-      of: holder, with_descendants: values.descendants, reason: optional(values.reason),
-      since: since(values) ? Math.floor(now() / 1000) - seconds(since(values)) : undefined,
-    }),
-    then: result => presentResult(`Access of ${holder} revoked`,
-      h('p', `Revoked ${count(result.revokedTotal, 'stored credential')} and all current tokens with the subject ${holder}.`),
-      itemList('Still valid', result.remaining, result.remaining_count),
-      warningNotices(result.warnings),
-      livePropagation(result.id)),
+    submit: ({ reason }) => revokeUntilComplete({ ...exactly(body, match), reason: optional(reason) }),
+    then: result => presentResult(`Revoked ${matchName(match)}`, remainder(result), propagation(result)),
   });
 }
 
 /** The request is safe to repeat, so it needs no idempotency key. */
 async function revokeUntilComplete(body) {
-  let revokedTotal = 0;
   for (let round = 0; round < roundsMax; round++) {
-    const result = await post('/access/revoke', body);
-    revokedTotal += result.revoked_count;
-    if (result.complete) return { ...result, revokedTotal };
+    const result = await post('/revoke', body);
+    if (result.outcome === 'revoked') return result;
   }
-  throw new Error(`Revoked ${count(revokedTotal, 'credential')}, but more remain. Select “Revoke access” again to continue.`);
+  throw new Error('Some credentials still work. Select “Revoke access” again to continue.');
 }

@@ -8,44 +8,15 @@ import { presentPropagation } from './propagation.js';
 import { cli } from './shell.js';
 import { now, shortId } from './text.js';
 
-/** The key is the request field. */
-const targets = {
-  token_id: { label: 'One token', field: 'Token ID', subcommand: 'revoke token', options: { unseen: true } },
-  subject: { label: 'All current tokens of a subject', field: 'Subject', subcommand: 'revoke subject' },
-  issuer: { label: 'All current tokens of an external issuer', field: 'Issuer name', subcommand: 'revoke issuer' },
-  certificate: { label: 'A client certificate', field: 'Fingerprint', subcommand: 'revoke certificate' },
-  key_id: { label: 'A signing key and all tokens that it signed', field: 'Key ID', subcommand: 'revoke key' },
-  everything: { label: 'All current tokens' },
-};
-
-function revocationBody(values) {
-  const { target } = values, value = values[target];
-  // This is the member's time. With a slow browser clock, the newest tokens would stay valid.
-  if (target === 'everything') return { before: Math.ceil(now() / 1000) };
-  // The API accepts IDs that it has never seen, so a token's name would appear to be revoked while the token still works.
-  if (target === 'token_id' && !/^([\w-]{22}|[\w-]{43})$/.test(value)) {
-    throw new Error('This is not a token ID issued by this cluster. To revoke a token by name, find it on the Tokens page.');
-  }
-  return { [target]: value };
-}
-
-/** @param {keyof targets} [initialTarget] */
-export const revoke = (initialTarget = 'token_id', initialValue = '') => openDialog({
-  title: 'Revoke a credential',
-  description: 'Every member will reject it. Only the revocation of a subject or a certificate can be withdrawn later.',
-  fields: [
-    { name: 'target', label: 'What to revoke', value: initialTarget, options: Object.entries(targets).map(([name, { label }]) => [name, label]) },
-    ...Object.entries(targets).filter(([, { field }]) => field).map(([name, { field }]) => ({
-      name, label: field, value: name === initialTarget ? initialValue : '', required: true, when: values => values.target === name,
-    })),
-    reasonField,
-  ],
-  confirmation: values => ({ everything: 'everything', key_id: values.key_id })[values.target],
-  command: ({ target, reason, ...values }) => (target === 'everything'
-    ? cli('revoke everything', { before: 'now', reason })
-    : cli(targets[target].subcommand, { ...targets[target].options, reason }, values[target])),
+export const revokeEverything = () => openDialog({
+  title: 'Revoke all tokens?',
+  description: 'Every member will reject all tokens that were issued so far, including yours. This cannot be undone.',
+  fields: [reasonField],
+  confirmation: () => 'everything',
+  command: ({ reason }) => cli('revoke everything', { before: 'now', reason }),
   button: 'Revoke', isDestructive: true,
-  submit: (values, key) => post('/revocations', { ...revocationBody(values), reason: optional(values.reason) }, key),
+  // This is the member's time. With a slow browser clock, the newest tokens would stay valid.
+  submit: ({ reason }, key) => post('/revocations', { before: Math.ceil(now() / 1000), reason: optional(reason) }, key),
   then: presentPropagation,
 });
 
@@ -54,7 +25,7 @@ export const revokeToken = ({ token, id, subject }) => openDialog({
   title: 'Revoke this token?',
   description: `Every member will reject it, and this cannot be undone. Other tokens${subject ? ` of ${subject}` : ''} stay valid.`,
   fields: [reasonField],
-  command: ({ reason }) => cli('revoke token', { unseen: id != null, reason }, id ?? 'TOKEN'),
+  command: ({ reason }) => cli('revoke', { unseen: id != null, reason }, id ?? 'TOKEN'),
   button: 'Revoke', isDestructive: true,
   submit: ({ reason }, key) => post('/revocations', { ...(token ? { token } : { token_id: id }), reason: optional(reason) }, key),
   then: presentPropagation,
@@ -62,8 +33,8 @@ export const revokeToken = ({ token, id, subject }) => openDialog({
 
 export const withdrawRevocation = ({ id, subject, certificate }) => openDialog({
   title: 'Withdraw this revocation?',
-  description: `The credentials of ${subject ?? shortId(certificate)} become valid again, unless they were also revoked individually.`,
-  command: () => cli('revocation remove', {}, id),
+  description: `The credentials of ${subject ?? shortId(certificate)} become valid again, unless another revocation covers them.`,
+  command: () => cli('revoke undo', {}, id),
   button: 'Withdraw', isDestructive: true,
   submit: (_, key) => remove(path`/revocations/${id}`, key),
   then: returnTo('#/revocations'),

@@ -18,7 +18,7 @@ extension AccessCommand {
         static let configuration = CommandConfiguration(
             abstract: "List an owner's stored credentials and those that the owner issued.",
             discussion: """
-                Unnamed tokens without the admin scope are not stored, so they do not appear here. `credence access revoke` revokes them too.
+                Unnamed tokens without the admin scope are not stored, so they do not appear here. `credence revoke` revokes them too.
 
                 Example:
                     credence access list alice
@@ -31,7 +31,9 @@ extension AccessCommand {
         func perform() async throws(CommandFailure) {
             let start = try await Moment.since(since, at: connection)
             let access = try await Access.of(holder, since: start, connection.remote())
-            connection.format.show(.array(access.items.map(\.json)), columns: Access.columns)
+            connection.format.show(
+                .array(access.items.map(\.json)),
+                columns: Access.columns + (connection.format == .csv ? Access.earlierColumns : []))
             if access.count > access.items.count {
                 Terminal.error("showing \(access.items.count) of \(access.count) credentials, working ones first")
             }
@@ -66,9 +68,11 @@ extension AccessCommand {
             var body: JSONObject = ["of": .string(holder), "with_descendants": .bool(withDescendants)]
             body["since"] = try await Moment.since(since, at: options.connection).map(JSON.integer)
             let removal = AccessRemoval(options: options)
+            try await removal.requireSupport()
             let answer = try await removal.run(body)
             options.show(answer)
             try options.checkEffect(of: answer)
+            try await removal.checkEncoding(of: holder)
             // A warning or a remaining credential is the last thing that the operator reads.
             guard removal.showWhatRemains(after: answer, of: holder) else { return }
             Terminal.error(
@@ -82,7 +86,7 @@ extension AccessCommand {
 
 extension Moment {
     /// The first second of `--since`, by the cluster's clock.
-    fileprivate static func since(_ text: String?, at connection: ConnectionOptions) async throws(CommandFailure)
+    static func since(_ text: String?, at connection: ConnectionOptions) async throws(CommandFailure)
         -> Int64?
     {
         guard let text else { return nil }
@@ -116,6 +120,11 @@ struct Access {
             "/1.0/access?of=\(PercentEncoding.encode(holder))\(since.map { "&since=\($0)" } ?? "")")
         return Access(
             items: (answer["items"]?.arrayValue ?? []).map(Item.init), count: answer["count"]?.integerValue ?? 0)
+    }
+
+    /// Scripts for version 0.2.0 read these names.
+    static var earlierColumns: [Table.Column] {
+        [.init("WHAT", "kind"), .init("FOR", "subject"), .init("UNTIL", "expires_at")]
     }
 
     static var columns: [Table.Column] {

@@ -5,7 +5,7 @@ struct AccessRemoval {
     let options: RevocationOptions
 
     /// Enough requests for as many certificates and clients as a cluster can store.
-    private static let requestsMax = 256
+    static let requestsMax = 256
     private static let shownMax = 20
 
     /// Repeats the request until the member reports that it is complete.
@@ -17,43 +17,54 @@ struct AccessRemoval {
         body["wait"] = options.wait.map(JSON.string)
         let remote = try options.connection.remote()
         for _ in 0..<Self.requestsMax {
-            let answer = try await send(body, to: remote)
+            let answer = try await remote.postLong("/1.0/access/revoke", body)
             show(Self.items(answer["revoked"]), count: answer["revoked_count"]?.integerValue, prefix: "revoked: ")
             if answer["complete"]?.boolValue == true { return answer }
         }
         throw .refused("new credentials appear as fast as they are revoked; run this command again")
     }
 
-    private func send(_ body: JSONObject, to remote: Remote) async throws(CommandFailure) -> JSON {
-        do throws(CommandFailure) {
-            return try await remote.postLong("/1.0/access/revoke", body)
-        } catch {
-            let version = (try? await remote.get("/1.0"))?["environment"]?["server_version"]?.stringValue
-            guard let version, version.hasPrefix("0.1.") || version.hasPrefix("0.2.") else { throw error }
-            throw .refused(
-                "this member runs version \(Table.printable(version)); send the command to an upgraded member, or use the credence binary of that version"
-            )
-        }
+    func requireSupport() async throws(CommandFailure) {
+        try await options.connection.remote().requireVersion(
+            minor: 3, alternative: "use the credence binary of that version")
     }
 
     /// Revokes one subject or certificate, and then revokes or lists its descendants.
     func revoke(_ target: JSONObject, of holder: String, withDescendants: Bool) async throws(CommandFailure) {
+        if withDescendants { try await requireSupport() }
         let first = try await options.revokeAndShow(target)
         guard withDescendants else {
-            try await check(target, of: holder)
+            try await check(target, of: holder, after: first)
             return try options.checkEffect(of: first)
         }
         let answer = try await run(["of": .string(holder), "only_descendants": true])
         try Self.checkSpelling(of: target, among: Self.items(answer["remaining"]))
         try options.checkEffect(of: answer)
         _ = showWhatRemains(after: answer, of: holder)
+        let shown: [JSON] = answer["warnings"]?.arrayValue ?? []
+        for warning in first["warnings"]?.arrayValue ?? [] where !shown.contains(warning) {
+            Terminal.error("WARNING: \(Table.cell(warning))")
+        }
+        try await checkEncoding(of: holder)
     }
 
-    private func check(_ target: JSONObject, of holder: String) async throws(CommandFailure) {
+    private func check(_ target: JSONObject, of holder: String, after response: JSON) async throws(CommandFailure) {
+        for line in PlanText.remainder(in: response) { Terminal.error(line) }
+        try await checkEncoding(of: holder)
         // A member of version 0.1.0 has no such list.
         guard let items = try? await Access.of(holder, options.connection.remote()).items else { return }
         try Self.checkSpelling(of: target, among: items.filter(\.works))
-        showDescendants(items.filter { $0.works && !$0.isOwn }, of: holder, suggestingFlag: true)
+        showDescendants(items.filter { $0.works && !$0.isOwn }, of: holder, after: response)
+    }
+
+    /// Bytes that are not valid UTF-8 reach the command as U+FFFD. Only a stored credential shows that this was intended.
+    func checkEncoding(of holder: String) async throws(CommandFailure) {
+        guard holder.unicodeScalars.contains("\u{FFFD}"),
+            (try? await Access.of(holder, options.connection.remote()))?.count ?? 0 == 0
+        else { return }
+        throw .refused(
+            "the name is not valid UTF-8, so the intended credentials may still work; set the terminal or script to UTF-8, and revoke again"
+        )
     }
 
     /// Members compare subjects by their bytes, but the same text can have several Unicode normalizations.
@@ -62,27 +73,29 @@ struct AccessRemoval {
             working.contains(where: { $0.subject == typed && $0.subject?.utf8.elementsEqual(typed.utf8) == false })
         else { return }
         throw .refused(
-            "tokens whose subject looks the same, but has different Unicode bytes, are still valid; `credence access revoke` revokes every stored spelling"
+            "tokens whose subject looks the same, but has different Unicode bytes, are still valid; `credence revoke NAME` revokes every stored spelling"
         )
     }
 
     /// - Returns: true if there was nothing to show.
     func showWhatRemains(after answer: JSON, of holder: String) -> Bool {
         let descendants = Self.items(answer["remaining"]).filter { !$0.isOwn }
-        let shared: [JSON?] = ["authority", "issuer", "imported_key", "member", "role"]
-        showDescendants(
-            descendants, of: holder,
-            suggestingFlag: descendants.contains { !shared.contains($0.json["kind"]) })
-        let warnings = answer["warnings"]?.arrayValue?.compactMap(\.stringValue) ?? []
-        for warning in warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
-        return descendants.isEmpty && warnings.isEmpty
+        let lines: [String] = PlanText.remainder(in: answer)
+        for line in lines { Terminal.error(line) }
+        showDescendants(descendants, of: holder, after: answer)
+        return descendants.isEmpty && lines.isEmpty
     }
 
-    private func showDescendants(_ items: [Access.Item], of holder: String, suggestingFlag: Bool) {
-        guard !items.isEmpty else { return }
-        Terminal.error("still valid, and issued by \(Table.printable(holder)) or by a descendant:")
-        show(items, count: nil, prefix: "    ")
-        if suggestingFlag { Terminal.error("pass --with-descendants to revoke the credentials in this list") }
+    private func showDescendants(_ items: [Access.Item], of holder: String, after response: JSON) {
+        // Members before 0.4.0 do not report what still works.
+        if !items.isEmpty, response["still_works"] == nil {
+            Terminal.error("still valid, and issued by \(Table.printable(holder)) or by a descendant:")
+            show(items, count: nil, prefix: "    ")
+        }
+        let shared: [JSON?] = ["authority", "issuer", "imported_key", "member", "role"]
+        if items.contains(where: { !shared.contains($0.json["kind"]) }) {
+            Terminal.error("pass --with-descendants to revoke the credentials that this owner issued")
+        }
     }
 
     private func show(_ items: [Access.Item], count: Int64?, prefix: String) {

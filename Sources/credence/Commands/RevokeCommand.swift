@@ -7,7 +7,28 @@ import Notation
 
 struct RevokeCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "Revoke tokens, subjects, keys or certificates on every member.", subcommands: [Token.self, Tokens.self, Subject.self, Issuer.self, Key.self, Certificate.self, Everything.self])
+        commandName: "revoke", abstract: "Revoke a credential or an owner on every member.",
+        usage: "credence revoke <text> [--dry-run] [--with-descendants] [--since <since>]\ncredence revoke <subcommand>",
+        discussion: """
+            The text can be a token, a client secret, a subject, a certificate file, or any name, ID or fingerprint that Credence shows. \
+            If it equals a subcommand, put -- before it. See `credence revoke credential --help` for all options.
+
+            Example:
+              credence revoke alice --with-descendants --since 2d
+            """,
+        subcommands: [
+            RevokeCredentialCommand.self, Subject.self, RevocationCommand.List.self, Undo.self, Tokens.self, Everything.self,
+            Token.self, Issuer.self, Key.self, Certificate.self,
+        ],
+        defaultSubcommand: RevokeCredentialCommand.self)
+
+    struct Undo: Verb {
+        static let configuration = CommandConfiguration(abstract: "Undo one revocation of a subject or a certificate. Other revocations stay in effect.")
+        @Argument(help: "ID of the revocation, as shown by `credence revoke list`.") var id: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) { try await RevocationCommand.undo(id, connection) }
+    }
 
     struct Token: Verb {
         static let configuration = CommandConfiguration(
@@ -75,6 +96,14 @@ struct RevokeCommand: Noun {
 
         func perform() async throws(CommandFailure) {
             let remote = try options.connection.remote()
+            // The lookup below remains for files, short prefixes and members before 0.4.0.
+            if !PrivateFile.exists(certificate), FingerprintText.whole(certificate) == nil,
+                let plan = try? await remote.post(RevokeCredentialCommand.path, ["text": .string(certificate), "kind": "certificate", "dry_run": true]),
+                plan["outcome"] == "planned", let match = plan["matches"]?.arrayValue?.first, let id = match["id"]?.stringValue,
+                match["matched_by"] != "name" || TrustArgument.beginning(certificate) == nil
+            {
+                return try await AccessRemoval(options: options).revoke(["certificate": .string(id)], of: id, withDescendants: withDescendants)
+            }
             var isFile = certificate.contains("/") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
             // A name may have a dot, as a file that is not there has.
             if !isFile, certificate.contains(".") { isFile = (try? await TrustArgument.fingerprint(certificate, remote)) == nil }
@@ -115,6 +144,12 @@ struct TokenRevocation: ParsableArguments {
             guard error.isMissingScope, let id = try? TokenIDList.id(in: text, anyFormat: anyFormat) else { throw error }
             return try await options.revoke(["token_id": .string(id)])
         }
+        if let known, known["id"]?.stringValue != text, TokenIDText.isStandard(text) {
+            // The name could hide the ID of an unnamed token, so both are revoked. Roles cannot revoke such an ID.
+            do throws(CommandFailure) { _ = try await remote.post("/1.0/revocations", ["token_id": .string(text)]) } catch {
+                if unseen { throw error }
+            }
+        }
         if let known { return try await options.revoke(["token_id": known["id"] ?? .null], of: known) }
         guard unseen else {
             throw .refused("no stored token has this name or ID, so nothing was revoked. To revoke an unnamed token, pass the token itself, or its ID with --unseen")
@@ -147,7 +182,9 @@ struct RevocationOptions: ParsableArguments {
 
     /// - Parameter token: what is known of it: its subject, name and end.
     func revoke(_ what: JSONObject, of token: JSON? = nil) async throws(CommandFailure) {
-        try checkEffect(of: await revokeAndShow(what, of: token))
+        let revocation = try await revokeAndShow(what, of: token)
+        for line in PlanText.remainder(in: revocation) { Terminal.error(line) }
+        try checkEffect(of: revocation)
     }
 
     /// - Returns: the member's answer, for `checkEffect`.
@@ -200,6 +237,10 @@ struct RevocationCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "revocation", abstract: "List and undo revocations.", subcommands: [List.self, Remove.self])
 
+    static func undo(_ id: String, _ connection: ConnectionOptions) async throws(CommandFailure) {
+        _ = try await connection.remote().delete("/1.0/revocations/\(PercentEncoding.encode(id))")
+    }
+
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List revocations, oldest first.")
         @OptionGroup var connection: ConnectionOptions
@@ -223,7 +264,7 @@ struct RevocationCommand: Noun {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            _ = try await connection.remote().delete("/1.0/revocations/\(PercentEncoding.encode(id))")
+            try await RevocationCommand.undo(id, connection)
         }
     }
 }

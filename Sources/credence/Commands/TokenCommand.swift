@@ -56,6 +56,9 @@ extension TokenCommand {
             if let text = connection.format.text(of: token) { return Terminal.out(text) }
             Terminal.error(
                 "id \(Table.cell(token["id"])), key \(Table.cell(token["key_id"])), expires \(Table.cell(token["expires_at"]))")
+            if Terminal.isErrorTerminal, name == nil, !granted.contains("admin") {
+                Terminal.error("This token is not stored, so `credence token list` does not show it. Pass --name to store a token.")
+            }
             Terminal.out(token["token"]?.stringValue ?? "")
         }
 

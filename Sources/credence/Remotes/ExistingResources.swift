@@ -49,7 +49,8 @@ struct ExistingResources {
     /// Members before 0.3.0 ignore the filter and return all tokens, so the caller must check the result.
     func tokens(withNameOrID text: String) async throws(CommandFailure) -> [JSON] {
         guard (1...StateLimits.textBytesMax).contains(text.utf8.count) else { return [] }
-        return try await remote.list("/1.0/tokens?name_or_id=\(PercentEncoding.encode(text))").arrayValue ?? []
+        return try await remote.list("/1.0/tokens?resolve=true&name_or_id=\(PercentEncoding.encode(text))").arrayValue
+            ?? []
     }
 
     /// Expired and revoked tokens do not count, so that the command replaces them.
