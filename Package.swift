@@ -100,7 +100,7 @@ let package = Package(
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
         layer("Tokens", ["TrustStore", "Intake", "JOSE", crypto, "Raft", "Notation", collections]),
         layer("Storage", ["CredenceCSQLite", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
-        layer("MemberCore", ["Raft", "TrustStore", "JOSE", "Instants", collections]),
+        layer("MemberCore", ["Raft", "TrustStore", "Tokens", "JOSE", "Instants", collections]),
         layer("Cluster", ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),

@@ -35,7 +35,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("TrustStore", imports: ["JOSE", "Raft", "Notation"]),
         LayerRule("Tokens", imports: ["TrustStore", "Raft", "Intake", "JOSE", "Crypto", "Notation"]),
         LayerRule("Storage", imports: ["CSQLite", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"], c: true),
-        LayerRule("MemberCore", imports: ["Raft", "TrustStore", "JOSE", "Instants"]),
+        LayerRule("MemberCore", imports: ["Raft", "TrustStore", "Tokens", "JOSE", "Instants"]),
         LayerRule("Cluster", imports: ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
         LayerRule("Console"),
         LayerRule("API", imports: ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),

@@ -15,7 +15,7 @@ struct MemberCoreTests {
         cluster.run(for: .seconds(5))
         #expect(cluster.results[call] == nil)
         cluster.run(for: .milliseconds(200))
-        let expected = (1...4).map { MemberEffect(member: "m\($0)", reason: $0 == 4 ? .stale : .applied) }
+        let expected = (1...4).map { MemberEffect(member: "m\($0)", standing: $0 == 4 ? .stale : .applied) }
         #expect(cluster.results[call] == .propagated(expected))
         #expect(!cluster.isFresh(4))
     }
@@ -26,7 +26,8 @@ struct MemberCoreTests {
         let index = try cluster.committedIndex(of: cluster.revoke(1, through: cluster.leader))
         cluster.run(for: .milliseconds(100))
         let call = cluster.call(.waitEverywhere(index), on: member)
-        #expect(cluster.results[call] == .propagated((1...5).map { MemberEffect(member: "m\($0)", reason: .applied) }))
+        #expect(
+            cluster.results[call] == .propagated((1...5).map { MemberEffect(member: "m\($0)", standing: .applied) }))
     }
 
     @Test("a change that was sent to a lost leader is committed by the next one")

@@ -19,8 +19,8 @@ final class PropagationTests {
         return propagation.update(Fixtures.reports(applied), context, &effects)
     }
 
-    private func result(_ reasons: MemberEffect.Reason...) -> [CallResult] {
-        [.propagated(reasons.enumerated().map { MemberEffect(member: "m\($0 + 1)", reason: $1) })]
+    private func result(_ reasons: MemberEffect.Standing...) -> [CallResult] {
+        [.propagated(reasons.enumerated().map { MemberEffect(member: "m\($0 + 1)", standing: $1) })]
     }
 
     @Test("a wait ends as soon as every member has applied the entry")
@@ -60,6 +60,49 @@ final class PropagationTests {
         #expect(effects.results.isEmpty)
         update([2: 100, 3: 100], at: 5_100)
         #expect(effects.results == result(.applied, .applied, .applied, .stale))
+    }
+
+    private static let newBound = ChangeSettings(SettingsChange([.maxStalenessMilliseconds: 2_000]))
+
+    private func standingOfRemoved(at seconds: Int) -> MemberEffect.Standing? {
+        context.setTime(.seconds(seconds))
+        return propagation.effectsByNow(of: LogIndex(100), ReportTable(), context).first { $0.member == "m4" }?.standing
+    }
+
+    @Test(
+        "after a restart, a removed member is unknown only if it was unknown before",
+        arguments: [(90, 10, false), (1, 10, true), (1, 606, true), (1, 607, false)])
+    func restart(applied: Int, seconds: Int, isUnknown: Bool) throws {
+        context = Fixtures.context(members: 4, then: [Self.newBound] + Fixtures.removal(of: 4))
+        propagation.membershipChanged(Fixtures.reports([4: UInt64(applied)]), context)
+        #expect(standingOfRemoved(at: seconds) == (isUnknown ? .unknown : nil))
+        propagation = Propagation(
+            context, saved: try propagation.removalsToSave(context).map { try RemovalNote($0.json) })
+        propagation.membershipChanged(ReportTable(), context)
+        #expect(standingOfRemoved(at: seconds + 3) == (isUnknown ? .unknown : nil))
+    }
+
+    @Test("a voter that missed a removal learns its age from the other voters")
+    func missedRemoval() {
+        context = Fixtures.context(members: 4, then: [Self.newBound] + Fixtures.removal(of: 4))
+        propagation.membershipChanged(ReportTable(), context)
+        let later = context.now + .seconds(700)
+        begin()
+        update([2: 100, 3: 100])
+        #expect(effects.frames(to: 2) == [.relayAsked])
+        // This voter has not applied the removal, and relays the member's last report.
+        propagation.received(Fixtures.reports([4: 1]).reportsToRelay(now: later))
+        #expect(standingOfRemoved(at: 3) == .unknown)
+        propagation.received(propagation.reportsOfRemovedMembers(now: later))
+        #expect(standingOfRemoved(at: 3) == nil)
+    }
+
+    @Test("under the policy serve, a removed member stays unknown")
+    func removedUnderServe() {
+        let serve = ChangeSettings(SettingsChange([.stalenessPolicy: "serve"]))
+        context = Fixtures.context(members: 4, then: [serve] + Fixtures.removal(of: 4))
+        propagation.membershipChanged(Fixtures.reports([4: 90]), context)
+        #expect(standingOfRemoved(at: 86_400) == .unknown)
     }
 
     @Test("a wait beyond the limit fails as busy, and a cancelled one is answered once")

@@ -189,4 +189,18 @@ struct UseReportingTests {
         let tooMany: NoteUse = NoteUse((0...NoteUse.credentialsMax).map(Self.token), on: World().today)
         #expect((try? PeerFrame(decoding: body(.report(tooMany)))) == nil)
     }
+
+    @Test("the notes of a long round do not depend on the order of a dictionary", arguments: [leader, follower])
+    func order(own: MemberID) {
+        var world = World(tokens: NoteUse.credentialsMax + 20)
+        let all = (0..<NoteUse.credentialsMax + 20).map(Self.token).sorted { $0.id < $1.id }
+        var member = UseReporting(own: own, now: world.now)
+        member.add(Dictionary(uniqueKeysWithValues: all.map { ($0, world.today) }))
+        let notes = [all[20...], all[..<20]].map { NoteUse(Array($0), on: world.today) }
+        let expected: [UseReporting.Output] = notes.map {
+            own == Self.leader ? .propose($0) : .send(.report($0), to: Self.leader)
+        }
+        #expect(world.step(&member, after: 600) == expected)
+        #expect(member.finalNotes(in: world.state, time: world.time) == notes)
+    }
 }

@@ -11,6 +11,9 @@ package enum MemberMutant: String, CaseIterable, Sendable {
     case answersBeforePublishing = "N07"
     case answersTwice = "N08"
     case ignoresAdvertisedAddresses = "N09"
+    case forgetsRemovalsAtRestart = "N10"
+    case acceptsWhileStale = "N11"
+    case dropsReportedUses = "N12"
     case forwardsAgain = "M55"
     case measuresFreshnessFromResponse = "M60"
     /// This bug is in the simulated clock.

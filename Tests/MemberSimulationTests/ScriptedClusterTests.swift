@@ -66,6 +66,26 @@ struct ScriptedClusterTests {
         #expect(cluster.violation == nil)
     }
 
+    @Test("after a restart, a member that was removed earlier does not make wait=everywhere uncertain")
+    func restartAfterRemoval() throws {
+        let cluster = SimulatedCluster(voters: 1, replicas: 1, seed: 7)
+        let changes: [any Change] = [
+            ChangeSettings(SettingsChange([.maxStalenessMilliseconds: 2_000])),
+            ChangeMember(cluster[.replica(0)].id, isLeaving: true),
+        ]
+        for change in changes {
+            cluster.calls.propose(change, on: try #require(cluster.leader))
+            cluster.run(for: .seconds(2))
+        }
+        cluster.crash(cluster[.voter(0)])
+        cluster.start(cluster[.voter(0)])
+        cluster.run(for: .seconds(4))
+        let revocation = cluster.revoke("t1", through: .voter(0), waitEverywhere: true)
+        cluster.run(for: .milliseconds(100))
+        #expect(revocation.members == ["voter0": .applied])
+        #expect(cluster.violation == nil)
+    }
+
     @Test("a change fails with no_leader on a partitioned voter, and has no effect after the partition")
     func noLeader() {
         let cluster = SimulatedCluster(voters: 3, seed: 7)

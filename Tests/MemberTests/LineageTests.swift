@@ -103,6 +103,7 @@ struct LineageTests {
         var file = try LineageFile(path: "\(home.path)/lineage.json")
         #expect(file.record.fenceReason == nil)
         file.record = LineageRecord(counter: 7, fenceReason: "a copy")
+        file.record.removals = [try RemovalNote(["member": .string(Self.member.description), "index": "9", "applied_index": "8", "expired": true])]
         try file.write()
         #expect(try LineageFile(path: file.path).record == file.record)
         withExtendedLifetime(home) {}

@@ -117,33 +117,17 @@ package final class Member: Sendable {
         _ token: borrowing Span<UInt8>, in view: MemberView, expecting: Expectation, cache: SignatureCache?, isUse: Bool = true,
         at: inout MonotonicInstant, mayVouch: (Freshness) -> Bool
     ) -> (verdict: Verdict, freshness: Freshness) {
-        // Without the time only what no time would change is said.
         let now = time.seconds
-        let verdict = TokenVerifier.verify(copy token, in: view.tokens, now: now ?? time.roughSeconds, expecting: expecting, cache: cache)
-        let freshness = view.freshness(at: {
-            at = .now()
-            return at
-        })
-        guard now != nil || !(verdict.reason?.dependsOnTime ?? true) else { return (.rejected(.clockUnsure), freshness) }
-        switch verdict {
-        case .accepted(let verified):
-            guard mayVouch(freshness) else { return (.rejected(.memberStale, verified), freshness) }
-            if isUse, let now { uses.record(verified, in: view.tokens, now: now) }
-            return (verdict, freshness)
-        case .rejected(.badSignature, nil) where TokenVerifier.isForImportedKeys(copy token):
-            // The imported key that made it may be one that this member does not have yet.
-            return (freshness.isFresh ? verdict : .rejected(.memberStale), freshness)
-        case .rejected(.unknownKey, _), .rejected(.unknownCertificate, _):
-            // What is not known to a stale member is never said to be unknown to the cluster, under either policy.
-            if freshness.isFresh, let issuer = TokenVerifier.issuerOfUnknownKey(copy token, in: view.tokens) { wantKeys(of: issuer) }
-            return (freshness.isFresh ? verdict : .rejected(.memberStale), freshness)
-        case .rejected(let reason, nil) where reason.suggestsNewIssuerKey:
-            guard let issuer = TokenVerifier.issuerOfUnknownKey(copy token, in: view.tokens) else { return (verdict, freshness) }
-            if freshness.isFresh { wantKeys(of: issuer) }
-            return (freshness.isFresh ? verdict : .rejected(.memberStale), freshness)
-        case .rejected:
-            return (verdict, freshness)
-        }
+        let result = TokenJudge.judge(
+            copy token, in: view.tokens, now: now ?? time.roughSeconds, isTimeKnown: now != nil, expecting: expecting, cache: cache,
+            freshness: {
+                view.freshness(at: {
+                    at = .now()
+                    return at
+                })
+            }, mayVouch: mayVouch, wantKeys: { wantKeys(of: $0) })
+        if isUse, let now, case .accepted(let verified) = result.verdict { uses.record(verified, in: view.tokens, now: now) }
+        return result
     }
 
     package func explain(_ token: [UInt8], in view: MemberView, expecting: Expectation = Expectation()) -> Explanation {

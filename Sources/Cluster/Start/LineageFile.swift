@@ -24,6 +24,7 @@ struct LineageFile: Sendable {
             record.counter = counter
             record.peers = try PeerLineages(.array(try reader.array("peers", max: PeerLineages.countMax)))
             record.fenceReason = try reader.optionalString("fenced")
+            record.removals = try reader.optionalArray("removals", max: RemovalNote.countMax)?.map(RemovalNote.init) ?? []
             try reader.finish()
         } catch {
             throw .fileUnreadable(path: path, reason: "\(error)")
@@ -34,6 +35,7 @@ struct LineageFile: Sendable {
     func write() throws(FileError) {
         var object: JSONObject = ["counter": .string(String(record.counter)), "peers": record.peers.json]
         object["fenced"] = record.fenceReason.map(JSON.string)
+        if !record.removals.isEmpty { object["removals"] = .array(record.removals.map(\.json)) }
         try PrivateFile.writeUsingSpare(JSON.object(object).encoded(), to: path)
     }
 }

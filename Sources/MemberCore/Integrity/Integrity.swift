@@ -147,6 +147,11 @@ struct Integrity {
     }
 
     /// A failed write is repeated with the next increment.
+    /// Saves the notes with the lineage if they have changed.
+    mutating func remember(_ removals: [RemovalNote], _ effects: inout Effects) {
+        if lineage.remember(removals) { saveLineage(&effects) }
+    }
+
     private func saveLineage(_ effects: inout Effects) { effects.append(.saveLineage(lineage.record)) }
 
     private static func objection(for verdict: PeerLineages.Verdict) -> PeerObjection? {

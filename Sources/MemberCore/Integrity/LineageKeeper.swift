@@ -40,6 +40,8 @@ struct LineageKeeper {
 
     mutating func peerGrew(_ peer: MemberID, to counter: UInt64) -> Bool { record.peers.grew(peer, to: counter) }
 
+    mutating func remember(_ removals: [RemovalNote]) -> Bool { exchange(&record.removals, with: removals) != removals }
+
     mutating func fence(_ reason: String) { record.fenceReason = record.fenceReason ?? reason }
 
     /// Forgets the members that were removed since the last call, so that the table does not fill up. Other unknown peers

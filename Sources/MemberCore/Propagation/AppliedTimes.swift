@@ -40,6 +40,9 @@ struct AppliedTimes {
         if let all = marks[member], all.count >= 2 * kept { marks[member] = Array(all.suffix(kept)) }
     }
 
+    /// Returns the highest index that the member has reported directly. Its reports go back when it restarts.
+    func highestIndex(of member: MemberID) -> LogIndex { marks[member]?.last?.index ?? .zero }
+
     mutating func keep(where isKnown: (MemberID) -> Bool) { marks = marks.filter { isKnown($0.key) } }
 
     mutating func stamped(_ index: LogIndex, _ milliseconds: Int64) {
@@ -68,20 +71,4 @@ struct AppliedTimes {
         }
         return low < list.count ? low : nil
     }
-}
-
-/// Whether a change holds on one member by now.
-package struct EffectByNow: Equatable, Sendable {
-    package enum Standing: String, Sendable {
-        case applied, stale, unknown
-        /// It has not applied the change, and may still accept tokens without it.
-        case waiting
-    }
-
-    package let member: String
-    package let standing: Standing
-    /// How long after the leader took the change it was known to have applied it.
-    package let afterMilliseconds: Int64?
-
-    package var isCertain: Bool { standing == .applied || standing == .stale }
 }

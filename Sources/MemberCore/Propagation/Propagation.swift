@@ -13,6 +13,12 @@ struct Propagation {
         let index: LogIndex
         /// True if the member is known to reject tokens once it is stale by the cluster's current bound.
         let refusesWhenStale: Bool
+
+        func effect(of entry: LogIndex, hasBoundPassed: Bool) -> MemberEffect {
+            guard index < entry else { return MemberEffect(member: member, standing: .applied) }
+            guard hasBoundPassed else { return MemberEffect(member: member, standing: .waiting) }
+            return MemberEffect(member: member, standing: refusesWhenStale ? .stale : .unknown)
+        }
     }
 
     /// A wait on behalf of a replica, which has no connection to the other replicas.
@@ -29,10 +35,15 @@ struct Propagation {
     private var request = ReportRequest()
     /// The peers that want a report once this member has applied an index. Only the latest request of each is kept.
     private var owedReports: [MemberID: LogIndex] = [:]
-    private var removals = RemovedMembers()
+    private var removals: RemovedMembers
+    /// The members as of the last change of the membership.
+    private var knownMembers: TreeDictionary<MemberID, MemberRecord>
     private var appliedTimes: AppliedTimes
 
-    init(_ context: MemberContext) {
+    /// - Parameter saved: The result of `removalsToSave` in this member's previous run.
+    init(_ context: MemberContext, saved: [RemovalNote] = []) {
+        removals = RemovedMembers(saved, now: context.now)
+        knownMembers = context.state.members
         appliedTimes = AppliedTimes(of: context.id, applied: context.appliedIndex, at: context.now)
     }
 
@@ -67,7 +78,8 @@ struct Propagation {
         let members = progress(reports, context)
         let (lowest, now) = (members.lazy.map(\.index).min() ?? .max, context.now)
         for wait in waits.remove(where: { $0.value <= lowest || $0.deadline <= now }) {
-            effects.answer(wait.call, .propagated(members.map { Self.result(for: $0, waitingFor: wait.value) }))
+            let result: [MemberEffect] = members.map { $0.effect(of: wait.value, hasBoundPassed: wait.deadline <= now) }
+            effects.answer(wait.call, .propagated(result))
         }
         let replicas = replicaWaits.filter { $0.value.index <= lowest || $0.value.deadline <= now }.keys.sorted()
         for replica in replicas { replicaWaits[replica] = nil }
@@ -83,24 +95,17 @@ struct Propagation {
     }
 
     /// Returns the state of an entry on each member, without waiting. This member must have applied the entry.
-    func effectsByNow(of index: LogIndex, _ reports: ReportTable, _ context: MemberContext) -> [EffectByNow] {
+    func effectsByNow(of index: LogIndex, _ reports: ReportTable, _ context: MemberContext) -> [MemberEffect] {
         let age = context.now - (appliedTimes.latestApplying(of: index) ?? context.now)
         let isOver = age > Self.certainlyStale(after: context.settings.maxStalenessMilliseconds)
         let stamp = appliedTimes.stamp(of: index)
         return progress(reports, context).map { member in
-            guard member.index >= index else {
-                let standing: EffectByNow.Standing = !isOver ? .waiting : member.refusesWhenStale ? .stale : .unknown
-                return EffectByNow(member: member.member, standing: standing, afterMilliseconds: nil)
-            }
+            var effect: MemberEffect = member.effect(of: index, hasBoundPassed: isOver)
+            guard effect.standing == .applied, let stamp else { return effect }
             let time = context.state.member(named: member.member).flatMap { appliedTimes.first(index, by: $0.id)?.time }
-            let delay = time.flatMap { time in stamp.map { max(0, time - $0) } }
-            return EffectByNow(member: member.member, standing: .applied, afterMilliseconds: delay)
+            effect.afterMilliseconds = time.map { max(0, $0 - stamp) }
+            return effect
         }
-    }
-
-    private static func result(for member: Progress, waitingFor index: LogIndex) -> MemberEffect {
-        let reason: MemberEffect.Reason = member.index >= index ? .applied : member.refusesWhenStale ? .stale : .unknown
-        return MemberEffect(member: member.member, reason: reason)
     }
 
     /// Returns the progress of all members by name, followed by the removed members that may still accept tokens.
@@ -110,9 +115,17 @@ struct Propagation {
         let members = context.state.members.values.map { member in
             let reported = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
             let index = member.id == context.id ? context.appliedIndex : reported
-            return Progress(member: member.name, index: index, refusesWhenStale: refuses && index >= settingsIndex)
+            let hasSettings: Bool = index >= settingsIndex || minimumIndex(of: member, reports) >= settingsIndex
+            return Progress(member: member.name, index: index, refusesWhenStale: refuses && hasSettings)
         }
         return members.sorted { $0.member < $1.member } + removals.thatMayAcceptTokens(context.state, now: context.now)
+    }
+
+    /// Returns an index that the member has applied whenever it accepts tokens. After joining or restarting, a member
+    /// accepts no token until it has applied everything that was committed before.
+    private func minimumIndex(of member: MemberRecord, _ reports: ReportTable) -> LogIndex {
+        let reported: LogIndex = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
+        return max(member.joinedIndex, reported, appliedTimes.highestIndex(of: member.id))
     }
 
     // MARK: - Reports
@@ -125,6 +138,12 @@ struct Propagation {
         guard !context.isReplica else {
             if let leader = context.raft.leader { effects.send(.relayWanted(index), to: leader) }
             return
+        }
+        // Another voter may know more about a removal, for example because this member joined after it.
+        if removals.thatMayAcceptTokens(context.state, now: context.now).contains(where: { !$0.refusesWhenStale }) {
+            for voter in context.otherVoters where context.canSend(.relayAsked, to: voter) {
+                effects.send(.relayAsked, to: voter)
+            }
         }
         for peer in context.connectedPeers where context.canSend(.reportWanted(index), to: peer) {
             // A leader of version 0.2.0 may hold the entry back from other members until it receives this frame.
@@ -144,7 +163,7 @@ struct Propagation {
 
     mutating func received(_ relayed: [RelayedReport]) { removals.received(relayed) }
 
-    /// Returns the last known progress of the removed members, for a replica that requests relayed reports.
+    /// Returns the last known progress of the removed members, for a peer that requests relayed reports.
     func reportsOfRemovedMembers(now: MonotonicInstant) -> [RelayedReport] { removals.reports(now: now) }
 
     mutating func oweReport(of index: LogIndex, to peer: MemberID) { owedReports[peer] = index }
@@ -171,7 +190,17 @@ struct Propagation {
 
     /// Call this before the reports of removed members are discarded.
     mutating func membershipChanged(_ reports: ReportTable, _ context: MemberContext) {
-        removals.update(context.state, reports, now: context.now)
+        removals.update(context)
+        for id in context.state.removedMembers.keys {
+            let known: LogIndex? = knownMembers[id].map { minimumIndex(of: $0, reports) }
+            removals.record(known ?? reports.latest(of: id)?.report.appliedIndex ?? .zero, appliedBy: id)
+        }
+        knownMembers = context.state.members
+    }
+
+    /// Returns what this member must still know about the removed members after a restart.
+    func removalsToSave(_ context: MemberContext) -> [RemovalNote] {
+        context.state.featureLevel >= RemovalNote.featureLevel ? removals.notes(now: context.now) : []
     }
 
     /// Forgets all other peers.

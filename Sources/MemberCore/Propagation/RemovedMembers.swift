@@ -6,37 +6,75 @@ import TrustStore
 /// Records when this member learned of each removal. A removed member may continue to accept tokens until it is stale.
 struct RemovedMembers {
     private struct Removal {
+        /// In this run, because the monotonic clock does not continue across a restart.
         let seenAt: MonotonicInstant
-        /// The index that the removed member had reported as applied, or zero if that is unknown.
-        var appliedIndex: LogIndex
+        var note: RemovalNote
+
+        /// Returns a lower bound of the time since the removal.
+        func age(at now: MonotonicInstant) -> Duration { max(now - seenAt, note.hasExpired ? expiryAge : .zero) }
     }
+
+    /// At this age, a removed member is stale by every possible bound.
+    private static let expiryAge: Duration =
+        Propagation.certainlyStale(after: ClusterSettings.maxStalenessRange.upperBound) + .milliseconds(1)
 
     private var removals: [MemberID: Removal] = [:]
 
-    /// After a restart, every removal counts as new, because the monotonic clock cannot show when it was applied.
-    mutating func update(_ state: TrustState, _ reports: ReportTable, now: MonotonicInstant) {
-        removals = removals.filter { state.removedMembers[$0.key] != nil }
-        for id in state.removedMembers.keys where removals[id] == nil {
-            removals[id] = Removal(seenAt: now, appliedIndex: reports.latest(of: id)?.report.appliedIndex ?? .zero)
+    init(_ saved: [RemovalNote], now: MonotonicInstant) {
+        for note in saved { removals[note.member] = Removal(seenAt: now, note: note) }
+    }
+
+    mutating func update(_ context: MemberContext) {
+        let records: TreeDictionary<MemberID, RemovedMemberRecord> = context.state.removedMembers
+        // The state that was loaded from disk may be older than the saved notes.
+        removals = removals.filter { id, removal in
+            records[id].map { $0.index == removal.note.index } ?? (removal.note.index > context.appliedIndex)
+        }
+        let expiredThrough: LogIndex? = records.values.filter { removals[$0.id]?.note.hasExpired == true }.map(\.index)
+            .max()
+        for record in records.values where removals[record.id] == nil {
+            let note = RemovalNote(
+                member: record.id, index: record.index, hasExpired: record.index <= expiredThrough ?? .zero)
+            removals[record.id] = Removal(seenAt: context.now, note: note)
         }
     }
 
-    /// Returns a report for each removed member that contains only its applied index.
+    mutating func record(_ index: LogIndex, appliedBy member: MemberID) {
+        guard let known: LogIndex = removals[member]?.note.appliedIndex else { return }
+        removals[member]?.note.appliedIndex = max(known, index)
+    }
+
+    /// Returns the notes of the newest removals. An expired one implies that all earlier ones have expired.
+    func notes(now: MonotonicInstant) -> [RemovalNote] {
+        let sorted: [Removal] = removals.values.sorted {
+            ($0.note.index, $0.note.member) < ($1.note.index, $1.note.member)
+        }
+        return sorted.suffix(RemovalNote.countMax).map { removal in
+            var note: RemovalNote = removal.note
+            note.hasExpired = removal.age(at: now) >= Self.expiryAge
+            return note
+        }
+    }
+
+    /// Returns a report for each removed member that contains only its applied index and the age of its removal.
     func reports(now: MonotonicInstant) -> [RelayedReport] {
         removals.sorted { $0.key < $1.key }.map { member, removal in
             let report = PeerReport(
-                appliedIndex: removal.appliedIndex, commitIndex: .zero, term: .zero, isLeader: false,
+                appliedIndex: removal.note.appliedIndex, commitIndex: .zero, term: .zero, isLeader: false,
                 ageMilliseconds: nil,
                 wallClockMilliseconds: 0, version: "", featureLevel: 0, lineageCounter: 0, digest: nil)
-            return RelayedReport(member: member, age: now - removal.seenAt, report: report, connectivity: nil)
+            return RelayedReport(member: member, age: removal.age(at: now), report: report, connectivity: nil)
         }
     }
 
-    /// Takes the applied indexes of removed members from the reports that a voter relayed.
+    /// Adopts what a voter knows about the removed members.
     mutating func received(_ reports: [RelayedReport]) {
         for relayed in reports {
-            guard let known = removals[relayed.member]?.appliedIndex else { continue }
-            removals[relayed.member]?.appliedIndex = max(known, relayed.report.appliedIndex)
+            record(relayed.report.appliedIndex, appliedBy: relayed.member)
+            // A report with a version is the member's own. Its age says nothing about the removal.
+            if relayed.report.version.isEmpty, relayed.ageMilliseconds >= Self.expiryAge.wholeMilliseconds {
+                removals[relayed.member]?.note.hasExpired = true
+            }
         }
     }
 
@@ -53,11 +91,11 @@ struct RemovedMembers {
                 if removed.isLeftBehind { return nil }
                 return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
             }
-            let removal = removals[removed.id] ?? Removal(seenAt: now, appliedIndex: .zero)
-            let hasCurrentSettings = removal.appliedIndex >= settingsIndex
+            let removal: Removal? = removals[removed.id]
+            let hasCurrentSettings = removal?.note.appliedIndex ?? .zero >= settingsIndex
             let longest = ClusterSettings.maxStalenessRange.upperBound
             let bound = hasCurrentSettings ? state.settings.maxStalenessMilliseconds : longest
-            guard now - removal.seenAt <= Propagation.certainlyStale(after: bound) else { return nil }
+            guard removal?.age(at: now) ?? .zero <= Propagation.certainlyStale(after: bound) else { return nil }
             return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: hasCurrentSettings)
         }
     }

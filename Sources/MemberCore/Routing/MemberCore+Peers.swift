@@ -120,7 +120,8 @@ extension MemberCore {
     /// Only voters receive the reports of all members, so only they may relay them.
     private func received(_ relayed: [RelayedReport], from peer: MemberID) {
         guard context.isVoter(peer) else { return }
-        resume(afterRelay: reports.received(relayed, context))
+        // A voter decides who is online from direct reports only.
+        resume(afterRelay: reports.received(context.isReplica ? relayed : [], context))
         propagation.received(relayed)
         updatePropagation()
     }
@@ -155,9 +156,12 @@ extension MemberCore {
     func membershipChanged() {
         propagation.membershipChanged(reports.table, context)
         peersChanged()
+        saveRemovals()
         // Raft leaves the voters out of the learners.
         step(.setLearners(context.state.members.keys.sorted()))
     }
+
+    func saveRemovals() { integrity.remember(propagation.removalsToSave(context), &effects) }
 
     func peersChanged() {
         let peers = discovery.updatePeers(context)

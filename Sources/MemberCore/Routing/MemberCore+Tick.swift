@@ -25,6 +25,7 @@ extension MemberCore {
         announceAddresses()
         let isFresh = reads.freshness(context).isFresh
         if discovery.search(isFresh: isFresh, reports.table, context, &effects) { peersChanged() }
+        if removalSaves.admits(context.now) { saveRemovals() }
         integrity.tick(now: context.now, &effects)
         if let input = integrity.nextRepairStep(reports.table, context) { step(input) }
         monitor.logProgress(isFresh: isFresh, reports.table, context, &effects)

@@ -31,6 +31,7 @@ package final class MemberCore {
     /// replica's timer, because a timer may fire early.
     var slowChecks = Throttle(.milliseconds(180))
     var useSteps: Throttle = Throttle(.milliseconds(180))
+    var removalSaves = Throttle(.seconds(5))
     var useRequestIDs: SplitMix64
 
     /// - Parameters:
@@ -45,7 +46,7 @@ package final class MemberCore {
             setup, raft: RaftSummary(&raft), state: state.forReaders, appliedIndex: applied.index, at: clocks)
         self.raft = raft
         machine = StateMachine(state: state, applied: applied, digests: digests)
-        propagation = Propagation(context)
+        propagation = Propagation(context, saved: lineage.removals)
         reports = PeerReports(seed: random.next())
         discovery = Discovery(setup, seed: random.next())
         integrity = Integrity(applied: applied, lineage: lineage, nonce: random.next(), scrubPeriod: setup.scrubPeriod)
@@ -134,7 +135,7 @@ package final class MemberCore {
     }
 
     /// Returns the state of an applied entry on each member, without waiting.
-    package func effectsByNow(of index: LogIndex, at clocks: ClockReading) -> [EffectByNow] {
+    package func effectsByNow(of index: LogIndex, at clocks: ClockReading) -> [MemberEffect] {
         context.clocks = clocks
         return propagation.effectsByNow(of: index, reports.table, context)
     }

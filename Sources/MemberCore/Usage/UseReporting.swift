@@ -71,13 +71,13 @@ package struct UseReporting {
         let interval: Duration = .seconds(state.settings.useReportSeconds)
         guard leader != own else {
             reportedAt[own] = time
-            if round.isEmpty, now - lastProposalAt >= interval { round = Array(pending.keys) }
+            if round.isEmpty, now - lastProposalAt >= interval { round = Self.ordered(pending.keys) }
             let notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
             if !notes.isEmpty { lastProposalAt = now }
             return notes.map(Output.propose) + sendTimes(in: state, now: now)
         }
         let isDue: Bool = round.isEmpty && lastReportAt.map { now - $0 >= interval } ?? true
-        if isDue { (round, lastReportAt) = (Array(pending.keys), now) }
+        if isDue { (round, lastReportAt) = (Self.ordered(pending.keys), now) }
         var notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
         if isDue, notes.isEmpty { notes = [NoteUse([], on: UTCDay(containing: time))] }
         return notes.map { .send(.report($0), to: leader) }
@@ -86,8 +86,13 @@ package struct UseReporting {
     /// The uses that a stopping member sends to the leader, or proposes if it leads.
     package mutating func finalNotes(in state: TrustState, time: Int64) -> [NoteUse] {
         guard state.tracksUse else { return [] }
-        round = pending.filter { $0.key.isNews(on: $0.value, in: state) }.map(\.key)
+        round = Self.ordered(pending.filter { $0.key.isNews(on: $0.value, in: state) }.keys)
         return takeNotes(Self.credentialsAtStopMax, in: state, time: time)
+    }
+
+    /// The order of a round decides which credentials share a note, so it must not be that of a dictionary.
+    private static func ordered(_ credentials: some Sequence<UsedCredential>) -> [UsedCredential] {
+        credentials.sorted { $0.kind == $1.kind ? $0.id < $1.id : $0.kind.rawValue < $1.kind.rawValue }
     }
 
     /// Handles the next part of the round, and forgets the uses that the state already has.

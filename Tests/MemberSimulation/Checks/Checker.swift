@@ -18,7 +18,7 @@ final class Checker {
     var expectsQuarantine = false
 
     private unowned let cluster: SimulatedCluster
-    private let tokens: SimulatedTokens
+    let tokens: SimulatedTokens
     private var requests: [RequestID: Request] = [:]
     /// The acknowledgements that raised the highest acknowledged index, oldest first.
     private var acknowledgements: [(time: TrueTime, index: LogIndex)] = []
@@ -39,7 +39,7 @@ final class Checker {
     // MARK: - Accepting tokens
 
     func accepts(_ tokenID: String, on process: MemberProcess) -> Bool {
-        process.view.vouches(at: process.now) && tokens.isValid(tokenID, in: process.view)
+        process.view.accepts(tokenID, at: process.now)
     }
 
     /// Checks which tokens a member would accept now. Call this at every event and after every change of its view.
@@ -49,7 +49,7 @@ final class Checker {
         while view.checkedTokenCount < revokedEverywhere.count {
             let tokenID = revokedEverywhere[view.checkedTokenCount]
             view.checkedTokenCount += 1
-            guard tokens.isValid(tokenID, in: view) else { continue }
+            guard view.accepts(tokenID, at: process.now) else { continue }
             fail(
                 .effectiveEverywhere,
                 "\(process.machine.name) accepts \(tokenID) after its revocation was reported as effective everywhere")
@@ -86,13 +86,27 @@ final class Checker {
         }
     }
 
-    /// Handles the response of `wait=everywhere`.
-    func propagated(_ tokenID: String, to members: [MemberEffect], on process: MemberProcess) {
-        guard members.allSatisfy(\.isCertain) else { return cluster.coverage.note(.everywhereUncertain) }
+    /// Checks a member's statement on where a revocation is enforced.
+    func answered(_ tokenID: String, _ members: [MemberEffect], on process: MemberProcess) {
+        for member in members where member.standing == .unknown {
+            guard let id: MemberID = cluster.machines.first(where: { $0.name == member.member })?.id,
+                process.evidence.provesStaleness(of: id, in: process.view.state)
+            else { continue }
+            fail(
+                .justifiedUnknown,
+                "\(process.machine.name) reports \(member.member) as unknown, although it must be stale")
+        }
+        guard members.allSatisfy(\.isCertain), !revokedEverywhere.contains(tokenID) else { return }
         revokedEverywhere.append(tokenID)
         for other in cluster.liveProcesses { checkAcceptance(on: other) }
+    }
+
+    /// Handles the response of `wait=everywhere`.
+    func propagated(_ tokenID: String, to members: [MemberEffect], on process: MemberProcess) {
+        answered(tokenID, members, on: process)
+        guard members.allSatisfy(\.isCertain) else { return cluster.coverage.note(.everywhereUncertain) }
         cluster.coverage.note(
-            members.contains { $0.reason == .stale } ? .everywhereWithStaleMember : .everywhereWithAllApplied)
+            members.contains { $0.standing == .stale } ? .everywhereWithStaleMember : .everywhereWithAllApplied)
         if cluster.liveProcesses.contains(where: { tokens.isValid(tokenID, in: $0.view) }) {
             cluster.coverage.note(.everywhereWithUninformedMember)
         }

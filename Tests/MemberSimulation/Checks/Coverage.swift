@@ -27,6 +27,7 @@ struct Coverage: Sendable {
         case recoveredAfterAllButOneMoved
         case snapshotInstalled
         case diskFilled
+        case useRecorded
     }
 
     private var counts = [Int](repeating: 0, count: Situation.allCases.count)

@@ -11,6 +11,7 @@ enum Invariant: String, Sendable {
     case healthy = "E9"
     case recovers = "E10"
     case deterministic = "E11"
+    case justifiedUnknown = "E12"
 }
 
 struct Violation: Equatable, Sendable, CustomStringConvertible {

@@ -1,3 +1,4 @@
+import JOSE
 import MemberCore
 import Raft
 import TrustStore
@@ -22,6 +23,10 @@ struct Bootstrap {
         cluster.settings.votersMax = Int64(profile.voters)
         apply(cluster)
         apply(RaiseFeatureLevel(TrustState.featureLevel))
+        if profile.reportsUses {
+            apply(ChangeSettings(SettingsChange([.useReportSeconds: 1])))
+            for id in SimulatedTokens.stored { apply(SimulatedTokens.record(of: id)) }
+        }
         for machine in machines.dropFirst() {
             apply(Self.joinToken(for: machine))
             apply(Self.join(machine))

@@ -6,6 +6,8 @@ struct ClusterProfile {
     var voters: Int
     var replicas = 0
     var verifiers = 0
+    /// True if the cluster has stored tokens, and its members report their use every second.
+    var reportsUses: Bool = false
     var settings = ClusterSettings()
     var raft = RaftSettings()
     /// The delay of one frame, in microseconds.

@@ -10,6 +10,8 @@ struct Disk {
     var entries: [Entry] = []
     var state = StoredState()
     var lineage = LineageRecord()
+    /// What the member knew when it saved `lineage`.
+    var evidence = Evidence()
 
     var restored: RestoredState {
         var restored = RestoredState()

@@ -13,6 +13,9 @@ final class MemberProcess {
     private(set) lazy var transport = SimulatedTransport(of: self)
     private(set) lazy var storage = SimulatedStorage(of: self)
 
+    private(set) var evidence: Evidence
+    /// The stored tokens that clients have used in this run.
+    var usedTokens: Set<String> = []
     private(set) var isAlive = true
     private var pausedAt: TrueTime?
     /// The events that arrived during a pause.
@@ -35,7 +38,9 @@ final class MemberProcess {
         let raft = try RaftCore(
             id: machine.id, settings: cluster.profile.raft, restored: disk.restored, seed: cluster.random.next())
         digests = SimulatedDigests()
-        view = PublishedView(state: state, applied: disk.state.applied)
+        view = PublishedView(state: state, applied: disk.state.applied, tokens: cluster.checker.tokens)
+        evidence = disk.evidence
+        evidence.published(state)
         core = MemberCore(
             setup, raft: raft, state: state, applied: disk.state.applied, lineage: disk.lineage, digests: digests,
             seed: cluster.random.next(), at: machine.clock.reading(at: cluster.now))
@@ -80,6 +85,9 @@ final class MemberProcess {
     func handle(_ input: Input) {
         cluster.checker.checkAcceptance(on: self)
         cluster.trace.record(input, on: self)
+        if case .received(.status(let report), let peer, _) = input, core.lifecycle.isRunning {
+            evidence.received(report, from: peer, in: view.state)
+        }
         let term = core.term
         core.handle(input, at: machine.clock.reading(at: cluster.now))
         if core.term != term { cluster.checker.termChanged(on: self, by: input) }
@@ -156,6 +164,7 @@ final class MemberProcess {
         case .publish(let update):
             if case .entries(let changes, _) = update.source { storage.record(changes, through: update.applied) }
             view.publish(update.state, at: update.applied)
+            evidence.published(update.state)
         case .confirmFreshness(let instant):
             view.confirmedAt = max(view.confirmedAt ?? instant, instant)
             cluster.checker.confirmedFreshness(as: instant, on: self)

@@ -15,8 +15,12 @@ final class PublishedView {
     var isTimeKnown = false
     /// The number of `Checker.revokedEverywhere` tokens that this state is known to reject.
     var checkedTokenCount = 0
+    private let tokens: SimulatedTokens
+    /// The latest result of `vouches`, which is called at every event.
+    private var probed: (condition: SimulatedTokens.Condition, isAccepted: Bool)?
 
-    init(state: TrustState, applied: AppliedPosition) {
+    init(state: TrustState, applied: AppliedPosition, tokens: SimulatedTokens) {
+        self.tokens = tokens
         self.state = state
         self.applied = applied
         rule = FreshnessRule(state.settings)
@@ -32,6 +36,7 @@ final class PublishedView {
         rule = FreshnessRule(settings)
         refusesWhenStale = settings.stalenessPolicy == .refuse
         checkedTokenCount = 0
+        probed = nil
     }
 
     func setLifecycle(_ lifecycle: Lifecycle, at time: TrueTime) {
@@ -39,6 +44,22 @@ final class PublishedView {
         if lifecycle.haltReason != nil { haltedAt = haltedAt ?? time }
     }
 
-    /// Returns true if `Member.vouch` would pass on a positive verdict at this instant.
-    func vouches(at now: MonotonicInstant) -> Bool { isTimeKnown && rule.judge(point: confirmedAt, now: now).vouches }
+    func accepts(_ tokenID: String, at now: MonotonicInstant) -> Bool {
+        tokens.isAccepted(tokenID, in: self, condition(at: now))
+    }
+
+    /// Returns true if the member accepts a valid token at this instant.
+    func vouches(at now: MonotonicInstant) -> Bool {
+        let condition: SimulatedTokens.Condition = condition(at: now)
+        if let probed, probed.condition == condition { return probed.isAccepted }
+        let isAccepted: Bool = tokens.isAccepted(SimulatedTokens.probe, in: self, condition)
+        probed = (condition, isAccepted)
+        return isAccepted
+    }
+
+    private func condition(at now: MonotonicInstant) -> SimulatedTokens.Condition {
+        let freshness: Freshness = rule.judge(point: confirmedAt, now: now)
+        return SimulatedTokens.Condition(
+            isTimeKnown: isTimeKnown, isFresh: freshness.isFresh, vouches: freshness.vouches)
+    }
 }

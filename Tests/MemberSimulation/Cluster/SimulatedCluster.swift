@@ -24,9 +24,9 @@ final class SimulatedCluster {
     final class Revocation {
         fileprivate(set) var committed: CallResult?
         /// The response of `wait=everywhere` by member name, or nil until it has arrived.
-        fileprivate(set) var members: [String: MemberEffect.Reason]?
+        fileprivate(set) var members: [String: MemberEffect.Standing]?
 
-        subscript(member: Member) -> MemberEffect.Reason? { members?[member.description] }
+        subscript(member: Member) -> MemberEffect.Standing? { members?[member.description] }
     }
 
     static let machinesMax = 12
@@ -173,11 +173,20 @@ final class SimulatedCluster {
             revocation.committed = result
             guard case .committed(let committed) = result else { return }
             checker.revoked(tokenID, at: committed.index, on: process)
-            guard waitEverywhere else { return }
+            guard waitEverywhere else {
+                // This is also the response to `GET /1.0/revocations/ID`, which can be requested at any later time.
+                for delay in [Duration.zero, .seconds(3)] {
+                    process.schedule(after: delay) { [unowned self, unowned process] in
+                        checker.answered(
+                            tokenID, process.query { $0.effectsByNow(of: committed.index, at: $1) }, on: process)
+                    }
+                }
+                return
+            }
             calls.begin(.waitEverywhere(committed.index), on: process) { [unowned self] result in
                 guard case .propagated(let members) = result else { return }
                 revocation.members = Dictionary(
-                    members.map { ($0.member, $0.reason) }, uniquingKeysWith: { first, _ in first })
+                    members.map { ($0.member, $0.standing) }, uniquingKeysWith: { first, _ in first })
                 checker.propagated(tokenID, to: members, on: process)
             }
         }

@@ -64,7 +64,9 @@ final class SimulatedStorage {
     }
 
     func save(_ lineage: LineageRecord) {
+        let evidence: Evidence = process.evidence.durable(in: process.view.state)
         enqueue { storage in
+            storage.machine.disk.evidence = evidence
             storage.machine.disk.lineage = lineage
             storage.process.handle(.lineageSaved(counter: lineage.counter))
         }

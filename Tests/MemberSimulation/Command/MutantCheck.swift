@@ -58,6 +58,9 @@
             case .answersBeforePublishing: (.visibleBeforeAnswer, { _ in true })
             case .answersTwice: (.answeredOnce, { _ in true })
             case .ignoresAdvertisedAddresses: (.recovers, { $0.movesAllButOne && $0.profile.replicas > 0 })
+            case .forgetsRemovalsAtRestart: (.justifiedUnknown, { $0.faults.contains(.remove) && $0.faults.count <= 3 })
+            case .acceptsWhileStale: (.boundedStaleness, { $0.faults.contains(.isolateFreshMember) })
+            case .dropsReportedUses: (.recovers, { $0.profile.reportsUses })
             case .forwardsAgain:
                 (.forwardedOnce, { $0.profile.voters > 1 && $0.profile.networkLatency.upperBound > 30_000 })
             case .measuresFreshnessFromResponse: (.boundedStaleness, { $0.profile.networkLatency.upperBound > 10_000 })

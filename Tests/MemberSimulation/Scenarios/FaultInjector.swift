@@ -100,7 +100,7 @@ final class FaultInjector {
             crash(machine, for: duration / 4)
             machine.address = cluster.makeAddress()
         case .join: join()
-        case .remove: remove(machine)
+        case .remove: if random.chance(percent: 50) { remove(machine) } else { removeAndRestart(machine) }
         case .changeRole: propose(ChangeMember(machine.id, role: random.pick(RoleWish.allCases)))
         case .changeStalenessSettings:
             let bound = JSON.integer(random.pick(RunPlan.stalenessBounds) ?? 5_000)
@@ -190,6 +190,19 @@ final class FaultInjector {
     private func revokeAfterRemoval(of machine: Machine) {
         guard cluster.leader?.view.state.removedMembers[machine.id] == nil else { return revokeOnLeader() }
         if cluster.now < end { after(.milliseconds(50)) { $0.revokeAfterRemoval(of: machine) } }
+    }
+
+    /// Changes the staleness bound, removes the machine, restarts all members and revokes a token. Only the saved notes
+    /// then show that the removed member has the new bound.
+    private func removeAndRestart(_ machine: Machine) {
+        let bound: Int64 = max(1_000, cluster.profile.settings.maxStalenessMilliseconds / 2)
+        propose(ChangeSettings(SettingsChange([.maxStalenessMilliseconds: .integer(bound)])))
+        after(.milliseconds(300)) { $0.remove(machine) }
+        after(.seconds(2)) { injector in
+            guard injector.cluster.now < injector.end else { return }
+            for process in injector.cluster.liveProcesses { injector.crash(process.machine, for: .milliseconds(100)) }
+            injector.after(.seconds(2)) { $0.revokeOnLeader() }
+        }
     }
 
     private func crashLeaderDuringBurst(for duration: Duration) {

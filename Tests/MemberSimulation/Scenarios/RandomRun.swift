@@ -64,6 +64,9 @@ final class RandomRun {
         {
             cluster.checker.fail(.answeredOnce, "\(open.process.machine.name) never answers \(open.call)")
         }
+        if cluster.leader?.view.state.namedTokens.values.contains(where: { $0.lastUsedOn != nil }) == true {
+            cluster.coverage.note(.useRecorded)
+        }
         if plan.movesAllButOne, cluster.machines.count > 1 { cluster.coverage.note(.recoveredAfterAllButOneMoved) }
         if cluster.leader?.core.voters.map(\.slot) != Array(0..<plan.profile.voters) {
             cluster.coverage.note(.votersChanged)
@@ -117,6 +120,9 @@ final class RandomRun {
             }
             if !cluster.checker.accepts(SimulatedTokens.probe, on: process) {
                 return "\(machine.name) rejects a valid token"
+            }
+            if process.usedTokens.contains(where: { leader.view.state.namedTokens[$0]?.lastUsedOn == nil }) {
+                return "the use of a token on \(machine.name) is not recorded"
             }
             if !machine.isVerifier, record.addresses != [machine.address] {
                 return "the stored address of \(machine.name) is outdated"

@@ -36,6 +36,7 @@ struct RunPlan {
             profile.clockErrorPerMillion = Self.toleratedClockError(
                 bound: longestBound ?? profile.settings.maxStalenessMilliseconds)
         }
+        profile.reportsUses = random.chance(percent: 25)
     }
 
     /// Returns the rate error, in parts per million, that `wait=everywhere` must tolerate on each of two clocks.

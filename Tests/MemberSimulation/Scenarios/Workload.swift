@@ -1,5 +1,6 @@
 import MemberCore
 import Raft
+import TrustStore
 
 /// Sends the calls of clients and operators to random members.
 final class Workload {
@@ -27,7 +28,16 @@ final class Workload {
         return cluster.revoke("t\(revokedCount)", on: process, waitEverywhere: waitEverywhere, timeout: timeout)
     }
 
+    private func useStoredToken(on process: MemberProcess) {
+        guard let id: String = random.pick(SimulatedTokens.stored), cluster.checker.accepts(id, on: process) else {
+            return
+        }
+        process.usedTokens.insert(id)
+        process.deliver(.credentialsUsed([UsedCredential(.token, id): UTCDay(containing: SimulatedTokens.issuedAt)]))
+    }
+
     private func call(_ process: MemberProcess) {
+        if cluster.profile.reportsUses, random.chance(percent: 20) { useStoredToken(on: process) }
         let timeout = random.milliseconds(in: 50...3_000)
         // A verifier takes no changes.
         switch random.int(in: process.machine.isVerifier ? 60...89 : 0...99) {

@@ -1,0 +1,36 @@
+package import Tokens
+
+/// Combines the verdict on a token with what the member knows about its own freshness and the time.
+package enum TokenJudge {
+    /// - Parameters:
+    ///   - isTimeKnown: If false, `now` is an estimate, and only a verdict that is independent of the time is passed on.
+    ///   - freshness: Called after the signature check, so that the time for that check counts against the bound.
+    ///   - wantKeys: Called with an external issuer that may have published a new key.
+    package static func judge(
+        _ token: Span<UInt8>, in view: TokenView, now: Int64, isTimeKnown: Bool, expecting: Expectation,
+        cache: SignatureCache?, freshness: () -> Freshness, mayVouch: (Freshness) -> Bool, wantKeys: (String) -> Void
+    ) -> (verdict: Verdict, freshness: Freshness) {
+        let verdict: Verdict = TokenVerifier.verify(token, in: view, now: now, expecting: expecting, cache: cache)
+        let freshness: Freshness = freshness()
+        guard isTimeKnown || verdict.reason?.dependsOnTime == false else { return (.rejected(.clockUnsure), freshness) }
+        switch verdict {
+        case .accepted(let verified):
+            return (mayVouch(freshness) ? verdict : .rejected(.memberStale, verified), freshness)
+        case .rejected(.badSignature, nil) where TokenVerifier.isForImportedKeys(token):
+            break
+        case .rejected(.unknownKey, _), .rejected(.unknownCertificate, _):
+            if freshness.isFresh, let issuer: String = TokenVerifier.issuerOfUnknownKey(token, in: view) {
+                wantKeys(issuer)
+            }
+        case .rejected(let reason, nil) where reason.suggestsNewIssuerKey:
+            guard let issuer: String = TokenVerifier.issuerOfUnknownKey(token, in: view) else {
+                return (verdict, freshness)
+            }
+            if freshness.isFresh { wantKeys(issuer) }
+        case .rejected:
+            return (verdict, freshness)
+        }
+        // The cluster may have a key or certificate that a stale member lacks. This applies under either policy.
+        return (freshness.isFresh ? verdict : .rejected(.memberStale), freshness)
+    }
+}
