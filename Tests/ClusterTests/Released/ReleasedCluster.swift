@@ -96,12 +96,24 @@ actor ReleasedCluster {
         for member in members + verifiers { try await awaitReady(member) }
     }
 
-    func launch(_ member: Member, arguments: [String] = [], binary: String = Binary.path) async throws {
+    /// Stops all members and starts the voters at a later time. Returns the environment for a command at that time.
+    func restartVoters(daysLater days: Int) async throws -> [String: String?] {
+        for server in exchange(&servers, with: [:]).values { _ = try await server.end(by: .kill) }
+        let offset = (Int((time["FAKETIME"] ?? nil) ?? "") ?? 0) + days * 86_400
+        let later = time.merging(["FAKETIME": offset < 0 ? "\(offset)" : "+\(offset)"]) { $1 }
+        for member in members { try await launch(member, clock: later) }
+        for member in members { try await awaitReady(member) }
+        return later
+    }
+
+    func launch(
+        _ member: Member, arguments: [String] = [], binary: String = Binary.path, clock: [String: String?]? = nil
+    ) async throws {
         let arguments = arguments + (verifiers.contains(member) ? ["--listen-loopback", "\(member.port)"] : [])
         let serve = network.entering(
             [binary] + member.serveArguments(keystoreArguments + TestCluster.reserveArguments + arguments))
         servers[member.name] = try await Server.start(
-            Array(serve.dropFirst()), log: member.log, binary: serve[0], environment: time)
+            Array(serve.dropFirst()), log: member.log, binary: serve[0], environment: clock ?? time)
     }
 
     func awaitReady(_ member: Member) async throws {

@@ -34,6 +34,7 @@ struct ReleasedDataChecks {
         if cluster.release.featureLevel >= 2 {
             lists += [("issuers", "/1.0/issuers?recursion=1"), ("clients", "/1.0/clients?recursion=1")]
         }
+        if cluster.release.featureLevel >= 3 { lists.append(("roles", "/1.0/roles")) }
         for member in cluster.members {
             _ = try await eventually("\(member.name) sees every member online") {
                 let all = try await member.callLocally("GET", "/1.0/cluster/members?recursion=1").metadata
@@ -184,5 +185,57 @@ struct ReleasedDataChecks {
         }
         let index = try #require(revoked.metadata["index"]?.integerValue, "\(revoked.summary)")
         #expect(try await verifier.verdict(on: token, from: index)["reason"] == "token_revoked")
+    }
+
+    // MARK: - Data from feature level 3
+
+    /// A new export has every line of the released one, and applying the released one changes nothing.
+    func configuration() async throws {
+        let file = "\(cluster.directory)/expected.configuration.yaml"
+        let before = try await succeed(["export"])
+        #expect(before.split(separator: "\n").difference(from: Files.text(file).split(separator: "\n")).removals == [])
+        try await succeed(["apply", "--file", file, "--prune"])
+        #expect(try await succeed(["export"]) == before)
+    }
+
+    /// The role's holder can issue tokens only within its limits.
+    func role() async throws {
+        for (subject, code) in [("shop/till", 0), ("bank/till", 1)] {
+            let created = try await cluster.run(
+                [
+                    "token", "create", "--subject", subject, "--scope", "shop:read", "--audience", "shop.example",
+                    "--token", cluster.token("tokens.shopteam"),
+                ] + overTLS)
+            #expect(created.exitCode == Int32(code), "\(created.transcript)")
+        }
+    }
+
+    /// The traces that the release wrote still lead from a credential to those that it issued.
+    func descendants() async throws {
+        let member = cluster.members[0]
+        #expect(try await member.verdict(on: cluster.token("tokens.descendant"))["reason"] == "token_revoked")
+        #expect(try await member.verdict(on: cluster.token("tokens.cart"))["valid"] == true)
+        try await succeed(["revoke", "subject", "shop-team", "--with-descendants"])
+        #expect(try await member.verdict(on: cluster.token("tokens.cart"))["reason"] == "token_revoked")
+    }
+
+    /// The client renews its certificate when that is due, and the new one is trusted. This moves the voters' clocks.
+    func renewableCertificate() async throws {
+        let later = try await cluster.restartVoters(daysLater: 600)
+        let (path, old) = ("\(cluster.directory)/sensor", cluster.token("sensor.crt"))
+        let renewal = ["trust", "renew", "--cert", "\(path).crt", "--key", "\(path).key"] + overTLS
+        let renewed = try await cluster.run(renewal, environment: later)
+        #expect(renewed.exitCode == 0 && cluster.token("sensor.crt") != old, "\(renewed.transcript)")
+        try await succeed(["trust", "explain", "\(path).crt"])
+    }
+
+    private var overTLS: [String] {
+        ["--address", cluster.members[0].address, "--ca", "\(cluster.directory)/cluster-ca.crt"]
+    }
+
+    @discardableResult private func succeed(_ arguments: [String]) async throws -> String {
+        let done = try await cluster.operate(cluster.members[0], arguments)
+        try #require(done.exitCode == 0, "\(done.transcript)")
+        return done.output
     }
 }

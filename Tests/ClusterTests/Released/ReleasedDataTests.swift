@@ -15,6 +15,11 @@ extension ClusterTests {
                 try await checks.verdicts()
                 try await checks.lists()
                 try await checks.audit()
+                if release.featureLevel >= 3 {
+                    try await checks.configuration()
+                    try await checks.role()
+                    try await checks.descendants()
+                }
                 if release.featureLevel >= 2 {
                     try await checks.lastRevocations()
                     try await checks.client()
@@ -24,6 +29,7 @@ extension ClusterTests {
                 try await checks.addToken()
                 try await checks.certificates()
                 try await checks.backup()
+                if release.featureLevel >= 3 { try await checks.renewableCertificate() }
             }
         }
 

@@ -99,11 +99,19 @@ extension ClusterTests {
             } else {
                 #expect(early.status == 201, "\(early.summary)")
             }
-            #expect(try await !isBackupAudited(on: first), "released members would stop at that entry")
-            for (member, words) in [(first, last.name), (last, "does not support roles")] {
-                let refused = try await member.operate(Self.roleCreation)
-                #expect(refused.exitCode == 1 && refused.errorOutput.contains(words), "\(refused.transcript)")
-                #expect(refused.errorOutput.contains("upgrade"), "\(refused.transcript)")
+            if releasedLevel < 3 {
+                #expect(try await !isBackupAudited(on: first), "released members would stop at that entry")
+                for (member, words) in [(first, last.name), (last, "does not support roles")] {
+                    let refused = try await member.operate(Self.roleCreation)
+                    #expect(refused.exitCode == 1 && refused.errorOutput.contains(words), "\(refused.transcript)")
+                    #expect(refused.errorOutput.contains("upgrade"), "\(refused.transcript)")
+                }
+            } else {
+                #expect(try await isBackupAudited(on: first))
+                for member in [first, last] {
+                    let created = try await member.operate("role", "create", "on-\(member.name)", "--allow", "audit")
+                    #expect(created.exitCode == 0, "\(created.transcript)")
+                }
             }
             try await takeSnapshot(last, under: load)
             try await replace(members[1], by: Binary.path, in: cluster, under: load)

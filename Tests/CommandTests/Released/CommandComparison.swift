@@ -24,11 +24,12 @@ enum CommandComparison {
         }
         let below = new["subcommands"]?.arrayValue ?? []
         return (old["subcommands"]?.arrayValue ?? []).reduce(into: lost) { lost, command in
-            let name = command["commandName"]
-            if let now = below.first(where: { $0["commandName"] == name }) {
-                lost += self.lost(path, command, in: now)
-            } else {
-                lost.append("\(line) \(name?.stringValue ?? "") is gone")
+            for name in spellings(of: command) {
+                if let now = below.first(where: { spellings(of: $0).contains(name) }) {
+                    lost += self.lost(path, command, in: now)
+                } else {
+                    lost.append("\(line) \(name) is gone")
+                }
             }
         }
     }
@@ -67,5 +68,9 @@ enum CommandComparison {
         (argument["names"]?.arrayValue ?? []).map {
             ($0["kind"] == "long" ? "--" : "-") + ($0["name"]?.stringValue ?? "")
         }
+    }
+
+    private static func spellings(of command: JSON) -> [String] {
+        ([command["commandName"] ?? .null] + (command["aliases"]?.arrayValue ?? [])).compactMap(\.stringValue)
     }
 }
