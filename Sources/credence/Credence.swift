@@ -13,9 +13,17 @@ struct Credence: Noun {
               credence doctor
             """,
         version: "credence \(Build.version)",
-        subcommands: [
-            Init.self, Serve.self, TokenCommand.self, AuthCommand.self, KeyCommand.self, TrustCommand.self, AuthorityCommand.self, IssuerCommand.self, ClientCommand.self, RoleCommand.self, AccessCommand.self, RevokeCommand.self,
-            RevocationCommand.self, ClusterCommand.self, MemberCommand.self, ConfigCommand.self, ExportCommand.self, ApplyCommand.self, AuditCommand.self, EventsCommand.self, SnapshotCommand.self, RemoteCommand.self, LoginCommand.self, LogoutCommand.self, Doctor.self,
-             CompletionCommand.self, NamesCommand.self, ManualCommand.self,
+        subcommands: [NamesCommand.self, ManualCommand.self],
+        groupedSubcommands: [
+            CommandGroup(name: "Get started", subcommands: [Init.self, Serve.self, Doctor.self]),
+            CommandGroup(name: "Credentials", subcommands: [TokenCommand.self, TrustCommand.self, ClientCommand.self, RevokeCommand.self]),
+            CommandGroup(name: "Sources of trust", subcommands: [IssuerCommand.self, AuthorityCommand.self, RoleCommand.self, KeyCommand.self]),
+            CommandGroup(
+                name: "Operate",
+                subcommands: [ClusterCommand.self, SnapshotCommand.self, AuditCommand.self, ConfigCommand.self, ExportCommand.self, ApplyCommand.self]),
+            CommandGroup(name: "Connect", subcommands: [RemoteCommand.self, LoginCommand.self, LogoutCommand.self, WhoamiCommand.self]),
+            CommandGroup(
+                name: HelpLayout.moreTitle,
+                subcommands: [AccessCommand.self, RevocationCommand.self, MemberCommand.self, EventsCommand.self, AuthCommand.self, CompletionCommand.self]),
         ])
 }

@@ -22,6 +22,11 @@ enum Main {
 /// From arguments to an exit status.
 enum Invocation {
     static func run(_ arguments: [String]) async -> ExitStatus {
+        let arguments = Spelling.canonical(arguments)
+        if let text = HelpLayout.topic(arguments) {
+            Terminal.out(text)
+            return .done
+        }
         let command: any ParsableCommand
         do {
             command = try Credence.parseAsRoot(IdentifierArgument.protected(arguments))
@@ -33,7 +38,7 @@ enum Invocation {
             return report(parsing: error)
         }
         if command is any Noun {
-            Terminal.error(type(of: command).helpMessage())
+            Terminal.error(HelpLayout.arranged(Credence.helpMessage(for: type(of: command))))
             return .usage
         }
         guard let verb = command as? any Verb else { return runBuiltIn(command) }

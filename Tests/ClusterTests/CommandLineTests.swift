@@ -29,6 +29,31 @@ extension ClusterTests {
             }
         }
 
+        @Test("whoami, the lists of members and certificates, and --save-token say what a new user needs")
+        func orientation() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let script = """
+                    set -ex; cd "$1"; export CREDENCE_CONFIG_DIR="$1/config"
+                    "$0" member list --data "$2" | grep -F 'voter (leader)'
+                    expiry=$("$0" cert issue --name kiosk --ttl 3d --out kiosk --data "$2" --format json | jq -er .expires_at)
+                    "$0" cert list --data "$2" | grep "kiosk.*$expiry"
+                    "$0" cluster certificate --authority --data "$2" >ca.crt
+                    token=$("$0" token add --subject alice --scope read --data "$2")
+                    "$0" --token "$token" whoami --address "$3" --ca ca.crt | grep 'name.*alice'
+                    "$0" whoami --address "$3" --ca ca.crt && exit 9
+                    "$0" remote add prod "$3" --ca ca.crt --token "$token"
+                    "$0" whoami --data nowhere 2>&1 | grep 'saved remotes: prod'
+                    for file in first second; do
+                        "$0" serve --data other --listen 127.0.0.1:1 --encrypt-keystore false --disk-reserve 0 --exit-after-init --save-token $file 2>$file.log
+                    done
+                    test "$(grep -l 'wrote nothing.*credence token create' first.log second.log)" = second.log
+                    """
+                let done = try await Command.run("bash", ["-c", script, Binary.path, cluster.directory, member.data, member.address])
+                #expect(done.exitCode == 0, "\(done.transcript)")
+            }
+        }
+
         @Test("a client is made, listed, given a new secret and ended; what it prints can be taken in by a shell")
         func clientVerbs() async throws {
             try await withCluster(["m1"]) { cluster in

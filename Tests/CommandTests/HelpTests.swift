@@ -30,17 +30,26 @@ struct HelpTests {
         }
     }
 
-    @Test("connection options are listed once, after the command's own options")
-    func connectionOptionsComeLast() throws {
+    @Test("connection options are listed only in their help topic, which each command names")
+    func connectionTopic() throws {
         let commands: [CommandDescription] = CommandDescription.root.verbs.filter(\.isConnecting)
         #expect(commands.count > 50)
         for command in commands {
             let help: String = Self.help(of: command)
-            let parts: [Substring] = help.split(separator: "\n\nCONNECTION AND OUTPUT OPTIONS:\n")
-            try #require(parts.count == 2, "\(help)")
-            #expect(parts[0].contains("\nOPTIONS:\n") && !parts[0].contains("--ca <ca>"), "\(help)")
-            #expect(parts[1].contains("--ca <ca>") && !parts[1].contains("--help"), "\(help)")
+            #expect(help.contains("\nOPTIONS:\n") && !help.contains("--ca <ca>"), "\(help)")
+            #expect(help.contains("credence help connection"), "\(help)")
         }
+        let topic = try #require(HelpLayout.topic(["help", "connection"]))
+        for name in ArgumentDescription.connection { #expect(topic.contains("\n  --\(name) <")) }
+    }
+
+    @Test("every command of credence and credence cluster is in a group, and only `help all` describes the rare ones")
+    func groups() throws {
+        let cluster = try #require(CommandDescription.root.subcommands.first { $0.name == "cluster" })
+        for command in [.root, cluster] { #expect(!Self.help(of: command).contains("SUBCOMMANDS")) }
+        let (short, all) = (Self.help(of: .root), try #require(HelpLayout.topic(["help", "all"])))
+        #expect(short.contains("GET STARTED:\n  init ") && short.contains(", auth,") && !short.contains("Filecoin"))
+        for command in CommandDescription.root.subcommands { #expect(all.contains("\n  \(command.name)")) }
     }
 
     @Test("every example parses as a command")

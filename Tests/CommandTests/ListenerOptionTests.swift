@@ -33,7 +33,8 @@ struct ListenerOptionTests {
             ("https://a:8443/ui/#/tokens", "a:8443"), ("https://a/1.0", "a:443"), ("fd00::1", "[fd00::1]:8443"),
             ("[fd00::1]", "[fd00::1]:8443"), ("https://[::1]:9", "[::1]:9"), ("10.0.0.1", "10.0.0.1:8443"),
             ("http://a:1", nil), ("https://a/prefix", nil), ("https://user@a", nil), ("a:99999", nil), ("8443", nil),
-            ("", nil),
+            ("", nil), ("::1:8443", nil), ("fd00::1:443", nil), ("[::1:8443]", "[::1:8443]:8443"),
+            ("fd00::8443", "[fd00::8443]:8443"), ("fd00::1:2", "[fd00::1:2]:8443"),
             ("eyJhbGciOiJIUzI1NiJ9.e30.c2ln", nil),
         ] as [(String, String?)])
     func forms(text: String, expected: String?) {

@@ -368,7 +368,7 @@ package struct Diagnosis: Sendable {
                 check: check, outcome: .warning,
                 detail: "fetching the issuer's keys has been failing \(since): \(fault)",
                 advice:
-                    "cached keys remain valid; fix the reported problem, or upload the keys with credence issuer set \(ShellWord.quoted(name)) --keys FILE",
+                    "cached keys remain valid; fix the reported problem, or upload the keys with credence issuer edit \(ShellWord.quoted(name)) --keys FILE",
                 alarm: "an-issuers-keys")
         }
     }

@@ -111,7 +111,7 @@ extension Problem {
         case .busy: self = .unavailable("busy: this member is already creating or sending a backup; try again when it has finished, or try another member", retryAfterSeconds: 10)
         case .passphraseRequired:
             self = .conflict(
-                "the backup needs a passphrase to protect its encryption key, and this member's keystore has none. Provide one (--passphrase-file, or POST "
+                "the backup needs a passphrase to protect its encryption key, and this member's keystore has none. Provide one (--snapshot-passphrase-file, or POST "
                     + "{\"passphrase\": ...}), or store the key in plaintext (--key-in-clear, or ?data_key=clear), which gives every key of the cluster to anyone who can read the file")
         case .passphraseUnusable: self = .field("passphrase", "must be 1 to \(Scrypt.passphraseBytesMax) bytes long")
         case .notFounded: self = .unavailable("this member has not received the cluster's state yet; try again, or try another member")

@@ -45,7 +45,7 @@ extension SignInError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .server(.certificate(.unknownAuthority)):
-            "the server's certificate is not issued by a trusted CA; an administrator can add the CA with `credence issuer set --issuer-ca`"
+            "the server's certificate is not issued by a trusted CA; an administrator can add the CA with `credence issuer edit --issuer-ca`"
         case .server(let error): "\(error)"
         case .busy(let status, _): "the provider is busy or unavailable (status \(status)); try again later"
         case .encryptedToken: "the ID token is encrypted; turn off ID token encryption for this client at the provider"
@@ -62,9 +62,9 @@ extension SignInError: CustomStringConvertible {
         case .refused("invalid_grant", let words):
             "the provider no longer recognizes this sign-in\(Self.parenthesized(words)); sign in again"
         case .refused("invalid_scope", let words):
-            "the provider rejected the requested scopes\(Self.parenthesized(words)); an administrator can choose others with `credence issuer set --login-scope`"
+            "the provider rejected the requested scopes\(Self.parenthesized(words)); an administrator can choose others with `credence issuer edit --login-scope`"
         case .refused("not_allowed", let words):
-            "the provider rejected the sign-in: not_allowed\(Self.parenthesized(words)); if offline tokens are not allowed, an administrator can omit offline_access with `credence issuer set --login-scope`"
+            "the provider rejected the sign-in: not_allowed\(Self.parenthesized(words)); if offline tokens are not allowed, an administrator can omit offline_access with `credence issuer edit --login-scope`"
         case .refused("invalid_client", let words), .refused("unauthorized_client", let words):
             "the provider rejected the client (\(words ?? "no reason given")); check that it is registered as a public client, or pass its secret with --client-secret-file"
         case .refused(let code, let words): "the provider rejected the sign-in: \(code)\(words.map { ", \($0)" } ?? "")"

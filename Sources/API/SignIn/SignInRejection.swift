@@ -83,7 +83,7 @@ struct SignInRejection {
         }
         if !missing.isEmpty {
             sentences.append(
-                "It lacks \(missing.joined(separator: ", ")), which the rules test. Request the matching scope with `credence issuer set --login-scope`, or configure the provider to put the claims in the ID token, because the UserInfo endpoint is not used"
+                "It lacks \(missing.joined(separator: ", ")), which the rules test. Request the matching scope with `credence issuer edit --login-scope`, or configure the provider to put the claims in the ID token, because the UserInfo endpoint is not used"
             )
         }
         sentences.append("An administrator can grant access with `credence issuer rule add`")

@@ -15,6 +15,12 @@ struct APIInfo: Equatable {
 
     /// What was wrong is said without the text: a token stands in it.
     init(parsing text: String) throws(Multiaddr.Failure) {
+        if let separator = text.firstRange(of: "://") {
+            let parts = text[..<separator.lowerBound].split(separator: ":")
+            guard parts.count <= 2, let scheme = parts.last else { throw .badURL }
+            self.init(token: parts.dropLast().first.map(String.init), address: try Multiaddr(scheme: scheme, rest: text[separator.upperBound...]))
+            return
+        }
         // Neither a token nor the colon before an address has a slash in it, and an IPv6 address has colons.
         guard let slash = text.firstIndex(of: "/") else { throw .noLeadingSlash }
         let before = text[..<slash]
@@ -35,7 +41,7 @@ struct APIInfo: Equatable {
                 list.append(try APIInfo(parsing: entry))
             } catch {
                 let place = entries.count == 1 ? variable : "entry \(list.count + 1) of \(variable)"
-                throw .usage("\(place) must have the format TOKEN:MULTIADDR: \(error)")
+                throw .usage("\(place) must have the format TOKEN:MULTIADDR or TOKEN:URL: \(error)")
             }
         }
         return list

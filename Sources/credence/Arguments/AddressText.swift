@@ -17,7 +17,7 @@ enum AddressText {
         guard isOwnPath(rest.dropFirst(authority.count)) else { return nil }
         if let target = try? HostPort(parsing: authority) { return target }
         let port = isURL ? httpsPort : defaultPort
-        if IPv6Host(authority) != nil { return HostPort(host: authority, port: port) }
+        if IPv6Host(authority) != nil { return mayEndInPort(authority) ? nil : HostPort(host: authority, port: port) }
         // A token that was passed by mistake must not be sent to a name server. Tokens start with the base64 of `{"`.
         guard !authority.hasPrefix("eyJ"), !authority.allSatisfy(\.isNumber),
             authority.split(separator: ".").allSatisfy({ $0.utf8.count <= labelBytesMax })
@@ -34,6 +34,13 @@ enum AddressText {
     static func listening(_ text: String) -> String {
         let port = text.trimmingPrefix("*").trimmingPrefix(":")
         return UInt16(port) != nil ? "[::]:\(port)" : normalized(text)
+    }
+
+    /// `::1:8443` is a valid IPv6 address, but more likely means `[::1]:8443`. Only brackets can distinguish the two.
+    private static func mayEndInPort(_ address: String) -> Bool {
+        guard let colon: String.Index = address.lastIndex(of: ":"), let port = UInt16(address[colon...].dropFirst())
+        else { return false }
+        return (port == httpsPort || port >= 1_024) && IPv6Host(String(address[..<colon])) != nil
     }
 
     /// A URL may have been copied from the console or from an API call. Any other path would be a prefix, which is not supported.

@@ -20,6 +20,7 @@ struct MistypedCommand: Equatable {
                 if next.subcommands.isEmpty { return nil }
                 continue
             }
+            if parent.hasDefaultSubcommand { return nil }
             self.word = word
             self.parent = parent.line
             candidates = Self.candidates(for: word, followedBy: rest.first { !$0.hasPrefix("-") }, below: parent, root: root)

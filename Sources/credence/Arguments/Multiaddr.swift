@@ -11,6 +11,7 @@ struct Multiaddr: Equatable {
         case noPort
         case badHost(String)
         case badPort
+        case badURL
         case unknownSuffix(String)
     }
 
@@ -37,6 +38,14 @@ struct Multiaddr: Equatable {
         if let unknown = rest.first(where: { !Self.suffixes.contains($0) }) { throw .unknownSuffix(String(unknown)) }
         guard rest.count <= 1 else { throw .unknownSuffix(String(rest[1])) }
         self.init(host: host, port: target.port)
+    }
+
+    /// Reads a URL as Lotus accepts it. `rest` is the part after `://`.
+    init(scheme: Substring, rest: Substring) throws(Failure) {
+        let path = ["/rpc/v0", "/rpc/v1"].first { rest.hasSuffix($0) } ?? ""
+        guard Self.suffixes.contains(scheme.lowercased()[...]), let target = AddressText.parse("https://\(rest.dropLast(path.count))"), target.port > 0
+        else { throw .badURL }
+        self.init(target)
     }
 
     private static func check(_ host: String, as kind: Substring) throws(Failure) {
@@ -80,6 +89,7 @@ extension Multiaddr.Failure: CustomStringConvertible {
         case .unknownHost(let kind): "the address starts with /\(Self.shown(kind)); it must start with /ip4, /ip6, /dns, /dns4 or /dns6"
         case .noPort: "the address needs /tcp/PORT after the host"
         case .badHost(let kind): "the host is not a valid \(kind == "ip4" ? "IPv4 address" : kind == "ip6" ? "IPv6 address" : "DNS name")"
+        case .badURL: "the URL must look like https://HOST:PORT or wss://HOST:PORT"
         case .badPort: "the port must be from 1 to 65535"
         case .unknownSuffix(let suffix): "the address ends with /\(Self.shown(suffix)); only /http, /https, /ws or /wss may follow the port"
         }

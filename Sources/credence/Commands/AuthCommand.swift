@@ -14,7 +14,7 @@ struct AuthCommand: Noun {
 struct NodeTokenOptions: ParsableArguments {
     @Option(name: [.customShort("p"), .long], help: "Permission level: \(NodeTokenRequest.permissions.joined(separator: ", ")). Each level includes the ones before it.") var perm: String
     @Option(
-        name: [.customLong("exp"), .customLong("expire-in")],
+        name: [.customLong("exp"), .customLong("expire-in"), .customLong("expires-in"), .customLong("ttl")],
         help: "Token lifetime, in seconds or with a unit (30m, 12h, 60d). Default: the maximum that the cluster allows.")
     var exp: String?
 

@@ -5,7 +5,7 @@ import JOSE
 struct AuthorityCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "authority", abstract: "Manage the certificate authorities (CAs) that are trusted to issue client certificates.",
-        subcommands: [List.self, Add.self, Show.self, Edit.self, Remove.self, ImportCRL.self, FetchCRL.self])
+        subcommands: [List.self, Add.self, Show.self, Edit.self, Remove.self, ImportCRL.self, FetchCRL.self], aliases: ["ca"])
 }
 
 extension AuthorityCommand {
@@ -83,7 +83,7 @@ extension AuthorityCommand {
             conditions.write(to: &body)
             guard !body.members.isEmpty else {
                 throw .usage(
-                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --projects, --crl-overdue, --crl-url or --crl-refresh")
+                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --crl-overdue, --crl-url or --crl-refresh")
             }
             let remote = try connection.remote()
             let target = try await AuthorityArgument.target(fingerprint, remote)

@@ -11,7 +11,14 @@ import TLS
 struct ClusterCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "cluster", abstract: "Manage cluster members, the server certificate and the cluster CA.",
-        subcommands: [List.self, Show.self, Status.self, Top.self, Certificate.self, UpdateCertificate.self, RotateAuthority.self, RotateEncryptionKey.self, RotateDataKey.self, SetTime.self, Add.self, ListTokens.self, RevokeToken.self, Transfer.self, Role.self, Remove.self, Rename.self, Address.self])
+        groupedSubcommands: [
+            CommandGroup(name: "Inspect", subcommands: [List.self, Show.self, Status.self, Top.self]),
+            CommandGroup(name: "Add and remove members", subcommands: [Add.self, Remove.self, ListTokens.self, RevokeToken.self]),
+            CommandGroup(name: "Maintain", subcommands: [Role.self, Rename.self, Address.self, Transfer.self, SetTime.self]),
+            CommandGroup(
+                name: "Certificates and secrets",
+                subcommands: [Certificate.self, UpdateCertificate.self, RotateAuthority.self, RotateEncryptionKey.self, RotateDataKey.self]),
+        ])
 }
 
 extension ClusterCommand {
@@ -23,9 +30,15 @@ extension ClusterCommand {
             connection.format.show(
                 try await connection.remote().get("/1.0/cluster/members?recursion=1"),
                 columns: [
-                    .init("NAME", "server_name"), .init("URL", "url"), .init("ROLES", "roles"),
+                    .init("NAME", "server_name"), .init("URL", "url"), connection.format == .csv ? .init("ROLES", "roles") : .init("ROLE", Self.role),
                     .init("STATE", "status"), .init("MESSAGE", "message"),
                 ])
+        }
+
+        /// Uses the terms of `cluster status`. The field `roles` has those of Incus.
+        static func role(of member: JSON) -> JSON? {
+            guard member["database"] == true else { return .string(member["verifier"] == true ? "verifier" : "replica") }
+            return .string(member["roles"]?.texts.contains("database-leader") == true ? "voter (leader)" : "voter")
         }
     }
 
@@ -202,7 +215,7 @@ extension ClusterCommand {
                 of `credence cluster certificate --authority`, which contains both CAs. When the overlap ends, \
                 members automatically switch to a server certificate from the new CA, and the old CA is deleted.
                 """)
-        @Option(help: "Time until the old CA is deleted, in days (0 to 90) or as a duration.") var overlap = "30"
+        @Option(help: "Time until the old CA is deleted (12h, 7d), at most 90d. A number without a unit means days.") var overlap = "30"
         @Flag(help: "End the current overlap now.") var end = false
         @OptionGroup var connection: ConnectionOptions
 
@@ -398,7 +411,7 @@ extension ClusterCommand {
             ]
             if let text = connection.format.text(of: shown) { return Terminal.out(text) }
             let whom = replicas.map { "up to \($0) members named \(name)-ID" } ?? "\(name) (single use)"
-            Terminal.error("join token for \(whom), valid until \(expiresAt). On the new machine, run: credence serve --join TOKEN\(verifier ? " --listen-loopback PORT" : "")")
+            Terminal.error("join token for \(whom), valid until \(expiresAt). On the new machine, run: credence init --join TOKEN\(verifier ? " --listen-loopback PORT" : "")")
             Terminal.out(token.text)
             if !verifier, let advice = await Self.advice(connection) { Terminal.error(advice) }
         }

@@ -12,7 +12,7 @@ struct EventsCommand: Verb {
 
     @Option(help: "Comma-separated event types: lifecycle, cluster, logging, usage. usage needs the same access as lifecycle. The logging type requires the admin scope. The lifecycle type requires the admin scope or a role that allows audit.")
     var type = "lifecycle,cluster"
-    @Option(help: "Start with the changes after this log index. Default: start with the next change.") var followFrom: UInt64?
+    @Option(name: [.customLong("after"), .long], help: ArgumentHelp("Start with the changes after this log index. Default: start with the next change.", valueName: "index")) var followFrom: UInt64?
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {

@@ -150,8 +150,7 @@ extension IssuerCommand {
 
     struct Edit: Verb {
         static let configuration = CommandConfiguration(
-            commandName: "set",
-            abstract: "Change the settings of an issuer. Only the options that you pass are changed.", aliases: ["edit"]
+            abstract: "Change the settings of an issuer. Only the options that you pass are changed.", aliases: ["set"]
         )
         @Argument(help: "Name of the issuer.", completion: Completion.names("issuers")) var name: String
         @OptionGroup var settings: IssuerSettings

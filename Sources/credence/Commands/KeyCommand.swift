@@ -87,7 +87,8 @@ extension KeyCommand {
     }
 
     struct Delete: Verb {
-        static let configuration = CommandConfiguration(abstract: "Delete a retired key. Other keys, including imported keys, require --force.")
+        static let configuration = CommandConfiguration(
+            commandName: "remove", abstract: "Delete a retired key. Other keys, including imported keys, require --force.", aliases: ["delete"])
 
         @Argument(help: "Key ID (kid).", completion: Completion.names("keys")) var id: String
         @Flag(help: "Delete the key even if it still signs or verifies tokens. Every member immediately rejects the tokens it signed.") var force = false

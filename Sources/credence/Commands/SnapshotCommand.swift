@@ -10,7 +10,7 @@ import Notation
 
 struct SnapshotCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "snapshot", abstract: "Save, inspect and restore cluster backups.", subcommands: [Save.self, Inspect.self, Restore.self])
+        commandName: "snapshot", abstract: "Save, inspect and restore cluster backups.", subcommands: [Save.self, Inspect.self, Restore.self], aliases: ["backup"])
 }
 
 extension SnapshotCommand {
@@ -20,21 +20,21 @@ extension SnapshotCommand {
             discussion: """
                 The backup is taken from the member that you connect to. The keys in it are encrypted with the \
                 cluster's encryption key. That key is encrypted with the member's keystore passphrase, or with \
-                the passphrase in --passphrase-file. You need the passphrase to restore, so store it separately \
+                the passphrase in --snapshot-passphrase-file. You need the passphrase to restore, so store it separately \
                 from the backup.
 
                 Example:
-                  credence snapshot save credence.backup --passphrase-file passphrase.txt
+                  credence snapshot save credence.backup --snapshot-passphrase-file passphrase.txt
                 """)
         @Argument(help: "Output file, a named pipe, or - for standard output. A file is created with mode 0600.", completion: .file()) var file: String
-        @Option(help: "File with a passphrase for this backup. Default: the member's keystore passphrase.", completion: .file())
+        @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "File with a passphrase for this backup. Default: the member's keystore passphrase.", completion: .file())
         var passphraseFile: String?
         @Flag(help: "Store the encryption key in plaintext. Anyone who can read the file then has all of the cluster's keys.") var keyInClear = false
         @Flag(help: "Overwrite the file if it exists.") var force = false
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            guard passphraseFile == nil || !keyInClear else { throw .usage("--passphrase-file cannot be combined with --key-in-clear") }
+            guard passphraseFile == nil || !keyInClear else { throw .usage("--snapshot-passphrase-file cannot be combined with --key-in-clear") }
             let request = try request()
             let isStream = StreamArgument.isOutput(file)
             guard isStream || !StreamArgument.isSpecial(file) else { throw .refused("\(file) is not a regular file or a pipe; choose another name") }
@@ -84,7 +84,7 @@ extension SnapshotCommand {
                 """)
         @Argument(help: "Backup file, or - for standard input.", completion: .file()) var file: String
         @Flag(help: "Also check the state in the backup, using a temporary copy in $TMPDIR.") var full = false
-        @Option(help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
+        @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
         @Option(help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
 
         func perform() async throws(CommandFailure) {

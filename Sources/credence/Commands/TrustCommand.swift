@@ -13,7 +13,7 @@ struct TrustCommand: Noun {
         subcommands: [
             List.self, Add.self, AddCertificate.self, Show.self, Explain.self, Edit.self, Remove.self, Issue.self,
             CertificateRenewCommand.self, ListTokens.self, RevokeToken.self,
-        ])
+        ], aliases: ["cert"])
 
     /// - Parameter certificate: its name, or its fingerprint or the beginning of it.
     static func target(_ certificate: String, _ remote: Remote) async throws(CommandFailure) -> String {
@@ -26,11 +26,21 @@ struct TrustConditions: ParsableArguments {
     @Flag(
         inversion: .prefixedNo,
         help:
-            "A restricted client has no administrative access and can use only the projects in --projects. An unrestricted client is a cluster administrator."
+            "A restricted client has no administrative access and can use only the projects in --project. An unrestricted client is a cluster administrator."
     )
     var restricted: Bool?
-    @Option(help: "Comma-separated projects that a restricted client can use. An empty value means none.") var projects:
-        String?
+    @Option(
+        help:
+            "Project that a restricted client can use. Separate with commas or repeat the option. An empty value means none."
+    )
+    var project: [String] = []
+    /// Unlike `--project`, it keeps only its last value.
+    @Option(name: .customLong("projects"), help: .hidden) var projectList: String?
+
+    var projects: String? {
+        let all: [String] = project + [projectList].compactMap(\.self)
+        return all.isEmpty ? nil : all.joined(separator: ",")
+    }
 
     func write(to body: inout JSONObject) {
         if let restricted { body["restricted"] = .bool(restricted) }
@@ -43,7 +53,7 @@ struct TrustConditions: ParsableArguments {
     func warnIfUnrestricted(_ entry: JSON? = nil) {
         guard projects?.isEmpty == false, restricted == nil, entry?["restricted"] != true else { return }
         Terminal.error(
-            "WARNING: --projects has no effect without --restricted; an unrestricted client is a cluster administrator")
+            "WARNING: --project has no effect without --restricted; an unrestricted client is a cluster administrator")
     }
 }
 
@@ -65,7 +75,14 @@ extension TrustCommand {
                     .init("TYPE", "type"), .init("NAME", "name"), .init("RESTRICTED", "restricted"),
                     .init("PROJECTS", "projects"),
                     .init("DESCRIPTION", "description"), .init("REVOKED", "revoked"), LastUseColumn.column,
+                    .init("EXPIRES", Self.expiry),
                 ])
+        }
+
+        private static func expiry(of entry: JSON) -> JSON? {
+            entry["certificate"]?.stringValue.flatMap { try? PEM.decode($0).first }.flatMap {
+                CertificateEnd.seconds(ofDER: $0.bytes)
+            }.map { .string(RFC3339.text($0)) }
         }
     }
 
@@ -79,7 +96,7 @@ extension TrustCommand {
                 add`, `incus remote add` or `lxc remote add`, or as trust_token in POST /1.0/certificates.
 
                 Example:
-                  credence trust add alice-laptop --restricted --projects web
+                  credence trust add alice-laptop --restricted --project web
                 """
         )
         @Argument(help: "Name for the client's entry in the trust store.") var name: String
@@ -226,7 +243,7 @@ extension TrustCommand {
             conditions.write(to: &body)
             guard !body.members.isEmpty else {
                 throw .usage(
-                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --projects, --renewable, --no-renewable or --certificate"
+                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --renewable, --no-renewable or --certificate"
                 )
             }
             let remote = try connection.remote()
@@ -268,10 +285,10 @@ extension TrustCommand {
         @Option(help: "Common name of the certificate, also used as the name of its trust store entry.") var name:
             String
         @Option(help: "File with a PKCS #10 certificate signing request.", completion: .file()) var csr: String?
-        @Option(help: "Validity in days, or a duration of whole days such as \"6 weeks\". Default: 90.") var days:
-            String?
-        @Option(help: "Validity as any duration from 30 seconds (30s, 12h, 7d), instead of --days.") var expiresIn:
-            String?
+        @Option(help: .hidden) var days: String?
+        @Option(
+            name: [.long, .customLong("ttl")],
+            help: "Lifetime of the certificate (12h, 7d), at least 30s. Default: 90d.") var expiresIn: String?
         @Flag(help: "Let the client renew the certificate with `credence trust renew`, until it is revoked.")
         var renewable = false
         @Option(help: "Free-text description.") var description: String?

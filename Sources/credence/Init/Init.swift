@@ -15,20 +15,22 @@ struct Init: Verb {
             the command fails, fix the cause and run it again.
 
             Examples:
-              credence init --address m1.example:8443 --passphrase-file passphrase.txt
-              credence init --address m2.example:8443 --no-passphrase --join -
+              credence init --advertise m1.example:8443 --keystore-passphrase-file pass.txt
+              credence init --advertise m2.example:8443 --encrypt-keystore false --join -
             """)
 
     @Option(help: "Join token from `credence cluster add`, or - to read it from standard input. Without a token, a new cluster is bootstrapped.")
     var join: String?
-    @Option(help: "HOST:PORT at which other members and clients reach this member. Default: the host name and port 8443.") var address: String?
-    @Option(help: "HOST:PORT to listen on. Default: all addresses of this machine, with the port of --address.") var listen: String?
+    @Option(name: [.customLong("advertise"), .long], help: "HOST:PORT at which other members and clients reach this member. Default: the host name and port 8443.") var address: String?
+    @Option(help: "HOST:PORT to listen on. Default: all addresses of this machine, with the port of --advertise.") var listen: String?
     @Option(help: "Port on 127.0.0.1 and ::1 where local proxies and services can verify tokens.") var listenLoopback: String?
     @Option(help: "Name of the member when it bootstraps a cluster. Default: the host name.") var name: String?
     @Option(help: "Data directory of the member.", completion: .directory) var data: String?
-    @Option(help: "File with the keystore passphrase. The member reads it at every start.", completion: .file())
+    @Option(name: [.customLong("keystore-passphrase-file"), .long], help: "File with the keystore passphrase. The member reads it at every start.", completion: .file())
     var passphraseFile: String?
-    @Flag(help: "Do not encrypt the keystore. It is then protected only by file permissions.") var noPassphrase = false
+    @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false. An unencrypted keystore is protected only by file permissions.")
+    var encryptKeystore: String?
+    @Flag(help: "The same as --encrypt-keystore false.") var noPassphrase = false
     @Option(help: "Configuration file to write. Default: /etc/credence/credence.yaml for root, otherwise $XDG_CONFIG_HOME/credence/credence.yaml.", completion: .file())
     var config: String?
     @Option(help: "File with answers for a non-interactive setup, or - for standard input. Each line is NAME: VALUE, where NAME is one of these options or passphrase.", completion: .file())
@@ -41,7 +43,7 @@ struct Init: Verb {
         let config = ConfigurationFile(path: FilePaths.absolute(config ?? Self.standardConfig))
         if Self.isForUnit(config.path) { try answers.bringPassphrase(to: Self.systemPassphrase) }
         if case .passphraseFile(let path) = answers.keystore, StreamArgument.isInherited(path) {
-            throw .usage("--passphrase-file \(path) cannot be read again at the next start; pass a file or a named pipe")
+            throw .usage("--keystore-passphrase-file \(path) cannot be read again at the next start; pass a file or a named pipe")
         }
         try Offline.checkOwner(of: answers.data, "init")
         let passphraseFile = answers.passphraseFile(beside: config.path)

@@ -23,7 +23,7 @@ struct InitAnswers {
     /// False while nobody has said whether to found or to join.
     private var isJoinDecided: Bool
 
-    private static let names: Set = ["join", "address", "listen", "listen-loopback", "name", "data", "passphrase", "passphrase-file", "no-passphrase"]
+    private static let names: Set = ["join", "address", "listen", "listen-loopback", "name", "data", "passphrase", "passphrase-file", "no-passphrase", "advertise", "keystore-passphrase-file", "encrypt-keystore"]
     static let port: UInt16 = 8443
 
     init(_ flags: Init) throws(CommandFailure) {
@@ -31,7 +31,7 @@ struct InitAnswers {
         func answer(_ name: String, _ flag: String?) -> String? { flag ?? preseed[name]?.stringValue }
         join = try answer("join", flags.join).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
         isJoinDecided = join != nil || flags.preseed != nil
-        address = answer("address", flags.address)
+        address = answer("advertise", flags.address) ?? preseed["address"]?.stringValue
         listen = answer("listen", flags.listen)
         listenLoopback = answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) }
         name = answer("name", flags.name)
@@ -39,22 +39,31 @@ struct InitAnswers {
         let said = try Self.keystore(flags)
         let answered = try Self.keystore(preseed)
         keystore = said ?? answered
+        if case .open = keystore, try Self.encrypts(flags.encryptKeystore) == true {
+            throw .usage("--encrypt-keystore true needs a passphrase; pass --keystore-passphrase-file FILE, and omit --no-passphrase")
+        }
+    }
+
+    private static func encrypts(_ text: String?) throws(CommandFailure) -> Bool? {
+        guard let text else { return nil }
+        guard let value = Bool(text) else { throw .usage("--encrypt-keystore must be true or false") }
+        return value
     }
 
     /// An option beats the file of answers; of two that contradict each other, none.
     private static func keystore(_ flags: Init) throws(CommandFailure) -> Keystore? {
-        switch (flags.passphraseFile, flags.noPassphrase) {
+        switch (flags.passphraseFile, try encrypts(flags.encryptKeystore) == false || flags.noPassphrase) {
         case (nil, false): return nil
         case (nil, true): return .open
         case (let file?, false): return .passphraseFile(file)
-        case (_?, true): throw .usage("--passphrase-file cannot be combined with --no-passphrase")
+        case (_?, true): throw .usage("--keystore-passphrase-file cannot be combined with --encrypt-keystore false or --no-passphrase")
         }
     }
 
     private static func keystore(_ preseed: JSONObject) throws(CommandFailure) -> Keystore? {
         var found: [Keystore] = []
-        if preseed["no-passphrase"] == true { found.append(.open) }
-        if let file = preseed["passphrase-file"]?.stringValue { found.append(.passphraseFile(file)) }
+        if preseed["no-passphrase"] == true || preseed["encrypt-keystore"] == false { found.append(.open) }
+        found += ["keystore-passphrase-file", "passphrase-file"].compactMap { preseed[$0]?.stringValue }.map(Keystore.passphraseFile)
         if let text = preseed["passphrase"]?.stringValue, !text.isEmpty { found.append(.passphrase(SecretBytes(Array(text.utf8)))) }
         guard found.count <= 1 else { throw .usage("--preseed: set only one of passphrase, passphrase-file and no-passphrase") }
         return found.first
@@ -77,7 +86,7 @@ struct InitAnswers {
     /// Where nobody can be asked.
     func complete() throws(CommandFailure) -> InitAnswers {
         guard keystore != nil else {
-            throw .usage("choose how to protect the keystore: pass --passphrase-file FILE or --no-passphrase")
+            throw .usage("choose how to protect the keystore: pass --keystore-passphrase-file FILE or --no-passphrase")
         }
         return self
     }
@@ -133,7 +142,7 @@ struct InitAnswers {
         guard case .passphrase(let secret) = keystore, let path else { return false }
         if PrivateFile.exists(path) {
             guard try Passphrase.read(path) == secret else {
-                throw .refused("\(path) already contains a different passphrase; pass --passphrase-file \(ShellWord.quoted(path)) to use it, or move the file away")
+                throw .refused("\(path) already contains a different passphrase; pass --keystore-passphrase-file \(ShellWord.quoted(path)) to use it, or move the file away")
             }
             return false
         }

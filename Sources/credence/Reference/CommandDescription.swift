@@ -10,6 +10,7 @@ struct CommandDescription {
     let discussion: String
     let arguments: [ArgumentDescription]
     let subcommands: [CommandDescription]
+    let hasDefaultSubcommand: Bool
 
     var name: String { path.last ?? "" }
     var line: String { path.joined(separator: " ") }
@@ -28,6 +29,7 @@ struct CommandDescription {
     private init(_ json: JSON, below parents: [String]) {
         let path = parents + [json["commandName"]?.stringValue ?? ""]
         self.path = path
+        hasDefaultSubcommand = json["defaultSubcommand"]?.stringValue != nil
         abstract = json["abstract"]?.stringValue ?? ""
         discussion = json["discussion"]?.stringValue ?? ""
         arguments = (json["arguments"]?.arrayValue ?? []).filter(Self.isShown).map(ArgumentDescription.init)

@@ -141,10 +141,16 @@ struct Remote {
         throw .unreachable(describe(failure, timeout))
     }
 
+    /// A user who has saved a remote may expect commands to use it instead of the local socket.
+    private var savedRemotes: String {
+        guard name.hasPrefix("unix:"), let entries = try? RemoteStore().entries(), !entries.isEmpty else { return "" }
+        return " (saved remotes: \(Table.printable(entries.map(\.name).joined(separator: ", "))); CREDENCE_REMOTE sets a default)"
+    }
+
     func describe(_ error: HTTPClientError, _ timeout: Duration) -> String {
         switch error {
         case .unreachable(let reason):
-            "cannot reach a member at \(name): \(reason); check that it is running, or select another member with --address, --data or --remote"
+            "cannot reach a member at \(name): \(reason); check that it is running, or select another member with --address, --data or --remote\(savedRemotes)"
         case .tls(.peerNotTrusted) where usesSystemAuthorities:
             "cannot verify the server certificate of \(name) with the system's CAs, so no request was sent; pass --fingerprint SHA256 (members log the fingerprint at startup) or --ca FILE"
         case .tls(.peerNotTrusted):

@@ -29,7 +29,9 @@ struct TokenRenewCommand: Verb {
         help: "Scopes to request. Separate with commas or repeat the option. Default: the client's default scopes.")
     var scopes: [String] = []
     @Option(help: "Audience (aud) of the token. Can be repeated.") var audience: [String] = []
-    @Option(help: "Token lifetime, in seconds or with a unit (30m, 12h). It can only shorten the cluster's default.")
+    @Option(
+        name: [.long, .customLong("ttl")],
+        help: "Token lifetime, in seconds or with a unit (30m, 12h). It can only shorten the cluster's default.")
     var expiresIn: String?
     @Flag(help: "Bind the token to the certificate in --cert.") var certificateBound = false
     @Flag(help: "Request a new token even if the current one is not due, for example after it was revoked.")

@@ -132,6 +132,9 @@ struct Serve: Verb {
             Terminal.out(token)
         } else if started.isFounder, let path = options.member.saveToken {
             Terminal.error("The admin token of the new cluster is in \(path), readable only by this user.")
+        } else if let path = options.member.saveToken {
+            Terminal.error(
+                "--save-token wrote nothing to \(path), because the cluster already exists. To get an admin token, run this on the machine of a running voter: credence token create --subject NAME --scope admin --data DIRECTORY")
         }
         var metadata: Logger.Metadata = ["member": "\(started.member.name)", "cluster": "\(started.member.clusterID)"]
         if let fingerprint = started.member.serverTLS.fingerprint { metadata["fingerprint"] = "\(fingerprint)" }
