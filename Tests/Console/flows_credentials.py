@@ -54,6 +54,7 @@ def new_token(desk, cluster):
 def certificates(desk, cluster):
     page = desk.admin("certificates")
     page.open_dialog("Add certificate")
+    page.press("Restricted")
     page.submit("Add certificate", {"Name": "kiosk", "Certificate": samples.certificate(cluster, "kiosk")})
     page.press("kiosk")
     page.open_dialog("Edit")
@@ -67,7 +68,6 @@ def certificates(desk, cluster):
     assert not certificates_named(cluster, "kiosk")
 
     page.open_dialog("Issue from CSR")
-    page.press("Restricted")
     page.submit("Issue certificate", {"Name": "printer", "Certificate signing request": samples.signing_request(cluster, "printer")})
     page.sees("BEGIN CERTIFICATE")
     page.press("Done")
@@ -76,6 +76,8 @@ def certificates(desk, cluster):
     page.open_dialog("Create enrollment token")
     page.submit("Create token", {"Name": "newcomer"})
     page.press("Done")
+    [request] = [one["metadata"]["request"] for one in cluster.members[0].get("/1.0/operations?recursion=1")["running"] if "newcomer" in json.dumps(one)]
+    assert request["restricted"], "the default grants administrator access"
     press_in_row(page, "newcomer", "Revoke")
     page.submit("Revoke")
     assert "newcomer" not in json.dumps(cluster.members[0].get("/1.0/operations?recursion=1"))
@@ -88,7 +90,6 @@ def authorities(desk, cluster):
 
     page = desk.admin("authorities")
     page.open_dialog("Add CA")
-    page.press("Restricted")
     page.submit("Add CA", {"Name": "office", "CA certificate": samples.certificate(cluster, "office", is_ca=True)})
     page.press("office")
     page.open_dialog("Import CRL")
@@ -325,7 +326,7 @@ def equivalent_commands(desk, cluster):
     run_shown(f"tokens/{token_id(token)}", "Revoke token", {"Reason": "it's a test"})
     assert verify(cluster, token)["reason"] == "token_revoked"
 
-    run_shown("certificates", "Create enrollment token", {"Name": "heidi's desk", "Projects": "a, b"}, ["Restricted"])
+    run_shown("certificates", "Create enrollment token", {"Name": "heidi's desk", "Projects": "a, b"})
     [request] = [one["metadata"]["request"] for one in first.get("/1.0/operations?recursion=1")["running"] if "heidi" in json.dumps(one)]
     assert request["restricted"] and request["projects"] == ["a", "b"], request
 

@@ -28,13 +28,56 @@ def markup(desk, cluster):
         assert page.run("document.querySelectorAll('img').length") == 0
 
 
+@flow("the overview says that more credentials expire than it shows, and can show them")
+def more_expiries(desk, cluster):
+    tokens = [mint(cluster, name=f"brief-{number}", expires_in=300 + number) for number in range(7)]
+    page = desk.admin()
+    panel = "[...document.querySelectorAll('.stack .panel')].find(one => one.innerText.startsWith('Expiring')).innerText"
+    page.until("the rest is counted", f"/[0-9]+ more/.test({panel}) && !{panel}.includes('brief-6')")
+    page.press("Show more")
+    page.until("the rest is shown", f"{panel}.includes('brief-6')")
+    for token in tokens:
+        cluster.members[0].ask("DELETE", f"/1.0/tokens/{token_id(token)}")
+
+
+@flow("tokens and clients are listed newest first, and tokens are filtered by status and scope")
+def order_and_filters(desk, cluster):
+    first = cluster.members[0]
+    for name, scope in [("sorted-a", "x"), ("sorted-b", "y"), ("sorted-c", "x")]:
+        token = mint(cluster, name=name, scopes=[scope])
+        first.post("/1.0/clients", {"name": name, "scopes": [scope]})
+    first.post("/1.0/revocations", {"token": token})
+    page = desk.admin()
+
+    def names(path):
+        desk.go(page, f"{path}about=sorted-")
+        return page.run("[...document.querySelectorAll('tbody th')].map(cell => cell.innerText)")
+
+    for route, key in [("tokens", "id"), ("clients", "client_id")]:
+        newest = [item for item in reversed(first.get(f"/1.0/{route}")) if item["name"].startswith("sorted-")]
+        assert names(f"{route}?") == [item["name"] for item in newest], route
+        assert names(f"{route}?after={newest[0][key]}&") == [item["name"] for item in newest[1:]], route
+    assert names("tokens?status=revoked&") == ["sorted-c"]
+    assert names("tokens?status=active&scope=x&") == ["sorted-a"]
+    assert names("tokens?status=expired&") == []
+
+
+@flow("a revoked token is shown with its name and subject")
+def revoked_name(desk, cluster):
+    page = desk.admin()
+    cluster.members[0].post("/1.0/revocations", {"token": mint(cluster, subject="judy", name="judy-tablet")})
+    for path in ["revocations", "audit", ""]:
+        desk.go(page, path)
+        page.sees("judy-tablet of judy")
+
+
 @flow("a read-only user can open every page and sees no buttons that make changes", long=True)
 def reader(desk, cluster):
     page = desk.page(token=mint(cluster, subject="bob", scopes=["read"], name="bob's browser"))
     for path in PAGES:
         desk.go(page, path)
         buttons = page.run("[...document.querySelectorAll('main button')].map(button => button.innerText)")
-        assert set(buttons) <= {"Search", "Copy"}, f"{path}: {buttons}"
+        assert set(buttons) <= {"Search", "Copy", "Show more"}, f"{path}: {buttons}"
 
 
 @flow("the addresses of version 0.2 lead to the pages that replaced them", long=True)

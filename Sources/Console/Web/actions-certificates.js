@@ -33,7 +33,7 @@ export const issueCertificate = () => openDialog({
     renewableField(false),
     ...accessFields(),
   ],
-  command: values => cli('trust issue', { name: values.name, csr: 'FILE', days: values.days, renewable: values.renewable, ...accessOptions(values) }),
+  command: values => cli('trust issue', { name: values.name, csr: 'FILE', 'expires-in': `${values.days}d`, renewable: values.renewable, ...accessOptions(values) }),
   button: 'Issue certificate',
   submit: (values, key) => post('/certificates/issue', {
     name: values.name, certificate_request: values.request, days: wholeNumber(values.days), renewable: values.renewable,
@@ -92,5 +92,5 @@ export const removeCertificate = ({ fingerprint, name, renewable, previous }) =>
 export function renewalCommand({ fingerprint, name, type, restricted, projects }) {
   // `trust issue` cannot express these, and would grant more. Replacing the certificate keeps the entry's access.
   if (type !== 'client' || projects.some(project => project.includes(','))) return cli('trust edit', { certificate: 'NEW.crt' }, fingerprint);
-  return cli('trust issue', { name, restricted, projects: restricted && projects.join(','), out: fileName(name) });
+  return cli('trust issue', { name, restricted, project: restricted && projects.join(','), out: fileName(name) });
 }

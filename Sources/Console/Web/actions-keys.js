@@ -72,7 +72,7 @@ export function deleteKey({ id, state }) {
     title: 'Delete this key?',
     description: [force && 'This key is not retired. All tokens that it signed will be rejected immediately.', 'A deleted key cannot be restored.'],
     confirmation: () => force && 'delete',
-    command: () => cli('key delete', { force }, id),
+    command: () => cli('key remove', { force }, id),
     button: 'Delete', isDestructive: true,
     submit: (_, key) => remove(path`/keys/${id}` + (force ? '?force=true' : ''), key),
     then: returnTo('#/keys'),

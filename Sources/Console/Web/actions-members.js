@@ -57,7 +57,7 @@ export const downloadBackup = () => openDialog({
   title: `Download a backup from ${member.name}`,
   description: 'You need this passphrase to restore the backup. Credence does not store it, so keep it safe and separate from the file.',
   fields: [{ name: 'passphrase', label: 'Passphrase', type: 'password', required: true }],
-  command: () => cli('snapshot save', { 'passphrase-file': 'FILE' }, 'credence.snapshot'),
+  command: () => cli('snapshot save', { 'snapshot-passphrase-file': 'FILE' }, 'credence.snapshot'),
   button: 'Download',
   submit: async ({ passphrase }) => {
     const response = await request('/snapshot', { method: 'POST', body: { passphrase }, raw: true, timeout: backupTimeoutMs });

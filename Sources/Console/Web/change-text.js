@@ -2,6 +2,7 @@
 
 import { h } from './dom.js';
 import { dateTime, humanize, list, principal, shortId } from './text.js';
+import { storedToken } from './widgets.js';
 
 // {field} is a field of the entry's summary. A sentence that starts in lowercase is preceded by the actor.
 const sentences = {
@@ -117,7 +118,8 @@ export function describeEntry(entry, names) {
     if (value && typeof value === 'object') return list(Object.entries(value).map(([name, inner]) => `${name}=${format(inner)}`));
     return names.get(value) ?? shortId(String(value));
   };
-  const field = name => h(/(_id|fingerprint)$/.test(name) ? 'code' : 'span.name', format(summary[name] ?? '(unknown)'));
+  const token = !template.includes('{subject}') && storedToken(entry, summary.token_id);
+  const field = name => (name === 'token_id' && token) || h(/(_id|fingerprint)$/.test(name) ? 'code' : 'span.name', format(summary[name] ?? '(unknown)'));
   const hasExpiry = summary.expires_at && ['record_token', 'note_issued_token', 'issue_certificate'].includes(entry.kind);
   return [
     /^[a-z]/.test(template) && [h('strong', principal(entry.actor?.id, entry.actor?.name)), ' '],

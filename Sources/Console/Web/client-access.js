@@ -4,8 +4,8 @@ import { commaList } from './input.js';
 import { EMPTY } from './shell.js';
 import { badge } from './widgets.js';
 
-/** @param {{ restricted?: boolean, projects?: string[] }} [current] */
-export const accessFields = (current = {}) => [
+/** @param {{ restricted?: boolean, projects?: string[] }} [current] a new item is restricted unless the user decides otherwise */
+export const accessFields = (current = { restricted: true }) => [
   {
     name: 'restricted', label: 'Restricted', type: 'checkbox', value: current.restricted,
     hint: 'An unrestricted certificate has full administrator access to the cluster.',
@@ -21,7 +21,7 @@ export const typeField = { name: 'type', label: 'Type', options: [['client', 'Cl
 /** The request fields for a new item. */
 export const accessBody = ({ restricted, projects }) => ({ restricted, projects: restricted ? commaList(projects) : [] });
 /** The CLI options for a new item. */
-export const accessOptions = values => ({ restricted: values.restricted, projects: accessBody(values).projects.join(',') });
+export const accessOptions = values => ({ restricted: values.restricted, project: accessBody(values).projects.join(',') });
 
 /** The request fields for an edit. Unchanged values are undefined. */
 export const accessChanges = ({ restricted, projects }) => ({ restricted, projects: commaList(projects) });
@@ -29,7 +29,7 @@ export const accessChanges = ({ restricted, projects }) => ({ restricted, projec
 export const accessChangeOptions = ({ restricted, projects }) => ({
   restricted: restricted === true,
   'no-restricted': restricted === false,
-  projects: projects == null ? null : commaList(projects).join(',') || EMPTY,
+  project: projects == null ? null : commaList(projects).join(',') || EMPTY,
 });
 
 export function accessBadge({ type, restricted }) {

@@ -60,13 +60,14 @@ export function pager(view, cursor, next) {
  *
  * @param {string[]} searched the fields to search; the first is the item's ID
  * @param {object} [filter] query parameters that the API filters by
+ * @param {(item: object) => boolean} [admits] a filter that the API does not have
  * @returns {Promise<{ items: object[], next: string | null }>}
  */
-export async function searchPages(route, view, searched, filter = {}) {
-  const text = (view.query.get('about') ?? '').toLowerCase(), limit = text ? scanPageSize : rowsMax + 1;
-  const matches = item => searched.some(field => item[field]?.toLowerCase().includes(text));
+export async function searchPages(route, view, searched, filter = {}, admits) {
+  const text = (view.query.get('about') ?? '').toLowerCase();
+  const matches = item => searched.some(field => item[field]?.toLowerCase().includes(text)) && (!admits || admits(item));
   const found = [];
-  for (let after = view.query.get('after'); found.length <= rowsMax;) {
+  for (let after = view.query.get('after'), limit = rowsMax + 1; found.length <= rowsMax; limit = scanPageSize) {
     const page = await get(route, { ...filter, after, limit });
     found.push(...page.filter(matches));
     if (page.length < limit) break;

@@ -15,9 +15,9 @@ import { detailsHeader, facts, pageHeader, panel, tags, timestamp } from './widg
 export default view => (view.id ? details(view) : all(view));
 
 async function all(view) {
-  const { items, next } = await searchPages('/clients', view, ['client_id', 'name'], unusedQuery(view));
+  const { items, next } = await searchPages('/clients', view, ['client_id', 'name'], { order: 'newest', ...unusedQuery(view) });
   return [
-    pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret.', changeButton('Create client', createClient, 'primary')),
+    pageHeader(view.title, 'Applications that get tokens with an OAuth 2.0 client ID and secret, newest first.', changeButton('Create client', createClient, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search clients', placeholder: 'Name or client ID' }, unusedField),
       table(items, {

@@ -41,7 +41,7 @@ export default async view => {
     h('div.overview',
       panel('Cluster', link('#/members', 'All members'), status.members ? clusterMap(status.members) : unavailable(status)),
       h('div.stack',
-        panel('Expiring in the next 30 days', asOf(expiries), expiries.items ? upcoming(expiries.items) : unavailable(expiries)),
+        panel('Expiring in the next 30 days', asOf(expiries), expiries.items ? upcoming(expiries, view) : unavailable(expiries)),
         audit && panel('Recent changes', asOf(audit) || link('#/audit', 'Audit log'), audit.entries ? recent(audit.entries, status) : unavailable(audit)))),
   ];
 };
@@ -52,7 +52,7 @@ function requestLists({ state, changedAt = 0 }) {
   if (ageMs > listAgeMs.max || (changedAt >= state.requestedAt && ageMs > listAgeMs.min)) {
     state.requestedAt = now();
     state.requests = [
-      get('/expiries', { limit: rowsMax }).then(async ({ items }) => ({ items, expiring: await readExpiring(items) })),
+      get('/expiries', { limit: rowsMax }).then(async ({ items, next_after: next }) => ({ items, hasMore: next != null, expiring: await readExpiring(items) })),
       hasScope('admin') ? get('/audit', { before: '', limit: rowsMax }) : null,
     ];
     for (const request of state.requests) request?.catch(() => (state.requestedAt = 0));
@@ -87,12 +87,23 @@ function statistics(status) {
 // Console sessions, join tokens and enrollment tokens are meant to expire.
 const isShortLived = ({ kind, name }) => (kind === 'token' && name === 'console') || kind === 'add_token' || kind === 'join_token';
 
-function upcoming(items) {
-  const shown = items.filter(item => !isShortLived(item) && item.ends_at && msUntil(item.ends_at) < expiryWarningMs).slice(0, listedMax);
-  if (!shown.length) return empty('Nothing expires in the next 30 days.');
+const expiresSoon = item => Boolean(item.ends_at) && msUntil(item.ends_at) < expiryWarningMs;
+
+function upcoming({ items, hasMore }, { state, refresh }) {
+  const all = items.filter(item => !isShortLived(item) && expiresSoon(item)), shown = state.showsAllExpiries ? all : all.slice(0, listedMax);
+  // Only the first page of the list is read.
+  const isPartial = hasMore && expiresSoon(items.at(-1)), hidden = all.length - shown.length;
+  if (!all.length && !isPartial) return empty('Nothing expires in the next 30 days.');
+  const showAll = () => {
+    state.showsAllExpiries = true;
+    refresh();
+  };
+  const rest = hidden
+    ? h('li', h('span.muted', `${isPartial ? 'At least ' : ''}${number(hidden)} more`), h('button.small', { onclick: showAll }, 'Show more'))
+    : isPartial && h('li', h('span.muted', 'More may expire. See ', link('#/tokens', 'Tokens'), ' and ', link('#/certificates', 'Certificates'), '.'));
   return h('ul.rows', shown.map(item => h('li',
     h('span', h('span.muted', `${kindLabel(item.kind)} `), itemLink(addressOfItem(item), item.name || shortId(item.id))),
-    h('span.muted', { title: `${dateTime(item.ends_at)} UTC` }, relative(item.ends_at), item.renews && (item.renewal_status === 'overdue' ? ', renewal overdue' : ', renewed automatically')))));
+    h('span.muted', { title: `${dateTime(item.ends_at)} UTC` }, relative(item.ends_at), item.renews && (item.renewal_status === 'overdue' ? ', renewal overdue' : ', renewed automatically')))), rest);
 }
 
 function recent(entries, status) {

@@ -9,7 +9,7 @@ import { pager, rowsMax, searchForm, table } from './listing.js';
 import { propagation, propagationPollMs } from './propagation.js';
 import { address } from './routes.js';
 import { capitalize, humanize, principal, shortId } from './text.js';
-import { detailsHeader, facts, none, pageHeader, panel, timestamp } from './widgets.js';
+import { detailsHeader, facts, none, pageHeader, panel, storedToken, timestamp } from './widgets.js';
 
 const kindLabels = { everything: 'All tokens', key: 'Signing key', descendants: 'Everything issued by' };
 
@@ -22,7 +22,7 @@ const keptUntil = item => timestamp(item.expires_at) || none('Indefinitely');
 
 function target(item) {
   const id = item.token_id ?? item.certificate ?? item.key_id ?? item.session;
-  return item.subject ?? (id ? h('code', shortId(id)) : item.issuer);
+  return storedToken(item, id) ?? item.subject ?? (id ? h('code', shortId(id)) : item.issuer);
 }
 
 async function all(view) {
@@ -54,6 +54,7 @@ async function details(view) {
     revocation.kind && panel(null, null, facts({
       Type: kind(revocation),
       Target: target(revocation),
+      'Token ID': revocation.token_name && h('code', revocation.token_id),
       'Issued since': revocation.since && timestamp(new Date(revocation.since * 1000).toISOString()),
       Reason: revocation.reason,
       Revoked: timestamp(revocation.created_at),

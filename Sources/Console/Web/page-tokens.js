@@ -16,21 +16,27 @@ import { badge, detailsHeader, expiry, facts, pageHeader, panel, tags, timestamp
 export default view => (view.id ? details(view) : all(view));
 
 const hasExpired = token => Boolean(token.expires_at) && msUntil(token.expires_at) <= 0;
-const isActive = token => !token.revoked && !hasExpired(token);
+const isActive = token => statusOf(token) === 'active';
 const creator = token => principal(token.created_by, token.created_by_name);
 
-function status(token) {
-  if (token.revoked) return badge('bad', 'Revoked');
-  return hasExpired(token) ? badge('neutral', 'Expired') : badge('ok', 'Active');
+const statuses = { active: ['ok', 'Active'], expired: ['neutral', 'Expired'], revoked: ['bad', 'Revoked'] };
+const statusField = { name: 'status', label: 'Status', options: [['', 'Any status'], ...Object.entries(statuses).map(([name, [, label]]) => [name, label])] };
+const status = token => badge(...statuses[statusOf(token)]);
+
+function statusOf(token) {
+  if (token.revoked) return 'revoked';
+  return hasExpired(token) ? 'expired' : 'active';
 }
 
 async function all(view) {
-  const { items, next } = await searchPages('/tokens', view, ['id', 'name', 'subject'], unusedQuery(view));
+  const wanted = view.query.get('status'), filter = { order: 'newest', scope: view.query.get('scope') || null, ...unusedQuery(view) };
+  const { items, next } = await searchPages('/tokens', view, ['id', 'name', 'subject'], filter, token => !wanted || statusOf(token) === wanted);
   return [
-    pageHeader(view.title, 'Tokens that have a name or the admin scope, oldest first. Other tokens are not stored.',
+    pageHeader(view.title, 'Tokens that have a name or the admin scope, newest first. Other tokens are not stored.',
       changeButton('Revoke access', revokeAccess), changeButton('Create token', createToken, 'primary')),
     panel(null, null,
-      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject or ID' }, unusedField),
+      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject or ID' },
+        { name: 'scope', label: 'Grants scope', placeholder: 'Any scope' }, statusField, unusedField),
       table(items, {
         Name: token => link(address('tokens', token.id), token.name || token.id),
         Subject: token => token.subject,
@@ -39,7 +45,7 @@ async function all(view) {
         Expires: token => expiry(token.expires_at),
         'Last used': lastUse,
         Actions: token => isActive(token) && changeButton('Revoke', () => revokeToken(token), 'small'),
-      }, view.query.has('about') || view.query.has('unused') ? 'No tokens match your search.' : 'No tokens are stored.'),
+      }, view.query.size ? 'No tokens match your search.' : 'No tokens are stored.'),
       pager(view, 'after', next)),
   ];
 }

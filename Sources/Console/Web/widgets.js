@@ -28,6 +28,10 @@ export const none = (text = 'None') => h('span.muted', text);
 export const tags = (values, whenEmpty) => (values?.length ? h('span.tags', values.map(value => h('code.tag', value))) : none(whenEmpty));
 export const itemLink = (href, ...text) => (href ? link(href, ...text) : text);
 
+/** The stored token that a revocation or an audit entry refers to, or null if the API does not name one. */
+export const storedToken = ({ token_name: name, token_subject: subject }, id) => (name || subject
+  ? [name ? h('span.name', { title: id }, name) : h('code', id), subject && [' of ', h('span.name', subject)]] : null);
+
 /** A list of labels and values. Entries without a value are left out. */
 export const facts = entries => h('dl.facts', Object.entries(entries)
   .filter(([, value]) => value != null && value !== false && value !== '')
