@@ -23,6 +23,12 @@ struct Page: Sendable {
         limit = number
     }
 
+    static func isNewestFirst(_ query: QueryParameters) throws(Problem) -> Bool {
+        let order: String = try query.value("order") ?? "oldest"
+        guard ["oldest", "newest"].contains(order) else { throw .badRequest("query parameter order must be oldest or newest") }
+        return order == "newest"
+    }
+
     /// From the first element behind `after` on.
     func of<Element>(_ list: [Element], id: (Element) -> String) throws(Problem) -> ArraySlice<Element> {
         guard let after else { return list.prefix(limit) }
@@ -41,6 +47,7 @@ struct Page: Sendable {
 }
 
 extension EndpointDocument.Parameter {
+    static let order = Self(name: "order", summary: "Which items come first: oldest (default) or newest.")
     static let page = [
         Self(name: "limit", schema: .integer, summary: "Maximum number of items to return, 1 to \(Page.limitMax). Default: \(Page.limitDefault)."),
         Self(name: "after", summary: "ID of the last item of the previous page."),

@@ -122,7 +122,7 @@ extension ExplainerWalk {
                 .key, reason, "kid \(Self.shown(keyID)) is not a key of the issuer \(record.name), whose keys are \(known)"
                     + (record.skippedKeys.first { !$0.isForOtherUse }.map { "; skipped \($0.reason)" } ?? ""),
                 hint: record.source == .file
-                    ? "if the issuer has new keys, upload them with `credence issuer set \(ShellWord.quoted(record.name)) --keys FILE`"
+                    ? "if the issuer has new keys, upload them with `credence issuer edit \(ShellWord.quoted(record.name)) --keys FILE`"
                     : "the issuer removed the key, or the key is new and has not been fetched yet; try again in 30 seconds")
         }
         skip(.signature, "there is no key to verify the signature with")

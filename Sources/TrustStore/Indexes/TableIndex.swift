@@ -71,10 +71,13 @@ extension TrustState {
     }
 
     /// The records that follow `last` in the index, or all records if it is nil.
-    func records<Record: TableRow>(_ index: TableIndex<Record>, after last: Record?) -> AnySequence<Record>
+    func records<Record: TableRow>(_ index: TableIndex<Record>, after last: Record?, isDescending: Bool = false)
+        -> AnySequence<Record>
     where Record.Key == String {
-        guard let edge: IndexEntry = last.flatMap(index.entry) else { return records(index) }
-        return records(index) { edge < $0 }
+        guard let edge: IndexEntry = last.flatMap(index.entry) else {
+            return records(index, isDescending: isDescending)
+        }
+        return records(index, isDescending: isDescending) { isDescending ? $0 < edge : edge < $0 }
     }
 
     /// The records with exactly this rank, sorted by key.

@@ -28,8 +28,10 @@ extension IssuedCertificateRecord {
 
 extension TrustState {
     /// Stored tokens, sorted by creation time and then by ID.
-    package func tokensByCreation(after last: NamedTokenRecord? = nil) -> AnySequence<NamedTokenRecord> {
-        records(NamedTokenRecord.byCreation, after: last)
+    package func tokensByCreation(after last: NamedTokenRecord? = nil, newestFirst: Bool = false) -> AnySequence<
+        NamedTokenRecord
+    > {
+        records(NamedTokenRecord.byCreation, after: last, isDescending: newestFirst)
     }
 
     /// Stored tokens that expire after `time`, sorted by expiry time and then by ID.
@@ -49,8 +51,10 @@ extension TrustState {
     }
 
     /// OAuth clients, sorted by creation time and then by ID.
-    package func clientsByCreation(after last: OAuthClientRecord? = nil) -> AnySequence<OAuthClientRecord> {
-        records(OAuthClientRecord.byCreation, after: last)
+    package func clientsByCreation(after last: OAuthClientRecord? = nil, newestFirst: Bool = false) -> AnySequence<
+        OAuthClientRecord
+    > {
+        records(OAuthClientRecord.byCreation, after: last, isDescending: newestFirst)
     }
 
     /// Trusted certificates, sorted by fingerprint. The first one is not less than `start`, which may be a prefix.

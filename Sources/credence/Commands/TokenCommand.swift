@@ -27,7 +27,7 @@ extension TokenCommand {
             help: "Scopes to grant: read, write, sign, admin, or custom scopes. Separate with commas or repeat the option.")
         var scopes: [String] = []
         @Option(help: "Audience (aud) of the token: the service that should accept it. Can be repeated.") var audience: [String] = []
-        @Option(help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
+        @Option(name: [.long, .customLong("ttl")], help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
         @Option(help: "When the token becomes valid (nbf): a timestamp, a date, or a duration from now.") var notBefore: String?
         @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512.") var algorithm: String?
         @Option(help: "Value of the typ header: JWT (default), or at+jwt for applications that require it.") var type: String?

@@ -17,18 +17,22 @@ enum ClientEndpoints {
             EndpointDocument(
                 id: "listClients", tag: .clients, result: .array(schema),
                 summary: "List OAuth clients that authenticate with a secret",
-                query: EndpointDocument.Parameter.page + CredentialFilter.Parameter.ofClients.map(\.document),
+                query: EndpointDocument.Parameter.page + [.order]
+                    + CredentialFilter.Parameter.ofClients.map(\.document),
                 statuses: [200, 400, 409])
         ) {
             (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
             let state = exchange.state
             let previous = try page.previous { state.oauthClients[$0] }
+            let newestFirst = try Page.isNewestFirst(exchange.query)
             let filter = try CredentialFilter(
                 exchange.query, supporting: CredentialFilter.Parameter.ofClients, state: state,
                 now: exchange.member.time.roughSeconds)
             return try await exchange.list {
-                let clients = state.clientsByCreation(after: previous).lazy.filter { filter.admits($0) }
+                let clients = state.clientsByCreation(after: previous, newestFirst: newestFirst).lazy.filter {
+                    filter.admits($0)
+                }
                 return .array(clients.prefix(page.limit).map { json($0, in: state) })
             }
         },

@@ -19,10 +19,12 @@ enum TokenEndpoints {
             let visible = visibleRoles(exchange)
             let previous = try page.previous { view.state.namedTokens[$0] }
             let wanted = try exchange.query.value("name_or_id")
+            let newestFirst = try Page.isNewestFirst(exchange.query)
+            if newestFirst, wanted != nil { throw .badRequest("query parameter name_or_id cannot be combined with order=newest") }
             let resolves = exchange.query.isGiven("resolve", as: "true")
             let filter = try CredentialFilter(exchange.query, supporting: CredentialFilter.Parameter.ofTokens, state: view.state, now: now)
             return try await exchange.list {
-                let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous)
+                let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous, newestFirst: newestFirst)
                 let resolved = (resolves ? wanted : nil).map { text in
                     AnySequence(Resolver.storedTokens(text, in: view, at: now) { visible.includes($0.roleID) }.filter { token in
                         previous.map { ($0.createdAt, $0.id) < (token.createdAt, token.id) } ?? true
@@ -118,7 +120,7 @@ enum TokenEndpoints {
         id: "listTokens", tag: .tokens, result: .array(schema),
         summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope",
         query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")]
-            + [resolveParameter] + CredentialFilter.Parameter.ofTokens.map(\.document),
+            + [resolveParameter, .order] + CredentialFilter.Parameter.ofTokens.map(\.document),
         statuses: [200, 400, 409])
 
     private static let creation = EndpointDocument(
