@@ -1,4 +1,4 @@
-# A three-member cluster on one host, for evaluation (docs/guides/containers.md). In production, run each member on its own host.
+# A three-member cluster on one host, for evaluation (docs/getting-started/containers.md). In production, run each member on its own host.
 # From the repository root:
 #
 #   openssl rand -hex 32 > cluster/passphrase

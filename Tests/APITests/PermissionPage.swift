@@ -9,7 +9,7 @@ enum PermissionPage {
         """
         # Permissions
 
-        This page lists the permissions of each kind of caller, and the permission that each operation requires. It is generated from the table that members enforce. A test calls every operation as every kind of caller and checks the results against this page.
+        This page lists the permissions of each kind of caller. The [OpenAPI document](../openapi.yaml) gives the permission that each operation requires in `x-credence-scope`, the role permission in `x-credence-role`, and any other credentials in `x-credence-needs`. A test calls every operation as every kind of caller.
 
         ## Permissions by caller
 
@@ -18,7 +18,7 @@ enum PermissionPage {
         | root or the user that runs the member, on the member's Unix socket | `admin`, `unix-socket` |
         | any other local user who can open the socket | `unix-socket` |
         | a token | its scopes. `admin` includes `sign`, `sign` includes `write`, and `write` includes `read` |
-        | a token or an OAuth client with the scope `role:NAME` | what [that role](../operating/roles.md) allows, within its limits |
+        | a token or an OAuth client with the scope `role:NAME` | what [that role](../guides/roles.md) allows, within its limits |
         | a Forest or Lotus token signed with an imported key | the scopes in its `Allow` claim |
         | a trusted TLS client certificate of type `client` | `admin`, `client-certificate` |
         | a restricted certificate of type `client` | `restricted`, `client-certificate` |
@@ -41,15 +41,11 @@ enum PermissionPage {
         - `client-certificate` can also be a client assertion signed with the certificate's key.
         - A token from a trusted external issuer can be exchanged without any other credential.
 
-        Cross-site browser requests can reach only the public `GET` operations outside `/1.0`, even if the browser has a trusted certificate. The plain HTTP listener (`--listen-loopback`) serves only the operations marked *clear*.
+        Cross-site browser requests can reach only the public `GET` operations outside `/1.0`, even if the browser has a trusted certificate. The plain HTTP listener (`--listen-loopback`) serves only these paths:
 
-        ## Operations
-
-        | Operation | Requires | Description |
-        | --- | --- | --- |
 
         """
-            + EndpointTable.all.endpoints.map(row).joined() + """
+            + loopbackPaths + """
 
                 ## JSON-RPC methods
 
@@ -61,11 +57,8 @@ enum PermissionPage {
                 """ + RPCMethod.all.map { "| `\($0.name)` | `\($0.permission.rawValue)` | \($0.summary) |\n" }.joined()
     }
 
-    private static func row(_ endpoint: Endpoint) -> String {
-        let needs =
-            endpoint.access.documented.split(separator: " or ").map { "`\($0)`" }.joined(separator: " or ")
-            + (endpoint.rolePermission.map { " or a role that allows `\($0.rawValue)`" } ?? "")
-        return
-            "| `\(endpoint.method.rawValue) \(endpoint.path.template)` | \(needs)\(endpoint.isServedInClear ? " *clear*" : "") | \(endpoint.document.summary) |\n"
+    private static var loopbackPaths: String {
+        let paths: [String] = EndpointTable.all.endpoints.filter { $0.isServedInClear }.map { "\($0.path.template)" }
+        return Set(paths).sorted().map { "- `\($0)`\n" }.joined()
     }
 }

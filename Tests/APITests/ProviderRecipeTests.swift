@@ -3,7 +3,7 @@ import Testing
 
 @testable import API
 
-/// The recipes of docs/guides/identity-providers.md. The tokens and keys are mocks that follow each provider's documentation.
+/// The recipes of docs/guides/issuers.md. The tokens and keys are mocks that follow each provider's documentation.
 @Suite("Provider recipes", .timeLimit(.minutes(5)))
 struct ProviderRecipeTests {
     private struct Recipe {

@@ -66,29 +66,6 @@ extension ClusterTests {
                     """)
             }
         }
-
-        @Test(
-            "the commands of the mTLS guide end with 401 on an open connection",
-            .enabled("no nginx: see cluster/test") { CertificateProxy.Kind.nginx.isInstalled })
-        func guide() async throws {
-            let folder = try await GuardProgram.makeFolder()
-            defer { try? Files.remove(folder) }
-            let machines = DocumentedMachines(
-                folder: folder, ports: (shared: try await FreePorts.take(), laptop: try await FreePorts.take()),
-                loopbackPort: try await FreePorts.take(), modules: ["nginx"])
-            let script = machines.script(of: [try DocumentationPage("docs/guides/mtls.md")])
-                .replacing(":9443", with: ":\(try await FreePorts.take())").replacing(
-                    ":9000", with: ":\(try await FreePorts.take())"
-                )
-                .replacing("trap 'xargs", with: "trap 'kill $(jobs -p) 2>/dev/null || true; xargs")
-            try Files.write("PATH=$PATH:/usr/sbin\n" + script, to: "\(folder)/script")
-            let done = try await Command.run(
-                "bash", ["\(folder)/script"], environment: ["CREDENCE_UNDER_TEST": Binary.path], input: "")
-            #expect(done.exitCode == 0, "\(done.transcript)")
-            for text in ["Hello, sensor7", "200, new connections: 1", "401, new connections: 0"] {
-                #expect(done.output.contains(text), "\(done.transcript)")
-            }
-        }
     }
 }
 

@@ -13,7 +13,7 @@ extension ClusterTests {
         private func webhook(of member: Member) async throws -> String {
             let authority = "\(member.directory)/authority.crt"
             try Files.write(try await member.operate("cluster", "certificate", "--authority").output, to: authority)
-            let lines = Files.text("\(PythonTool.repository)/docs/guides/kubernetes.md").split(separator: "\n")
+            let lines = Files.text("\(PythonTool.repository)/docs/guides/compatible-apis.md").split(separator: "\n")
             let text = lines.drop { !$0.contains("# /etc/kubernetes/credence.yaml") }.prefix { $0.hasPrefix("    ") }
                 .joined(separator: "\n").replacing("10.0.0.1:8443", with: member.address)
                 .replacing("/etc/kubernetes/credence-ca.crt", with: authority)
@@ -146,7 +146,7 @@ extension ClusterTests {
                     }
                     let keys = try await Member.curl(["--insecure", "--oauth2-bearer", own, "\(url)/openid/v1/jwks"])
                     try Files.write(keys.body, to: "\(member.directory)/pods.jwks")
-                    let page = Files.text("\(PythonTool.repository)/docs/guides/identity-providers.md")
+                    let page = Files.text("\(PythonTool.repository)/docs/guides/issuers.md")
                     let lines = page.split(separator: "\n").filter { $0.contains(" add pods ") }
                     try #require(lines.count == 2, "the recipe adds the issuer and one rule")
                     for line in lines {

@@ -56,13 +56,11 @@ extension ClusterTests {
             let alerts = Files.text("\(DocumentationPage.root)/cluster/monitoring/alerts.yaml").matches(
                 of: /alarm: (\S+)/
             ).map { String($0.1) }
-            let findings = ["Diagnosis", "Finding"].flatMap { name in
-                Files.text("\(DocumentationPage.root)/Sources/API/Doctor/\(name).swift").matches(
-                    of: /"([a-z_]+(?:-[a-z_]+)+)"/
-                ).map { String($0.1) }
+            let findings = try Files.all(below: "\(DocumentationPage.root)/Sources/API/Doctor").flatMap { path in
+                Files.text(path).matches(of: /"([a-z_]+(?:-[a-z_]+)+)"/).map { String($0.1) }
             }
             #expect(Set(alerts).count > 8 && Set(findings).count > 15)
-            for name in alerts + findings { #expect(anchors.contains(name), "\(name)") }
+            for name in alerts + findings + ["recovering"] { #expect(anchors.contains(name), "\(name)") }
         }
     }
 }

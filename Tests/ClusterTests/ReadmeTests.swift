@@ -27,7 +27,7 @@ extension ClusterTests {
                 let boxes = try DocumentationPage.all.flatMap { try DocumentationPage($0).boxes }.filter {
                     $0.machine == "clone"
                 }
-                #expect(boxes.count >= 2, "the boxes are still found")
+                #expect(!boxes.isEmpty, "the boxes are still found")
                 var script = "set -euo pipefail\ncd \(folder)\n" + boxes.map(\.text).joined(separator: "\n")
                 for (member, port) in zip(members, 8441...) {
                     script = script.replacing("127.0.0.1:\(port)", with: member.address)

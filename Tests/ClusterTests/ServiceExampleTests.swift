@@ -2,7 +2,7 @@ import JOSE
 import Subprocess
 import Testing
 
-/// A service from docs/guides/protect-your-service.md, run exactly as the page shows it.
+/// A service from docs/examples.
 private struct ExampleService {
     let file: String
     private let port: Int
@@ -10,12 +10,8 @@ private struct ExampleService {
     private let server: Server
 
     init(_ file: String, members: [String], authorities: String, in directory: String) async throws {
-        let page = try DocumentationPage("docs/guides/protect-your-service.md")
         let source = "\(directory)/\(file)"
-        guard let box = page.boxes.first(where: { $0.value("file") == file }) else {
-            throw TestFailure("the page has no \(file)")
-        }
-        try Files.write(box.text + "\n", to: source)
+        try Files.write(Files.text("\(DocumentationPage.root)/docs/examples/\(file)"), to: source)
         var (program, arguments) = (file.hasSuffix(".py") ? "python3" : "node", [source])
         if file.hasSuffix(".go") {
             (program, arguments) = ("\(directory)/service", [])

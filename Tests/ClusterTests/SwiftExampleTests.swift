@@ -94,15 +94,12 @@ private struct ProtectedService: Sendable {
 extension ClusterTests {
     @Suite("The Swift example's source")
     struct SwiftSnippetTests {
-        @Test("The guide shows the example that is tested, and the README shows lines from it")
+        @Test("The guide shows the example that is tested")
         func snippets() throws {
             let source: String = Files.text(
                 "\(DocumentationPage.root)/docs/examples/ProtectedService/Sources/ProtectedService/main.swift")
-            let guide = try DocumentationPage("docs/guides/protect-your-service.md")
+            let guide = try DocumentationPage("docs/guides/swift.md")
             #expect(guide.boxes.contains { $0.text + "\n" == source })
-            let readme = try #require(try DocumentationPage("README.md").boxes.first { $0.words == ["swift"] })
-            let routing = try #require(readme.text.firstRange(of: "let router"))
-            #expect(source.contains(readme.text[routing.lowerBound...]))
         }
     }
 

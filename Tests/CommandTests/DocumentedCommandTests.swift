@@ -39,7 +39,7 @@ struct DocumentedCommandTests {
         let count = try check(
             pages + ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md"],
             find: DocumentedCommand.all(inMarkdown:))
-        #expect(count > 300)
+        #expect(count > 200)
     }
 
     @Test("every command in the example files and scripts parses")

@@ -2,13 +2,15 @@ import FoundationEssentials
 import Intake
 import Testing
 
-/// docs/reference/forms.md says what is read, and how.
+/// docs/reference/limits.md says what is read, and how.
 @Suite("The page of accepted forms")
 struct FormsPageTests {
     /// Of the tables below a heading: what stands in backquotes in the first column, and the second column.
     private static func rows(_ heading: String) throws -> [(examples: [String], meaning: String)] {
-        let path = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../docs/reference/forms.md")
-            .standardized
+        let path = URL(filePath: #filePath).deletingLastPathComponent().appending(
+            path: "../../docs/reference/limits.md"
+        )
+        .standardized
         let page = String(decoding: try Data(contentsOf: path), as: UTF8.self)
         let sections = page.split(separator: "\n## ").map(String.init)
         let section = try #require(sections.first { $0.hasPrefix(heading + "\n") })

@@ -1,4 +1,4 @@
-# A three-member cluster on Kubernetes (docs/guides/deploy-kubernetes.md). cluster/helm/render generates this file from the chart.
+# A three-member cluster on Kubernetes (docs/getting-started/containers.md). cluster/helm/render generates this file from the chart.
 # In your copy, replace the image and the volume size. Then run:
 #
 #   kubectl create secret generic credence-passphrase --from-literal=passphrase="$(openssl rand -hex 32)"

@@ -1,4 +1,4 @@
-# Envoy checks client certificates with a Credence member or verifier on the same host (docs/guides/mtls.md).
+# Envoy checks client certificates with a Credence member or verifier on the same host (docs/guides/proxies.md).
 #
 #   envoy --config-path envoy-mtls.yaml
 #

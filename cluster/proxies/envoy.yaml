@@ -8,6 +8,9 @@
 #   127.0.0.1, 8451          the member, started with --listen-loopback 8451
 #   reports                  the required scopes, separated by spaces
 #   reports.example          the required audience
+#
+# The member rejects a URL longer than about 8 KiB with 414. To reach members over TLS, set tls_maximum_protocol_version
+# to TLSv1_3, because Envoy uses at most TLS 1.2 towards an upstream by default.
 
 static_resources:
   listeners:

@@ -1,4 +1,4 @@
-# Traefik checks client certificates with a Credence member or verifier on the same host (docs/guides/mtls.md).
+# Traefik checks client certificates with a Credence member or verifier on the same host (docs/guides/proxies.md).
 # This file is for the file provider.
 #
 #   traefik --entryPoints.certificates.address=127.0.0.1:9443 --entryPoints.bound.address=127.0.0.1:9444 \
@@ -10,6 +10,8 @@
 #   /etc/proxy/server.crt and server.key       the proxy's own server certificate
 #   project=plant                              the required project
 #   scope=reports&audience=reports.example     the required scope and audience of a bound token
+#
+# Traefik returns 500 instead of 503 if it cannot reach the member.
 
 tls:
   stores:

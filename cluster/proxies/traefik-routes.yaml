@@ -7,6 +7,8 @@
 #   127.0.0.1:9000                             the protected application
 #   127.0.0.1:8451                             the member, started with --listen-loopback 8451
 #   scope=reports&audience=reports.example     the required scope and audience
+#
+# Traefik returns 500 instead of 503 if it cannot reach the member.
 
 http:
   routers:

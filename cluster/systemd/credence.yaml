@@ -60,6 +60,7 @@ data: /var/lib/credence
 # scrub-every: 3600
 
 # Disk space in MiB reserved for essential writes on a full disk, up to 1/16 of the disk. 0 disables the reserve.
+# Do not choose a small reserve on btrfs, which needs several MiB for any write.
 # disk-reserve: 64
 
 # Whether to keep the cluster at its current feature level, so that you can roll back an upgrade. One member is enough.

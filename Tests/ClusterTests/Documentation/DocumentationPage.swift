@@ -2,8 +2,7 @@ import FoundationEssentials
 
 /// A page of `docs`, or the README: its boxes of code, its links and its headings.
 struct DocumentationPage {
-    /// A box whose first line says more than its language: `sh run MACHINE` with `exit=N` where that is the right end of it and
-    /// `needs=MODULE` where Python has to have that, or `LANGUAGE file=NAME` for a file that later boxes use.
+    /// A fenced code block. docs/testing.md lists the markers that can follow its language.
     struct Box {
         let line: Int
         let words: [String]
@@ -31,6 +30,7 @@ struct DocumentationPage {
 
     static let all: [String] =
         ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md"]
+        + ["Tests/README.md", "Tests/Released/README.md", "Sources/Storage/DESIGN.md", "Sources/TrustStore/DESIGN.md"]
         + ((try? Files.all(below: "\(root)/docs")) ?? []).filter { $0.hasSuffix(".md") }.map { "docs" + $0.dropFirst("\(root)/docs".count) }.sorted()
 
     var boxes: [Box] {
@@ -74,12 +74,9 @@ struct DocumentationPage {
             } + explicitAnchors)
     }
 
-    /// The ids of lines such as `<a id="name"></a>`, which keep links working when a heading is reworded.
+    /// The ids of elements such as `<a id="name"></a>`, which keep links working when a heading is reworded.
     private var explicitAnchors: [String] {
-        let opening: String = "<a id=\""
-        return prose.filter { $0.line.hasPrefix(opening) }.map {
-            String($0.line.dropFirst(opening.count).prefix { $0 != "\"" })
-        }
+        prose.flatMap { $0.line.matches(of: /<a id="([^"]+)">/).map { String($0.1) } }
     }
 
     private var prose: [(number: Int, line: String)] {

@@ -2,41 +2,59 @@
 /// and /etc/credence. All that is real is the members; names of places are replaced by others.
 struct DocumentedMachines {
     let folder: String
-    /// Two in a row that are free.
-    let ports: (shared: Int, laptop: Int)
-    let loopbackPort: Int
-    /// Modules of Python that are there.
-    let modules: Set<String>
+    /// The port that replaces each of `documentedPorts`.
+    let ports: [Int: Int]
+    /// The values of `needs=` that this machine satisfies.
+    let programs: Set<String>
 
-    /// All boxes of the pages as one script, which names each on standard error before it is run, and ends at the first failure.
-    func script(of pages: [DocumentationPage]) -> String {
-        var parts = [Self.preamble.replacing("@folder@", with: folder).replacing("@port@", with: String(ports.shared))]
-        for page in pages {
-            for box in page.boxes {
-                if let name = box.value("file") { parts.append("cat >\"$FOLDER/work/\(name)\" <<'END_OF_BOX'\n\(placed(box.text, on: "m1"))\nEND_OF_BOX") }
-                guard let machine = box.machine, machine != "clone" else { continue }
-                let place = "\(page.path), line \(box.line), on \(machine)"
-                if let module = box.value("needs"), !modules.contains(module) {
-                    parts.append("echo '##### left out, for want of \(module): \(place)' >&2")
-                    continue
-                }
-                parts.append("echo '##### \(place)' >&2\non \(machine)")
-                let text = placed(box.text, on: machine)
-                if let code = box.value("exit") {
-                    parts.append("set +e\n\(text)\n[ $? = \(code) ] || { echo 'the exit code is not \(code)' >&2; exit 1; }\nset -e")
-                } else {
-                    parts.append(text)
-                }
-                if box.text.contains("credence serve") { parts.append("served") }
+    static let documentedPorts: [Int] = [8443, 8450, 8451, 8080, 9000, 9443]
+    static let installation: String = "docs/getting-started/install.md"
+
+    /// The page's blocks as a script, which names each block on standard error and stops at the first failure.
+    ///
+    /// The blocks of `setup` run first. Of their working files, the page gets only the CA certificate.
+    func script(of page: DocumentationPage, after setup: DocumentationPage? = nil) -> String {
+        var parts: [String] = [Self.preamble.replacing("@folder@", with: folder).replacing("@port@", with: placed("8443", on: "m1"))]
+        if let setup { parts += steps(of: setup) + ["find \"$FOLDER/work\" -type f ! -name ca.crt -delete"] }
+        return (parts + steps(of: page)).joined(separator: "\n") + "\n"
+    }
+
+    private func steps(of page: DocumentationPage) -> [String] {
+        var parts: [String] = []
+        var isSkipped: Bool = false
+        for box in page.boxes {
+            if let name = box.value("file") { parts.append(saving(box.text, as: name)) }
+            if box.words == ["text", "output"], !isSkipped { parts.append("printed <<'END_OF_BOX'\n\(box.text)\nEND_OF_BOX") }
+            guard let machine = box.machine else { continue }
+            let place: String = "\(page.path), line \(box.line), on \(machine)"
+            isSkipped = box.value("needs").map { !programs.contains($0) } ?? false
+            if isSkipped {
+                print("Skipped \(place): \(box.value("needs") ?? "") is missing")
+                continue
             }
+            parts.append("echo '##### \(place)' >&2\non \(machine)\nexec >\"$FOLDER/output\"")
+            if let path = box.value("uses"), let name = path.split(separator: "/").last {
+                parts.append(saving(Files.text("\(DocumentationPage.root)/\(path)"), as: String(name)))
+            }
+            let text: String = placed(box.text, on: machine)
+            if let code = box.value("exit") {
+                parts.append("set +e\n\(text)\n[ $? = \(code) ] || { echo 'the exit code is not \(code)' >&2; exit 1; }\nset -e")
+            } else {
+                parts.append(text)
+            }
+            if box.text.contains("credence serve") { parts.append("served") }
         }
-        return parts.joined(separator: "\n") + "\n"
+        return parts
+    }
+
+    private func saving(_ text: String, as name: String) -> String {
+        "cat >\"$FOLDER/work/\(name)\" <<'END_OF_BOX'\n\(placed(text, on: "m1"))\nEND_OF_BOX"
     }
 
     private func placed(_ text: String, on machine: String) -> String {
-        text.replacing("/var/lib/credence", with: "\(folder)/\(machine)/data").replacing("/etc/credence", with: "\(folder)/\(machine)/etc")
-            .replacing("10.0.0.", with: "127.0.0.").replacing(":8443", with: ":\(ports.shared)").replacing(":8450", with: ":\(ports.laptop)")
-            .replacing(" 8451", with: " \(loopbackPort)").replacing(":8451", with: ":\(loopbackPort)")
+        text.replacing(/[0-9]+/) { match in Int(match.output).flatMap { ports[$0] }.map { String($0) } ?? String(match.output) }
+            .replacing("10.0.0.", with: "127.0.0.")
+            .replacing("/var/lib/credence", with: "\(folder)/\(machine)/data").replacing("/etc/credence", with: "\(folder)/\(machine)/etc")
     }
 
     /// `systemctl` starts, stops and restarts the member of its machine, as the unit would, and waits for it as systemd does. Its
@@ -46,7 +64,7 @@ struct DocumentedMachines {
         export FOLDER=@folder@ MACHINE=
         unset CREDENCE_ADDRESS CREDENCE_TOKEN CREDENCE_FINGERPRINT CREDENCE_API_INFO CREDENCE_REMOTE
         mkdir -p "$FOLDER/bin" "$FOLDER/work"
-        touch "$FOLDER/pids"
+        touch "$FOLDER/pids" "$FOLDER/output"
         cat >"$FOLDER/bin/credence" <<'END'
         #!/usr/bin/env bash
         # A member in the foreground leaves its process id. One that is set up listens on its own address only: all machines are one.
@@ -69,6 +87,10 @@ struct DocumentedMachines {
         }
         start() {
             [ ! -s "$home.pid" ] || return 0
+            # A restored member has only the package's configuration, and gets its passphrase from the unit.
+            [ -e "$home/etc/credence.yaml" ] || printf 'data: %s\nlisten: 127.0.0.%s:@port@\n' "$home/data" "${MACHINE#m}" >"$home/etc/credence.yaml"
+            [ ! -e "$home/etc/passphrase" ] || install -D -m 600 "$home/etc/passphrase" "$home/credentials/credence.passphrase"
+            [ ! -d "$home/credentials" ] || export CREDENTIALS_DIRECTORY=$home/credentials
             setsid "$CREDENCE_UNDER_TEST" serve --config "$home/etc/credence.yaml" >>"$home.log" 2>&1 </dev/null &
             echo $! | tee -a "$FOLDER/pids" >"$home.pid"
             until curl --silent --fail --output /dev/null --unix-socket "$home/data/credence.sock" http://localhost/healthz; do
@@ -86,15 +108,24 @@ struct DocumentedMachines {
         END
         [ -z "${PYTHON-}" ] || printf '#!/bin/sh\nexec "%s" "$@"\n' "$PYTHON" >"$FOLDER/bin/python3"
         chmod +x "$FOLDER"/bin/*
-        export PATH=$FOLDER/bin:$PATH
+        export PATH=$FOLDER/bin:$PATH:/usr/sbin
         cd "$FOLDER/work"
         trap 'exit 143' TERM
-        trap 'xargs --no-run-if-empty kill -KILL <"$FOLDER/pids" 2>/dev/null || true' EXIT
+        trap 'tail -n 20 "$FOLDER/output" >&2; kill $(jobs -p) 2>/dev/null || true; xargs --no-run-if-empty kill -KILL <"$FOLDER/pids" 2>/dev/null || true' EXIT
 
         on() {
             [ "$MACHINE" != "$1" ] || return 0
+            unset CREDENCE_ADDRESS CREDENCE_TOKEN CREDENCE_REMOTE
             export MACHINE=$1 CREDENCE_DATA=$FOLDER/$1/data CREDENCE_CONFIG_DIR=$FOLDER/$1/config
             mkdir -p "$FOLDER/$1/etc"
+        }
+        sudo() { [ "$1 $2" = "-u credence" ] && "${@:3}"; }
+        printed() {
+            local line rest=$'\n'$(tr -d '\r' <"$FOLDER/output")$'\n'
+            while IFS= read -r line; do
+                [[ $rest = *$'\n'"$line"$'\n'* ]] || { echo "the output lacks the line: $line" >&2; exit 1; }
+                rest=$'\n'${rest#*$'\n'"$line"$'\n'}
+            done
         }
         served() {
             until curl --silent --fail --output /dev/null --unix-socket "$CREDENCE_DATA/credence.sock" http://localhost/readyz; do

@@ -1,4 +1,4 @@
-# See docs/guides/deploy-kubernetes.md.
+# See docs/getting-started/containers.md.
 
 # The number of members, from 1 to 16. Three members tolerate the loss of one.
 replicas: 3
@@ -38,7 +38,9 @@ resources:
 # More options for `credence serve`, for example [--audit-keep=365d].
 extraArgs: []
 
-# Your own server certificate. A CronJob installs it, and installs it again after a renewal.
+# Your own server certificate. A CronJob installs it, and installs it again after a renewal. To install it immediately, run
+# `kubectl create job --from=cronjob/credence-certificate first-certificate`. Each run adds an entry to the audit log.
+# The job's service account can execute commands in the first pod, which makes it a cluster administrator.
 tls:
   # A Secret of type kubernetes.io/tls, such as one that cert-manager maintains. If empty, the cluster CA issues the certificate.
   existingSecret: ""
@@ -63,7 +65,8 @@ backup:
   keepDays: 7
   # The PersistentVolumeClaim to write to.
   existingClaim: ""
-  # A Secret with an admin token (`token`) and the CA of the server certificate (`ca.crt`).
+  # A Secret with a token (`token`) and the CA of the server certificate (`ca.crt`). The token needs a role that allows backups
+  # (docs/operating/backups.md). Replace it before it expires. Restoring these backups needs the keystore passphrase.
   existingSecret: ""
   # Default: the Service for clients. With your own certificate, use an address that the certificate covers.
   address: ""

@@ -1,0 +1,41 @@
+# Verifies a named token offline with PyJWT, and checks its status list (docs/guides/protect-your-service.md).
+# A service should cache the list for its ttl.
+#
+#   python3 verify.py TOKEN
+import base64, json, ssl, sys, urllib.request, zlib
+import jwt
+
+ISSUER = "https://10.0.0.1:8443"
+TRUST = ssl.create_default_context(cafile="ca.crt")
+
+class Keys(jwt.PyJWKClient):
+    def fetch_data(self):  # PyJWT before 2.8 has no ssl_context parameter.
+        with urllib.request.urlopen(self.uri, context=TRUST) as response:
+            return json.load(response)
+
+KEYS = Keys(ISSUER + "/.well-known/jwks.json")
+
+def verified(token):
+    key = KEYS.get_signing_key_from_jwt(token).key
+    return jwt.decode(
+        token, key, algorithms=["ES256", "EdDSA"],  # Never take the algorithm from the token.
+        issuer=ISSUER, audience="reports.example", leeway=0,
+        options={"require": ["exp", "iat", "sub", "jti"]})
+
+def is_valid(claims):
+    entry = claims["status"]["status_list"]
+    if not entry["uri"].startswith(ISSUER + "/statuslists/"):
+        return False
+    with urllib.request.urlopen(entry["uri"], context=TRUST) as response:
+        text = response.read().decode()
+    assert jwt.get_unverified_header(text)["typ"] == "statuslist+jwt"
+    key = KEYS.get_signing_key_from_jwt(text).key
+    status = jwt.decode(text, key, algorithms=["ES256", "EdDSA"], options={"require": ["exp", "iat", "sub"]})
+    assert status["sub"] == entry["uri"] and status["status_list"]["bits"] == 1
+    packed = status["status_list"]["lst"]
+    bits = zlib.decompress(base64.urlsafe_b64decode(packed + "=" * (-len(packed) % 4)))
+    return bits[entry["idx"] // 8] >> entry["idx"] % 8 & 1 == 0
+
+if __name__ == "__main__":
+    claims = verified(sys.argv[1])
+    print(f"{claims['sub']} {claims.get('scope', '')}:", "valid" if is_valid(claims) else "revoked")
