@@ -3,7 +3,7 @@ import HashTreeCollections
 import Notation
 import TrustStore
 
-/// A new CA of the cluster, and the end of the former one (docs/operating/certificates.md).
+/// A new CA of the cluster, and the end of the former one (docs/operating/tls-and-keys.md).
 struct AuthorityRotation {
     let state: TrustState
     let custody: KeyCustody

@@ -11,7 +11,7 @@ import TrustStore
 /// The cluster's data key, held in memory by every member but verifiers: seals what the replicated state must not
 /// show and opens it again. Each seal names what it is for, so that one secret cannot be passed off as another.
 ///
-/// The key can be rotated (docs/internals.md, "Identity and secrets"). What is sealed begins with the id of its key, which is empty for the first.
+/// The key can be rotated (docs/architecture.md, "Identity and secrets"). What is sealed begins with the id of its key, which is empty for the first.
 final class KeyCustody: Sendable {
     enum Purpose {
         case signingKey(kid: String)

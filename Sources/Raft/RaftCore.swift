@@ -21,7 +21,7 @@ package struct RaftCore: Sendable {
     var committedOnceWritten = LogIndex.zero
     var staged = StagedChange()
 
-    /// applied ≤ delivered ≤ min(commit, durable) ≤ last (docs/simulation.md, W8).
+    /// applied ≤ delivered ≤ min(commit, durable) ≤ last (Tests/README.md, W8).
     package internal(set) var commitIndex: LogIndex
     var deliveredIndex: LogIndex
     package internal(set) var appliedIndex: LogIndex

@@ -1,4 +1,4 @@
-/// What members said about tokens, against what they may say (docs/testing.md, "What cluster/chaos checks").
+/// What members said about tokens, against what they may say (Tests/README.md, "What cluster/chaos checks").
 package struct VerificationFindings: Sendable {
     package struct Failure: Equatable, Sendable {
         package let member: Int

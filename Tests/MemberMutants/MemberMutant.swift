@@ -1,4 +1,4 @@
-/// The deliberate bugs that the member simulation must catch. The raw values are their IDs in docs/simulation.md.
+/// The deliberate bugs that the member simulation must catch. The raw values are their IDs in Tests/README.md.
 ///
 /// `plant` adds this file to a copy of `MemberCore`. No other build contains it.
 package enum MemberMutant: String, CaseIterable, Sendable {

@@ -28,7 +28,7 @@ struct RotationSizeTests {
     }
 
     @Test(
-        "what docs/operating/keys.md promises fits, and what it excludes does not",
+        "what docs/reference/limits.md promises fits, and what it excludes does not",
         arguments: [
             (700, 10, true), (100, 100, true), (1_024, 10, false), (3, 200, false),
         ])

@@ -1,6 +1,6 @@
 import Raft
 
-/// What clients may rely on, and the state that it rests on (docs/simulation.md: C2, C3, G4).
+/// What clients may rely on, and the state that it rests on (Tests/README.md: C2, C3, G4).
 extension Checker {
     /// C2: a request takes effect once, at one index. G4: equal index, equal state.
     func effect(_ effect: Machine.Effect, at index: LogIndex, on member: Member) throws(Violation) {

@@ -1,5 +1,5 @@
 /// Known bugs of other systems, re-created one at a time so that the simulation can prove it would have
-/// caught them. Numbers are those of docs/simulation.md. The bugs themselves are in `Tests/RaftMutants`, which puts
+/// caught them. Numbers are those of Tests/README.md. The bugs themselves are in `Tests/RaftMutants`, which puts
 /// them, and this file, into a copy of the Raft core; no other build contains them.
 package enum Mutant: String, CaseIterable, Sendable {
     case answersVoteBeforeDurable = "M01"

@@ -2,7 +2,7 @@ import Raft
 
 /// What is known of one deliberate bug: where it was seen, and how soon and by which invariants it must be caught.
 struct MutantRecord {
-    /// How many seeds may pass until it was caught three times (docs/simulation.md).
+    /// How many seeds may pass until it was caught three times (Tests/README.md).
     enum Grade: String { case a = "A", b = "B", c = "C", scripted = "S" }
 
     let seenIn: String

@@ -9,7 +9,7 @@ struct MutantTable {
 
     func run() async -> Bool {
         var failures: [Mutant] = []
-        print("mutant (docs/simulation.md), seen in, class: seeds until the first and third kill, invariants")
+        print("mutant (Tests/README.md), seen in, class: seeds until the first and third kill, invariants")
         for mutant in Mutant.allCases where options.mutant == nil || options.mutant == mutant {
             if await !run(mutant) { failures.append(mutant) }
         }

@@ -1,6 +1,6 @@
 import Raft
 
-/// Reduces a violation to what it needs, keeping the invariant that breaks (docs/simulation.md): a shorter
+/// Reduces a violation to what it needs, keeping the invariant that breaks (Tests/README.md): a shorter
 /// run, fewer features, fewer members, fewer faults.
 struct Shrinker {
     /// Runs spent on one violation at most.

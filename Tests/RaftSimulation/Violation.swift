@@ -1,4 +1,4 @@
-/// A broken invariant, named as in docs/simulation.md.
+/// A broken invariant, named as in Tests/README.md.
 struct Violation: Error, Equatable {
     let invariant: String
     let tick: Int

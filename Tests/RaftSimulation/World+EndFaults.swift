@@ -1,6 +1,6 @@
 import Raft
 
-/// A minority stays broken at the end: the rest, fully connected and a majority, must serve (docs/simulation.md).
+/// A minority stays broken at the end: the rest, fully connected and a majority, must serve (Tests/README.md).
 extension World {
     enum Break: CaseIterable { case down, deaf, mute, oneNeighbour, stuckDisk }
 

@@ -39,7 +39,7 @@ enum BearerToken {
     }
 
     /// A bearer header wins over the query parameter even when it is bad; another scheme leaves the
-    /// parameter in force (docs/guides/incus.md, "Requests").
+    /// parameter in force (docs/guides/compatible-apis.md).
     static func bytes(_ head: HTTPHead, _ query: QueryParameters, _ placement: Placement) throws(Problem) -> [UInt8]? {
         if let authorization = head.authorizationRange, let token = range(in: authorization, of: head.bytes.span) {
             return Array(head.bytes[token])

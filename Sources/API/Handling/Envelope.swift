@@ -1,6 +1,6 @@
 import JOSE
 
-/// The Incus envelope, which wraps every answer under `/1.0` (docs/guides/incus.md).
+/// The Incus envelope, which wraps every answer under `/1.0` (docs/guides/compatible-apis.md).
 enum Envelope {
     /// `status_code` stays 200 when HTTP says 201.
     static func sync(_ metadata: JSON) -> JSON {

@@ -30,7 +30,7 @@ enum StorageEvent: Sendable {
     /// Nothing can be written for now; what waits is tried again until it can.
     case troubled(String)
     case recovered
-    /// Nothing will ever be written again by this process (docs/internals.md, "When something fails").
+    /// Nothing will ever be written again by this process (docs/consensus.md §10).
     case failed(String)
 }
 

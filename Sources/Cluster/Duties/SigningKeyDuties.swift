@@ -6,7 +6,7 @@ import Raft
 import Tokens
 import TrustStore
 
-// The life of signing keys, as far as the leader sees to it (docs/operating/keys.md).
+// The life of signing keys, as far as the leader sees to it (docs/operating/tls-and-keys.md).
 
 /// A key may sign once every member can verify with it: each has told that it applied it, or those that have not are stale by
 /// now and accept nothing.

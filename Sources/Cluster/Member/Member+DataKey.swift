@@ -6,7 +6,7 @@ extension Member {
     private static let rotationAttemptsMax = 5
 
     /// Gives the cluster a new data key, sealed to each member's own key, and seals everything under it that was sealed under
-    /// the former one: one entry of the log (docs/internals.md, "Identity and secrets").
+    /// the former one: one entry of the log (docs/architecture.md, "Identity and secrets").
     ///
     /// A key or a member that comes at the same moment has this begin again.
     package func rotateDataKey(by actor: TrustStore.Actor, requestID: RequestID? = nil) async throws(ProposeError) {

@@ -5,7 +5,7 @@ internal import Notation
 internal import TrustStore
 
 /// Tokens that the holder of a trusted certificate signs with its key: `sub` is the certificate's fingerprint and `iss`
-/// is absent, as clients of Incus make them (docs/guides/incus.md, "Tokens").
+/// is absent, as clients of Incus make them (docs/guides/compatible-apis.md).
 enum CertificateToken {
     /// Whether claims ask to be judged by a certificate. A `kid` that names no key of the cluster is ignored, like any
     /// header field that is not known, but only where `sub` can be a fingerprint at all.

@@ -3,7 +3,7 @@ import MemberCore
 import Raft
 import TrustStore
 
-/// Checks the safety invariants of docs/simulation.md, and keeps the first violation.
+/// Checks the safety invariants of Tests/README.md, and keeps the first violation.
 final class Checker {
     /// What is known about one change that a caller has proposed.
     private struct Request {

@@ -1,4 +1,4 @@
-/// The invariants of the member simulation. The raw values are their IDs in docs/simulation.md.
+/// The invariants of the member simulation. The raw values are their IDs in Tests/README.md.
 enum Invariant: String, Sendable {
     case effectiveEverywhere = "E1"
     case answeredOnce = "E2"

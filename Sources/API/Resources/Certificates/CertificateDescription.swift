@@ -8,7 +8,7 @@ import Raft
 import Tokens
 import TrustStore
 
-/// A certificate as Incus shows it (docs/guides/incus.md, "Certificates"): an entry of the trust store, or that of a member.
+/// A certificate as Incus shows it (docs/guides/compatible-apis.md): an entry of the trust store, or that of a member.
 struct CertificateDescription: Sendable {
     enum Owner: Sendable {
         case entry(TrustedCertificateRecord)

@@ -4,7 +4,7 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Trusted certificates, as clients of Incus know them (docs/guides/incus.md, "Certificates").
+/// Trusted certificates, as clients of Incus know them (docs/guides/compatible-apis.md).
 enum CertificateEndpoints {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/certificates", listing) { (exchange) async throws(Problem) in

@@ -3,7 +3,7 @@ import JOSE
 import Raft
 import TrustStore
 
-/// A member as Incus shows it (docs/guides/incus.md, "Members"), from its record and what is known of it now.
+/// A member as Incus shows it (docs/guides/compatible-apis.md), from its record and what is known of it now.
 struct MemberDescription {
     let record: MemberRecord
     let status: ClusterStatus

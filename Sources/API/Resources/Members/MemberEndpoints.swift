@@ -6,7 +6,7 @@ import JOSE
 import Raft
 import TrustStore
 
-/// The members of the cluster, as clients of Incus know them (docs/guides/incus.md, "Members").
+/// The members of the cluster, as clients of Incus know them (docs/guides/compatible-apis.md).
 enum MemberEndpoints {
     private static let path = "/1.0/cluster/members"
 

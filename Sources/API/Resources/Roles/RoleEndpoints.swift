@@ -8,7 +8,7 @@ import Raft
 import Tokens
 import TrustStore
 
-/// Manages roles (docs/operating/roles.md).
+/// Manages roles (docs/guides/roles.md).
 enum RoleEndpoints {
     private static let path: String = "/1.0/roles"
 

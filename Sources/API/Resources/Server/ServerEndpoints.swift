@@ -8,7 +8,7 @@ import HashTreeCollections
 import JOSE
 import TrustStore
 
-/// `GET /` and `GET /1.0`: what a client of Incus asks before anything else (docs/guides/incus.md, "The server").
+/// `GET /` and `GET /1.0`: what a client of Incus asks before anything else (docs/guides/compatible-apis.md).
 enum ServerEndpoints {
     static let all: [Endpoint] = [
         .get("/", EndpointDocument(id: "listAPIVersions", tag: .server, result: .strings, summary: "List API versions")) { (_) throws(Problem) in
