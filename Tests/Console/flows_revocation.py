@@ -23,14 +23,20 @@ def revoke(desk, cluster):
     page.sees("Rejected: token revoked")
 
 
-@flow("a token's name is not accepted in place of its ID")
+@flow("an ambiguous name offers a choice, and only the chosen token is revoked")
 def revoke_by_name(desk, cluster):
+    tokens = [mint(cluster, subject=subject, name="twin") for subject in ("castor", "pollux")]
     page = desk.admin("revocations")
-    page.open_dialog("Revoke a credential")
-    page.fill("Token ID", "deploy")
-    page.press("Revoke")
-    page.sees("This is not a token ID")
-    assert all(one.get("token_id") != "deploy" for one in cluster.members[0].get("/1.0/revocations"))
+    page.open_dialog("Revoke access")
+    page.fill("Subject, name, ID or token", "twin")
+    page.press("Next")
+    page.sees("Which one do you mean?")
+    page.press("Next")
+    page.sees("Stops working")
+    is_castor = 'Token "twin" of castor' in page.text()
+    page.submit("Revoke access")
+    page.sees(IN_EFFECT)
+    assert [cluster.members[2].post("/1.0/tokens/verify", {"token": token})["valid"] for token in tokens] == [not is_castor, is_castor]
 
 
 @flow("an external issuer's token is revoked from the debugger", long=True)
@@ -55,7 +61,7 @@ def lost_laptop(desk, cluster):
     page.press("laptop")
     page.open_dialog("Revoke access")
     page.press("Next")
-    page.sees("Token laptop's own")
+    page.sees("Token \"laptop's own\"")
     page.submit("Revoke access", {"Reason": "left on a train"})
     page.sees(IN_EFFECT)
     assert not any(one["own"] and one["state"] == "works" for one in cluster.members[2].get("/1.0/access?of=laptop")["items"])
@@ -70,16 +76,16 @@ def descendants(desk, cluster):
     page = desk.admin()
     for includes_descendants in (False, True):
         page.open_dialog("Revoke access")
-        page.fill("Subject, certificate or client", "ivan")
-        page.press("Next")
-        page.sees("Issued or added by ivan")
+        page.fill("Subject, name, ID or token", "ivan")
         if includes_descendants:
             page.press("Also revoke everything it issued")
             page.fill("Time since the theft", "1h")
             page.sees("--with-descendants --since 1h")
+        page.press("Next")
+        page.sees('Token "spare key" of spare')
         page.submit("Revoke access")
         page.sees(IN_EFFECT)
-        assert ("Still valid" in page.text()) is not includes_descendants
+        assert ('Token "spare key" of spare' in page.text()) is not includes_descendants
         for member in cluster.members:
             valid = [member.post("/1.0/tokens/verify", {"token": token})["valid"] for token in (own, stored, unstored)]
             assert valid == [False, not includes_descendants, not includes_descendants], f"{member.name}: {valid}"

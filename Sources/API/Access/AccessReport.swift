@@ -64,5 +64,5 @@ enum AccessReport {
     }
 
     static let sharedItemsWarning =
-        "Trusted CAs, issuers, roles, imported keys or members that the owner added are still active, because others may depend on them. Each of them can give access. Review them, and remove them with `credence authority remove`, `credence issuer remove`, `credence role remove`, `credence key delete` or `credence cluster remove`."
+        "Trusted CAs, issuers, roles, imported keys or members that the owner added are still active, because others may depend on them. Each of them can give access. Review them, and remove them with `credence authority remove`, `credence issuer remove`, `credence role remove`, `credence key remove` or `credence cluster remove`."
 }

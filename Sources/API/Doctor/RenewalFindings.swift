@@ -51,7 +51,7 @@ enum RenewalFindings {
             warning(
                 "renewed with one key and then requested with another", names[.conflict],
                 advice:
-                    "Two parties may hold the private key. Run credence access revoke NAME and issue a new certificate."
+                    "Two parties may hold the private key. Run credence revoke NAME and issue a new certificate."
             ),
             warning(
                 "renewable, but overdue or expired", names[.overdue],

@@ -28,8 +28,11 @@ const remainder = result => [
   entryList('Still works', result.still_works, result.still_works_count), ...result.warnings.map(warning => notice('warn', warning)),
 ];
 
-/** @param {string} [text] fills in the identifier */
-export const revokeAccess = text => openDialog({
+/**
+ * @param {string} [text] fills in the identifier
+ * @param {string} [kind] the kind of that identifier
+ */
+export const revokeAccess = (text, kind) => openDialog({
   title: 'Revoke access',
   description: 'The next step shows what will be revoked.',
   fields: [
@@ -48,7 +51,7 @@ export const revokeAccess = text => openDialog({
   submit: async values => {
     const { since } = flags(values);
     const body = { text: values.text, with_descendants: values.descendants, since: since ? Math.floor(now() / 1000) - seconds(since) : undefined };
-    const found = await plan(body);
+    const found = await plan({ ...body, kind: values.text === text ? kind : undefined });
     if (found.outcome !== 'no_match') return { body, found };
     if (values.text.includes('eyJ')) throw new Error(found.message);
     // The user can still revoke an ID or a subject that is not stored, after a warning.

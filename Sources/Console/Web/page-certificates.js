@@ -2,7 +2,6 @@
 
 import { revokeAccess } from './actions-access.js';
 import { addCertificate, createEnrollmentToken, editCertificate, issueCertificate, removeCertificate } from './actions-certificates.js';
-import { revoke } from './actions-revocations.js';
 import { get, path } from './api.js';
 import { accessBadge } from './client-access.js';
 import { changeButton } from './dialog.js';
@@ -59,7 +58,7 @@ async function details(view) {
     detailsHeader(view, name || shortId(fingerprint), status,
       isClient && changeButton('Edit', () => editCertificate(certificate)),
       isClient && changeButton('Revoke access', () => revokeAccess(name || fingerprint)),
-      isClient && !revoked && changeButton('Revoke certificate', () => revoke('certificate', fingerprint), 'danger'),
+      isClient && !revoked && changeButton('Revoke certificate', () => revokeAccess(fingerprint, 'certificate'), 'danger'),
       isClient && changeButton('Remove', () => removeCertificate(certificate), 'danger')),
     panel(null, null, facts({
       Fingerprint: h('code', fingerprint),

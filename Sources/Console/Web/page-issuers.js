@@ -1,7 +1,7 @@
 // The external issuers whose tokens the cluster accepts, and their rules.
 
 import { addIssuer, addRule, editIssuer, removeIssuer, removeRule } from './actions-issuers.js';
-import { revoke } from './actions-revocations.js';
+import { revokeAccess } from './actions-access.js';
 import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
@@ -34,7 +34,7 @@ async function details(view) {
   const issuer = await get(path`/issuers/${view.id}`), isFetched = issuer.source !== 'file';
   return [
     detailsHeader(view, issuer.name, null,
-      changeButton('Edit', () => editIssuer(issuer)), changeButton('Revoke its tokens', () => revoke('issuer', issuer.name), 'danger'),
+      changeButton('Edit', () => editIssuer(issuer)), changeButton('Revoke its tokens', () => revokeAccess(issuer.name, 'issuer'), 'danger'),
       changeButton('Remove', () => removeIssuer(issuer), 'danger')),
     issuer.fault && notice('warn', `Fetching the keys has failed since ${dateTime(issuer.fault_since)} UTC`,
       h('p', sentence(issuer.fault), ' The cached keys stay valid.')),

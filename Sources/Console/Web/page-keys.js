@@ -1,7 +1,7 @@
 // The keys that sign and verify tokens.
 
 import { deleteKey, importKey, retireKey, rotateKey, setDefaultAlgorithm } from './actions-keys.js';
-import { revoke } from './actions-revocations.js';
+import { revokeAccess } from './actions-access.js';
 import { get } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
@@ -58,7 +58,7 @@ function details(view, key) {
   return [
     detailsHeader(view, label(key), status(key),
       ['pending', 'active', 'retiring'].includes(key.state) && changeButton('Retire', () => retireKey(key)),
-      key.state !== 'retired' && changeButton('Revoke key', () => revoke('key_id', key.id), 'danger'),
+      key.state !== 'retired' && changeButton('Revoke key', () => revokeAccess(key.id, 'key'), 'danger'),
       changeButton('Delete', () => deleteKey(key), 'danger')),
     panel(null, null, facts({
       'Key ID': h('code', key.id),

@@ -1,7 +1,7 @@
 // The revocations, and whether every member enforces them.
 
 import { revokeAccess } from './actions-access.js';
-import { revoke, withdrawRevocation } from './actions-revocations.js';
+import { revokeEverything, withdrawRevocation } from './actions-revocations.js';
 import { get, path } from './api.js';
 import { changeButton } from './dialog.js';
 import { h, link } from './dom.js';
@@ -30,7 +30,7 @@ async function all(view) {
   const items = await get('/revocations', { before: query.get('before') ?? '', about: query.get('about') || null, limit: rowsMax });
   return [
     pageHeader(view.title, 'Credentials that every member rejects, newest first.',
-      changeButton('Revoke access', revokeAccess), changeButton('Revoke a credential', revoke, 'primary')),
+      changeButton('Revoke all tokens', revokeEverything), changeButton('Revoke access', revokeAccess, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search revocations', placeholder: 'Token ID, subject, fingerprint or key ID' }),
       table(items, {

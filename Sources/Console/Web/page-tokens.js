@@ -54,7 +54,7 @@ async function details(view) {
   const token = await get(path`/tokens/${view.id}`);
   return [
     detailsHeader(view, token.name || token.id, status(token),
-      changeButton('Revoke access', () => revokeAccess(token.subject)),
+      changeButton('Revoke access', () => revokeAccess(token.subject, 'owner')),
       isActive(token) && changeButton('Revoke token', () => revokeToken(token), 'danger')),
     panel(null, null, facts({
       ID: h('code', token.id),

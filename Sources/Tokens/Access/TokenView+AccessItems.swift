@@ -95,6 +95,8 @@ extension TokenView {
         }
         for record in state.issuedCertificates.values where state.certificateEntry(everNamed: record.fingerprint) == nil
         {
+            // Its entry may still exist under a newer fingerprint.
+            if record.isSuperseded, record.expiresAt < now { continue }
             let isRevoked: Bool = revocation(ofCertificate: record.fingerprint) != nil
             items[record.fingerprint] = AccessItem(
                 kind: .certificate, id: record.fingerprint, name: record.subject,

@@ -122,7 +122,7 @@ private struct CertificateWalk {
         add(
             .revocation, .fail,
             "revoked at \(RFC3339.text(revocation.createdAt)) by \(QuotedText.quoted(revocation.createdBy))\(reason)",
-            hint: "to undo the revocation, run: credence revocation remove \(revocation.id)")
+            hint: "to undo the revocation, run: credence revoke undo \(revocation.id)")
     }
 
     private mutating func checkLists(of record: TrustedCertificateRecord) {
@@ -203,7 +203,7 @@ private struct CertificateWalk {
             add(
                 .revocation, .fail,
                 "the certificate, a CA in its chain, or the certificate that it renews is revoked, either directly or by a CRL",
-                hint: "check `credence revocation list` and the CRL of \(issuer)")
+                hint: "check `credence revoke list` and the CRL of \(issuer)")
             skip([.crl])
         } catch {
             if !hasFailed { add(.revocation, .fail, "rejected: \(error.rawValue)") }

@@ -229,7 +229,7 @@ struct RuleWords: CheckListener {
         let because = why.map { ", reason \(QuotedText.quoted($0))" } ?? ""
         let hint =
             reason == .certificateRevoked
-            ? "use another certificate, or undo the revocation with `credence revocation remove \(id)`"
+            ? "use another certificate, or undo the revocation with `credence revoke undo \(id)`"
             : "request a new token" + (reason == .tokenRevoked ? "; a revoked token cannot be restored" : "")
         walk.fail(
             .revocation, reason,

@@ -145,7 +145,9 @@ package struct RevocationPlan: Sendable {
         if holder.way == .format {
             return ["The cluster has no record of this credential, so it cannot detect a typing error."]
         }
-        guard holder.kind == .owner else { return [] }
+        guard holder.kind == .owner else {
+            return holder.works ? [] : ["This credential was already revoked or expired."]
+        }
         if let key = state.importedKeys.values.first(where: { VerifiedToken.importedSubject(keyID: $0.id) == holder.id }
         ) {
             let remedy: String =

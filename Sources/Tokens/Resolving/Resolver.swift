@@ -154,15 +154,14 @@ package struct Resolver: Sendable {
         let works: Bool =
             own.contains { view.judged($0, at: now).standing == .works }
             || view.state.importedKeys.keys.contains { VerifiedToken.importedSubject(keyID: $0) == name }
-            || own.isEmpty && isTraced(name)
+            || own.isEmpty && identifier.fingerprint == nil && isTraced(name)
         return own.isEmpty && !works ? nil : Match(kind: .owner, id: name, name: name, way: way, works: works)
     }
 
-    /// A certificate or client without a record, such as a certificate that a trusted CA admits.
+    /// A client that was removed. A fingerprint is not matched in this way, because its entry may have been renewed since.
     private func tracedClient(_ identifier: Identifier) -> [Match] {
-        let id: String = identifier.fingerprint ?? identifier.id
-        guard identifier.fingerprint != nil || OAuthClientID.isValid(id), isTraced(id) else { return [] }
-        return [Match(kind: identifier.fingerprint == nil ? .client : .certificate, id: id, name: "", way: .id)]
+        guard OAuthClientID.isValid(identifier.id), isTraced(identifier.id) else { return [] }
+        return [Match(kind: .client, id: identifier.id, name: "", way: .id)]
     }
 
     private func unseen(_ identifier: Identifier, kind: Match.Kind?) -> Match? {

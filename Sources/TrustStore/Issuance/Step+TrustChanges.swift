@@ -13,7 +13,7 @@ extension TrustChangeRecord {
         case is NewSigningKey: kind = .key
         case let key as ImportKey where key.origin != .cluster: kind = .key
         case is ChangeOAuthClient: kind = .client
-        case let update as ChangeCertificate where !update.isRenewalOnly: kind = .certificate
+        case is ChangeCertificate: kind = .certificate
         case let backup as RecordBackup where backup.keyProtection != .keystore: kind = .backup
         case let certificate as SetServerCertificate where certificate.isOperators: kind = .serverCertificate
         case is ChangeSettings: kind = .settings
@@ -24,10 +24,6 @@ extension TrustChangeRecord {
     }
 }
 
-extension ChangeCertificate {
-    fileprivate var isRenewalOnly: Bool { replacement?.allowance != nil }
-}
-
 extension Step {
     /// The records to store if the change succeeds. Call it before the change is applied.
     func trustChanges(of change: any Change) -> [TrustChangeRecord] {
@@ -36,7 +32,7 @@ extension Step {
             type(of: change) != RecordToken.self
         else { return [] }
         var records: [TrustChangeRecord] = [redemption(by: change), deletion(by: change)].compactMap(\.self)
-        if !trace.isEmpty, let (kind, id) = TrustChangeRecord.resource(of: change) {
+        if !trace.isEmpty, !isRenewalOnly(change), let (kind, id) = TrustChangeRecord.resource(of: change) {
             let stableID: String = (kind == .certificate ? state.certificates[id]?.firstFingerprint : nil) ?? id
             records.append(TrustChangeRecord(kind: kind, id: stableID, trace: trace))
         }
@@ -64,6 +60,11 @@ extension Step {
     mutating func beginRecordingTrustChanges() {
         guard let cluster = state.cluster, cluster.createdAt < now else { return }
         put(TrustChangeRecord(kind: .gap, changedAt: now))
+    }
+
+    private func isRenewalOnly(_ change: any Change) -> Bool {
+        guard let update = change as? ChangeCertificate, update.replacement?.allowance != nil else { return false }
+        return update.name == nil || update.name == state.certificates[update.fingerprint]?.name
     }
 
     private func redemption(by change: any Change) -> TrustChangeRecord? {

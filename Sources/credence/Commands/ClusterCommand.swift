@@ -17,7 +17,7 @@ struct ClusterCommand: Noun {
             CommandGroup(name: "Maintain", subcommands: [Role.self, Rename.self, Address.self, Transfer.self, SetTime.self]),
             CommandGroup(
                 name: "Certificates and secrets",
-                subcommands: [Certificate.self, UpdateCertificate.self, RotateAuthority.self, RotateEncryptionKey.self, RotateDataKey.self]),
+                subcommands: [Certificate.self, UpdateCertificate.self, RotateAuthority.self, RotateEncryptionKey.self, RotateDataKey.self, RotateSecretsCommand.self]),
         ])
 }
 
@@ -336,7 +336,7 @@ extension ClusterCommand {
             if !yes { try Terminal.confirm("Remove \(name) from the cluster? Its data directory cannot be used afterwards.") }
             _ = try await remote.delete(ClusterCommand.path(name))
             guard member["role"] != "verifier" else { return Terminal.error("removed \(name). It was a verifier and held none of the cluster's keys") }
-            Terminal.error("removed \(name). Its disk still contains the cluster's keys. If that machine may be compromised, run `credence cluster rotate-encryption-key`, `credence key rotate` and `credence revoke key`")
+            Terminal.error("removed \(name). Its disk still contains the cluster's keys. If that machine may be compromised, first replace any cluster secret (--cluster-secret-file) on all members, because the machine can rejoin with it. Then run `credence cluster rotate-secrets`")
             // The member that answered may be the one that is gone.
             guard let members = try? await ClusterCommand.members(remote) else { return }
             let voters = members.count { $0["role"]?.stringValue == "voter" }

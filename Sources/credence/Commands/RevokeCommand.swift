@@ -18,8 +18,8 @@ struct RevokeCommand: Noun {
             """,
         subcommands: [
             RevokeCredentialCommand.self, Subject.self, RevocationCommand.List.self, Undo.self, Tokens.self, Everything.self,
-            Token.self, Issuer.self, Key.self, Certificate.self,
         ],
+        groupedSubcommands: [CommandGroup(name: "Revoke one kind, without a plan", subcommands: [Token.self, Issuer.self, Key.self, Certificate.self])],
         defaultSubcommand: RevokeCredentialCommand.self)
 
     struct Undo: Verb {
