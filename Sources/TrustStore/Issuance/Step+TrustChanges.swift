@@ -77,7 +77,9 @@ extension Step {
     private func deletion(by change: any Change) -> TrustChangeRecord? {
         switch change {
         case let removal as RemoveNamedToken:
-            guard let token = state.namedTokens[removal.id], token.scopes.contains("admin") else { return nil }
+            guard let token = state.namedTokens[removal.id],
+                token.scopes.contains(where: { $0 == "admin" || RoleScope.name(in: $0) != nil })
+            else { return nil }
             return TrustChangeRecord(kind: .deletedToken, id: token.id, name: token.name, subject: token.subject)
         case let removal as RemoveOAuthClient:
             guard let client = state.oauthClients[removal.id], client.scopes.contains("admin") else { return nil }

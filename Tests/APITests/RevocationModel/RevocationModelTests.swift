@@ -166,7 +166,7 @@ struct RevocationModelTests {
             }
         } else {
             let isUnknown = !lost.isStored && (text == lost.id || text == lost.owner)
-            try #require(
+            #expect(
                 isUnknown,
                 "seed \(seed): \(text) does not identify \(lost.id) of \(lost.owner): \(matches.map(\.encodedString))")
             choice = ["kind": text == lost.id ? "token" : "owner", "unseen": true]
