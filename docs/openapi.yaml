@@ -457,6 +457,18 @@ paths:
           schema:
             type: string
         -
+          name: resolve
+          in: query
+          description: "Set to true with name_or_id to prefer an ID to a name, and valid tokens to revoked or expired ones."
+          schema:
+            type: string
+        -
+          name: order
+          in: query
+          description: "Which items come first: oldest (default) or newest."
+          schema:
+            type: string
+        -
           name: subject
           in: query
           description: "Return only tokens with exactly this subject."
@@ -760,6 +772,120 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/revoke":
+    post:
+      operationId: revokeCredential
+      tags:
+        - revocations
+      summary: "Revoke the credential or owner that a text identifies, and report what stops working and what still works"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-role: revoke
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                text:
+                  type: string
+                  description: "A token, a client secret, a subject, or the name, ID or fingerprint of a credential, a key or an issuer."
+                kind:
+                  type:
+                    - string
+                    - "null"
+                  description: "Match only this kind: owner, token, certificate, client, key, issuer, add_token, join_token."
+                unseen:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Accept a token ID or a fingerprint of which the cluster has no record. With the kind owner, accept any subject."
+                with_descendants:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Also revoke everything that the credential issued, at any depth. Requires the admin scope."
+                since:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Unix seconds. Descendants that were issued earlier stay valid."
+                dry_run:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Return the plan and change nothing. The status is then 200 even if the text is unknown or ambiguous."
+                reason:
+                  type:
+                    - string
+                    - "null"
+                  description: "The reason, for the audit log."
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "everywhere (default), or committed to respond before every member enforces the revocation."
+              additionalProperties: false
+              required:
+                - text
+        required: true
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RevokeResultResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
           content:
             "application/json":
               schema:
@@ -1309,7 +1435,7 @@ paths:
         -
           name: actor
           in: query
-          description: "Return only entries by this actor: a subject, or the fingerprint or name of a trusted certificate."
+          description: "Return only entries by this actor: a subject, or the name, ID or fingerprint of a certificate or client."
           schema:
             type: string
         -
@@ -3159,6 +3285,83 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/cluster/rotate-secrets":
+    post:
+      operationId: rotateSecrets
+      tags:
+        - cluster
+      summary: "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has issued are rejected afterwards"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                since:
+                  type: integer
+                  description: "The earliest possible time of the theft, in Unix seconds. Later credentials and changes are listed for review."
+                dry_run:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Return the plan and change nothing."
+              additionalProperties: false
+              required:
+                - since
+        required: true
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/SecretRotationResultResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
@@ -6146,6 +6349,12 @@ paths:
           name: after
           in: query
           description: "ID of the last item of the previous page."
+          schema:
+            type: string
+        -
+          name: order
+          in: query
+          description: "Which items come first: oldest (default) or newest."
           schema:
             type: string
         -
@@ -10387,6 +10596,14 @@ components:
           type: array
           items:
             type: string
+        still_works:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "Related access that this request does not end. At most 1000 entries are listed."
+        still_works_count:
+          type: integer
+          format: int64
       description: "The result of revoking an owner's access."
     AccessRevocationResultResponse:
       type: object
@@ -10503,6 +10720,12 @@ components:
         raw:
           "$ref": "#/components/schemas/AuditRawEntry"
           description: "Present with raw=1."
+        token_name:
+          type: string
+          description: "The name of the token, if it is stored."
+        token_subject:
+          type: string
+          description: "The subject of the token, if it is stored."
       description: "An entry of the audit log."
     AuditHead:
       type: object
@@ -11492,6 +11715,53 @@ components:
         metadata:
           "$ref": "#/components/schemas/CreatedIssuerRule"
       description: "An envelope whose metadata field holds the result."
+    CredentialMatch:
+      type: object
+      required:
+        - kind
+        - id
+        - name
+        - subject
+        - matched_by
+        - works
+        - command
+      properties:
+        kind:
+          type: string
+          x-extensible-enum:
+            - owner
+            - token
+            - certificate
+            - client
+            - key
+            - issuer
+            - add_token
+            - join_token
+        id:
+          type: string
+        name:
+          type: string
+        subject:
+          type:
+            - string
+            - "null"
+        matched_by:
+          type: string
+          x-extensible-enum:
+            - secret
+            - id
+            - earlier_fingerprint
+            - fingerprint_prefix
+            - name
+            - subject_without_issuer
+            - format
+        works:
+          type: boolean
+          description: "False if the credential was already revoked or expired."
+        command:
+          type: string
+          description: "The command that revokes exactly this match."
+      description: "A credential or an owner that a text identifies."
     Empty:
       type: object
       description: "An object without fields."
@@ -13490,6 +13760,28 @@ components:
         metadata:
           "$ref": "#/components/schemas/OwnerAccess"
       description: "An envelope whose metadata field holds the result."
+    PlanEntry:
+      type: object
+      required:
+        - kind
+        - id
+        - summary
+        - command
+      properties:
+        kind:
+          type: string
+        id:
+          type:
+            - string
+            - "null"
+        summary:
+          type: string
+        command:
+          type:
+            - string
+            - "null"
+          description: "The command that ends the access, or that shows what to review."
+      description: "A credential, a class of unnamed tokens, or another source of access."
     PreviousClusterAuthority:
       type: object
       required:
@@ -13677,6 +13969,12 @@ components:
         index:
           type: integer
           format: int64
+        token_name:
+          type: string
+          description: "The name of the token, if it is stored."
+        token_subject:
+          type: string
+          description: "The subject of the token, if it is stored."
       description: "A revocation. Its kind determines which optional fields are present."
     RevocationListResponse:
       type: object
@@ -13741,6 +14039,18 @@ components:
           type: integer
           format: int64
           description: "The number of requested IDs that belong to stored tokens."
+        still_works:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "Related access that this request does not end. At most 1000 entries are listed."
+        still_works_count:
+          type: integer
+          format: int64
+        warnings:
+          type: array
+          items:
+            type: string
       description: "A committed revocation."
     RevocationResultResponse:
       type: object
@@ -13834,6 +14144,12 @@ components:
         index:
           type: integer
           format: int64
+        token_name:
+          type: string
+          description: "The name of the token, if it is stored."
+        token_subject:
+          type: string
+          description: "The subject of the token, if it is stored."
         effective_everywhere:
           type: boolean
         members:
@@ -13868,6 +14184,94 @@ components:
           type: string
         metadata:
           "$ref": "#/components/schemas/RevocationStatus"
+      description: "An envelope whose metadata field holds the result."
+    RevokeResult:
+      type: object
+      required:
+        - outcome
+        - matches
+      properties:
+        outcome:
+          type: string
+          x-extensible-enum:
+            - planned
+            - no_match
+            - ambiguous
+            - revoked
+            - incomplete
+          description: "revoked means that a check after the revocation found everything in the plan rejected. After incomplete, repeat the request."
+        matches:
+          type: array
+          items:
+            "$ref": "#/components/schemas/CredentialMatch"
+        near_matches:
+          type: array
+          items:
+            type: string
+          description: "Similar identifiers, if nothing matches."
+        message:
+          type: string
+          description: "What to do, if the text is unknown or ambiguous."
+        warnings:
+          type: array
+          items:
+            type: string
+        stops:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "What the revocation ends. At most 1000 entries are listed."
+        stops_count:
+          type: integer
+          format: int64
+        still_works:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "Related access that this request does not end. At most 1000 entries are listed."
+        still_works_count:
+          type: integer
+          format: int64
+        index:
+          type: integer
+          format: int64
+          description: "The log index of the revocation."
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member accepts the credential."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
+      description: "The plan or the result of revoking what a text identifies."
+    RevokeResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/RevokeResult"
       description: "An envelope whose metadata field holds the result."
     Role:
       type: object
@@ -13992,6 +14396,76 @@ components:
           type: string
         metadata:
           "$ref": "#/components/schemas/Role"
+      description: "An envelope whose metadata field holds the result."
+    SecretRotationResult:
+      type: object
+      required:
+        - outcome
+        - warnings
+      properties:
+        outcome:
+          type: string
+          x-extensible-enum:
+            - planned
+            - rotated
+            - incomplete
+          description: "incomplete means that an old secret remains, or that the new ones were copied during the rotation. Repeat the request."
+        token:
+          type: string
+          description: "A new admin token. It is returned only once."
+        ca_certificate:
+          type: string
+          description: "The new cluster CA in PEM."
+        effective_everywhere:
+          type: boolean
+        warnings:
+          type: array
+          items:
+            type: string
+        stops:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "The secrets that are replaced. At most 1000 entries are listed."
+        stops_count:
+          type: integer
+          format: int64
+        still_works:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PlanEntry"
+          description: "Related access that this request does not end. At most 1000 entries are listed."
+        still_works_count:
+          type: integer
+          format: int64
+      description: "The plan or the result of replacing the cluster's secrets."
+    SecretRotationResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/SecretRotationResult"
       description: "An envelope whose metadata field holds the result."
     Server:
       type: object
@@ -14490,6 +14964,13 @@ components:
             - string
             - "null"
           description: "The role through which the token was issued, while that role exists."
+        audience:
+          type:
+            - array
+            - "null"
+          items:
+            type: string
+          description: "Null if a version before 0.4.0 issued the token and did not store its audience."
         last_used_on:
           type:
             - string
