@@ -1,7 +1,11 @@
 import Cluster
 import Crypto
+import HashTreeCollections
 import JOSE
 import Testing
+import TrustStore
+
+@testable import API
 
 @Suite("Revoking what a text identifies")
 struct RevokeTests {
@@ -74,6 +78,34 @@ struct RevokeTests {
                     try await served.operate("POST", "/1.0/revocations", ["subject": .string(subject)])["warnings"]?
                         .arrayValue?.count == 1)
             }
+        }
+    }
+
+    @Test(
+        "in a large cluster, the released route warns instead of scanning, and a plan lists a bounded number of entries"
+    )
+    func large() async throws {
+        try await ServedMember.with { served in
+            let (key, now) = (
+                try #require(served.member.view.state.signingKeys.keys.first), served.member.time.roughSeconds
+            )
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                for number in 0..<RevocationAdvice.credentialsMax {
+                    if number >= 100 { try await group.next() }
+                    let token = RecordToken(
+                        id: "t\(number)", name: "n", subject: "fleet", scopes: ["app"], keyID: key, issuedAt: now,
+                        expiresAt: now + 3_600)
+                    group.addTask {
+                        _ = try await served.member.propose(
+                            token, by: TrustStore.Actor(id: "a", method: "unix", address: nil), timeout: .seconds(60))
+                    }
+                }
+                try await group.waitForAll()
+            }
+            let literal = try await served.operate("POST", "/1.0/revocations", ["subject": "other"])
+            #expect(literal["still_works"] == nil && literal["warnings"]?.arrayValue?.count == 1)
+            let planned = try await plan("fleet", served)
+            #expect(planned["stops"]?.arrayValue?.count == PlanReport.entriesMax && planned["stops_count"] == 10_001)
         }
     }
 

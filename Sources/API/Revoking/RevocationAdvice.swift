@@ -8,6 +8,9 @@ import TrustStore
 enum RevocationAdvice {
     static let properties: [Schema.Property] = PlanReport.stillWorksProperties + [.optional("warnings", .strings)]
 
+    /// The report scans all stored credentials. Programs call this route often, so larger clusters get a warning instead.
+    static let credentialsMax: Int = 10_000
+
     /// - Parameter token: the revoked token, if the request contained it.
     static func adding(to response: JSON, after change: any Change, token: VerifiedToken?, _ exchange: Exchange) async
         -> JSON
@@ -19,6 +22,13 @@ enum RevocationAdvice {
             [], roles == nil ? Self.warnings(after: change, in: view, at: now) : []
         )
         if let match = match(of: change, token: token), view.mayHaveDescendants(match) {
+            guard view.state.namedTokens.count + view.state.certificates.count <= credentialsMax else {
+                object["warnings"] = .strings(
+                    warnings + [
+                        "This cluster stores too many credentials to check here what still works. Use `credence revoke --dry-run`."
+                    ])
+                return .object(object)
+            }
             let found: ([PlanEntry], [String])? = try? await exchange.offLoop {
                 let plan = RevocationPlan(
                     of: AccessRevocation(of: match, extent: .own, roles: roles), in: view, at: now, isApplied: true)

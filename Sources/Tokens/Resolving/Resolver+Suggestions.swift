@@ -21,7 +21,8 @@ extension Resolver {
             }.sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
         }
         let credentials: [AccessItem] = items.filter { !$0.kind.isShared && !$0.isDeleted }
-        let owners: [String] = near(credentials.map(\.owner) + (roles == nil ? Array(view.state.issuers.keys) : []))
+        let names: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
+        let owners: [String] = near(names + (roles == nil ? Array(view.state.issuers.keys) : []))
         // A token's name reaches only that token, so it is suggested only if no owner is similar.
         return Array(
             (owners.isEmpty ? near(credentials.map(\.name) + credentials.map(\.id)) : owners).prefix(

@@ -34,7 +34,7 @@ package struct Resolver: Sendable {
             return acceptsUnseen ? [unseen] : found.isEmpty ? [] : found + [unseen]
         }
         if kind == .owner {
-            if found.contains(where: { $0.way == .name }) { found.removeAll { $0.way != .name } }
+            if acceptsUnseen || found.contains(where: { $0.way == .name }) { found.removeAll { $0.way != .name } }
             if found.isEmpty, acceptsUnseen, isVisible(text) {
                 return [Match(kind: .owner, id: text, name: text, way: .format)]
             }
