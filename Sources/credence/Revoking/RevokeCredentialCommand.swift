@@ -2,6 +2,7 @@ import ArgumentParser
 import EventLoop
 import Intake
 import JOSE
+import Notation
 
 /// `credence revoke TEXT`. The member resolves the text and decides what to revoke.
 struct RevokeCredentialCommand: Verb {
@@ -95,8 +96,14 @@ struct RevokeCredentialCommand: Verb {
         let matches: [JSON] = plan["matches"]?.arrayValue ?? []
         if plan["outcome"] == "planned", let match = matches.first { return match }
         if let text = connection.format.text(of: plan) { Terminal.out(text) }
+        // A copied command must not lose the options that decide what it revokes.
+        let options: String =
+            (dryRun ? " --dry-run" : "") + (withDescendants ? " --with-descendants" : "")
+            + (since.map { " --since \(ShellWord.quoted($0))" } ?? "")
         for match in matches {
-            Terminal.error("\(PlanText.description(of: match))\n    \(Table.cell(match["command"]))")
+            let command: String = Table.cell(match["command"]).replacing(
+                " --kind", with: options + " --kind", maxReplacements: 1)
+            Terminal.error("\(PlanText.description(of: match))\n    \(command)")
         }
         for name in plan["near_matches"]?.arrayValue ?? [] { Terminal.error("Did you mean \(Table.cell(name))?") }
         throw .refused(Table.cell(plan["message"]))
