@@ -40,6 +40,7 @@ struct RevocationModelTests {
     private static func run(_ caller: ModelCaller, seed: UInt64) async throws -> Set<String> {
         let served = caller.served
         var credentials = try await setUp(caller)
+        if seed.isMultiple(of: 5) { try await checkIdentifiers(of: credentials, served, seed: seed) }
         let isBackupStolen = seed % 8 == 7
         var lost = credentials.remove(at: caller.pick(Array(credentials.indices)))
         caller.kept = [lost]
@@ -127,6 +128,35 @@ struct RevocationModelTests {
         return history
     }
 
+    /// A seed revokes by only one identifier, so this checks all of them before the theft.
+    private static func checkIdentifiers(of credentials: [ModelCredential], _ served: ServedMember, seed: UInt64)
+        async throws
+    {
+        for credential in credentials {
+            for text in credential.identifiers
+            where credential.isStored || ![credential.id, credential.owner].contains(text) {
+                let plan = try await served.operate("POST", "/1.0/revoke", ["text": .string(text), "dry_run": true])
+                #expect(
+                    match(for: credential, text: text, among: plan["matches"]?.arrayValue ?? []) != nil,
+                    "seed \(seed): \(text)")
+            }
+        }
+    }
+
+    /// The match that an operator who is looking for this credential would choose.
+    private static func match(for lost: ModelCredential, text: String, among matches: [JSON]) -> JSON? {
+        matches.first { match in
+            let id = match["id"]?.stringValue ?? ""
+            return switch match["kind"]?.stringValue {
+            case "owner": id == lost.owner && !lost.isJoinToken
+            case "issuer": !lost.isStored && text == "corp" && lost.owner == "corp:alice"
+            case "key": lost.owner == "imported:" + id
+            case "certificate": lost.id.hasPrefix(text)
+            default: id == lost.id
+            }
+        }
+    }
+
     /// The operator reads the plan, and follows its advice if the text is ambiguous or is not stored.
     private static func revoke(_ lost: ModelCredential, _ caller: ModelCaller, seed: UInt64) async throws -> JSON {
         var text = lost.identifiers[0]
@@ -149,16 +179,7 @@ struct RevocationModelTests {
         if case .client = lost.secret, text.count == 64, try await !lost.works(at: caller.served) { text = lost.id }
         if lost.owner.hasPrefix("imported:"), try await !lost.works(at: caller.served) { text = lost.owner }
         let matches = try await request(["dry_run": true])["matches"]?.arrayValue ?? []
-        let intended = matches.first { match in
-            let id = match["id"]?.stringValue ?? ""
-            return switch match["kind"]?.stringValue {
-            case "owner": id == lost.owner && !lost.isJoinToken
-            case "issuer": !lost.isStored && text == "corp" && lost.owner == "corp:alice"
-            case "key": lost.owner == "imported:" + id
-            case "certificate": lost.id.hasPrefix(text)
-            default: id == lost.id
-            }
-        }
+        let intended = match(for: lost, text: text, among: matches)
         var choice: JSONObject = [:]
         if let intended {
             if matches.count > 1 {
