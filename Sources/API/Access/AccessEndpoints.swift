@@ -3,7 +3,7 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Lists and revokes the access of one holder.
+/// Lists and revokes the credentials of one owner.
 enum AccessEndpoints {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/access", listing) { (exchange) async throws(Problem) in try await list(exchange) },

@@ -2,7 +2,8 @@ import Console
 import HTTP
 import HTTPTypes
 
-/// The web console: its page, asked for each time, and what the page names below the hash of all files, which never changes.
+/// Serves the web console. Browsers revalidate the page on every load. Its assets are immutable, because their path
+/// contains a hash of all console files.
 enum ConsoleEndpoints {
     static let all: [Endpoint] = [
         .get(
@@ -13,7 +14,7 @@ enum ConsoleEndpoints {
         ) {
             (exchange) throws(Problem) in
             try ConsoleRequest(exchange: exchange).requireConsole()
-            // Relative, since a proxy may have it under another path.
+            // The location is relative because a proxy may serve the console under another path.
             return Answer(status: .permanentRedirect, body: .plain([], contentType: "")).with(.location, "ui/")
         },
         .get(
@@ -32,7 +33,8 @@ enum ConsoleEndpoints {
                 summary: "Get a static asset of the web console", statuses: [200, 404], plainType: "*/*")
         ) {
             (exchange) throws(Problem) in
-            // While members are upgraded the page may come from another one. What it names is then the nearest there is.
+            // During a rolling upgrade, the page may come from a member with another version. This member then serves
+            // its own copy of the asset, which must not be cached as immutable.
             let isSame = exchange.parameter("version") == ConsoleFile.version
             return try answer(exchange.parameter("file"), exchange).with(
                 .cacheControl, isSame ? "public, max-age=31536000, immutable" : "no-cache")
@@ -61,7 +63,8 @@ extension Answer {
             + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
     }
 
-    /// The page runs what came from here and nothing else, asks nobody else, and stands in no other page.
+    /// Adds the security headers. The page can load scripts from and connect to only its own origin, and cannot be
+    /// framed.
     func guardingPage(styles: String?) -> Answer {
         with(.contentSecurityPolicy, Self.contentPolicy(styles: styles)).with(.crossOriginOpenerPolicy, "same-origin")
             .with(.referrerPolicy, "no-referrer")

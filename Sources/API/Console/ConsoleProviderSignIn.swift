@@ -7,8 +7,9 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// How people sign in to the console at an identity provider: the member sends the browser there, the browser comes back to the page with
-/// a code, and the member gets the person's token for it. With that he is signed in as with any other (`ConsoleSignIn`).
+/// Console sign-in at an identity provider. The member redirects the browser to the provider, and the browser returns
+/// to the console with an authorization code. The member exchanges the code for an ID token, which starts a session
+/// like any other token (see `ConsoleSignIn`).
 enum ConsoleProviderSignIn {
     static let beginning = "/ui/sign-in-provider"
     static let answer = "/ui/sign-in-answer"
@@ -49,7 +50,8 @@ enum ConsoleProviderSignIn {
         init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
             provider = try reader.string("provider", min: 1)
             redirect = try reader.string("redirect")
-            // Nothing else is this page; whether it may be returned to is for the provider to say.
+            // This only checks that the URL has the console's path. The provider decides whether the redirect is
+            // allowed.
             guard let url = try? WebURL(redirect), url.target.hasSuffix("/ui/") else {
                 throw reader.error("redirect", "must be the URL of the console, https://…/ui/")
             }
@@ -87,7 +89,8 @@ private struct ProviderSignInFlow {
             in: Answer.json(["location": .string(location)]).with(.cacheControl, "no-store"))
     }
 
-    /// Signs in by the provider's answer; without one by what it gave before.
+    /// Signs in with the provider's authorization response. Without a response, renews the session with the refresh
+    /// token.
     func takeBack(_ text: String?) async throws(Problem) -> Answer {
         let provider: String
         let tokens: ProviderTokens
@@ -132,7 +135,7 @@ private struct ProviderSignInFlow {
         async throws(Problem) -> (answer: Answer, session: VerifiedToken)
     {
         var later = exchange
-        // Time has passed at the provider.
+        // The state may have changed during the request to the provider.
         later.view = exchange.member.view
         var expectation = Expectation(
             clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)

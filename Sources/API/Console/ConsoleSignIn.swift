@@ -9,11 +9,11 @@ import Notation
 import Tokens
 import TrustStore
 
-/// How people sign in to the console: by a token, or by the certificate that their browser has.
+/// Console sign-in with a token or with the browser's client certificate.
 ///
-/// The browser keeps a cookie that the page cannot read. It holds a token for the console alone, made from what the person
-/// brought, and gets the page a token for some minutes, which the page keeps in memory. The API knows no cookie, so no page
-/// of another site can have a browser do something here.
+/// The browser stores a cookie that the page cannot read. The cookie holds a session token that is derived from the
+/// user's credential and is valid only for the console. The page uses the session to get a short-lived access token,
+/// which it keeps in memory. The API does not accept cookies, which prevents cross-site request forgery.
 enum ConsoleSignIn {
     static let path = "/ui/sign-in"
 
@@ -55,13 +55,13 @@ enum ConsoleSignIn {
     ]
 }
 
-/// Everything stands in the request's head.
+/// The body has no fields. The credential is in the request headers or on the TLS connection.
 struct SignInRequest {
     init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {}
 }
 
 extension Caller {
-    /// The page of the console, for somebody.
+    /// Whether the caller is the web console, acting for a user.
     var isConsole: Bool {
         switch self {
         case .token(let token), .certificate(_, let token?): token.client == ConsoleSession.client
@@ -71,18 +71,18 @@ extension Caller {
 }
 
 enum ConsoleSession {
-    /// Whom the cookie's token is meant for: no other service takes it, and no other route.
+    /// The audience of the session token. No other service or route accepts it.
     /// It is a URN so that it cannot be the audience of an application that is also named "console".
     fileprivate static let audience = "urn:credence:console-session"
-    /// Who acts for the person, as tokens say it.
+    /// The client ID in tokens with which the console acts for a user.
     fileprivate static let client = "console"
     static let secondsMax: Int64 = 8 * 3_600
     fileprivate static let pageSeconds: Int64 = 600
-    /// Browsers drop longer ones without a word.
+    /// Browsers silently drop larger cookies.
     static let cookieBytesMax = 4_000
     private static let scopes: [StandardScope] = [.admin, .sign, .write, .read]
 
-    /// The one that includes all others that he holds.
+    /// The caller's highest standard scope, which includes all lower ones.
     fileprivate static func highestScope(of caller: Caller) -> String? { scopes.first(where: caller.holds)?.rawValue }
 }
 
@@ -90,9 +90,9 @@ enum ConsoleSession {
 struct ConsoleSessions {
     let exchange: Exchange
 
-    // MARK: Beginning
+    // MARK: Starting a session
 
-    /// - Parameter more: for the page, besides.
+    /// - Parameter more: Additional fields for the response.
     func beginSession(_ more: JSONObject = [:], continuing history: SignInHistory? = nil) async throws(Problem) -> (
         answer: Answer, session: VerifiedToken
     ) {
@@ -101,13 +101,14 @@ struct ConsoleSessions {
         mint.audiences = [ConsoleSession.audience]
         let text: String
         if exchange.member.freshness(of: exchange.view).isFresh, exchange.member.time.seconds != nil {
-            // In the list of tokens, where somebody who leaves is looked for.
+            // Admin sessions are named so that they appear in the token list, which is checked when a user leaves.
             if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
             do throws(MintFailure) { text = try await exchange.member.mint(mint, by: exchange.actor).token } catch {
                 throw Problem(error)
             }
         } else {
-            // Without a majority people look, and can change nothing. Nor is there a record of an administrator's token.
+            // Without a quorum, the session is read-only: no change can be committed, and an admin token could not be
+            // stored.
             mint.scopes = [StandardScope.read.rawValue]
             text = try mintAsLastKnown(mint).token
         }
@@ -127,7 +128,7 @@ struct ConsoleSessions {
         return (answer, session)
     }
 
-    /// Never more than the caller has, nor longer, and over when that is.
+    /// The session never has more scopes or a longer lifetime than the caller's credential, and is revoked with it.
     private func sessionRequest() throws(Problem) -> MintRequest {
         guard let scope = ConsoleSession.highestScope(of: exchange.caller) else { throw .notAuthorized(.missing) }
         let now = exchange.member.time.roughSeconds
@@ -166,7 +167,8 @@ struct ConsoleSessions {
         return mint
     }
 
-    /// Of what is good only as long as the token that it comes from, which every member judges by what it knows.
+    /// Issues a token from the last known state. This is safe only for a derived token, which is valid only as long as
+    /// its parent. Each member checks the parent against its own state.
     private func mintAsLastKnown(_ mint: MintRequest) throws(Problem) -> MintedToken {
         do throws(MintError) {
             let token = try TokenMinter.mint(
@@ -179,7 +181,7 @@ struct ConsoleSessions {
         }
     }
 
-    // MARK: Going on
+    // MARK: Resuming a session
 
     fileprivate func resumeSession() throws(Problem) -> Answer {
         guard let text = sessionCookie else { return signedOut(refused: nil) }
@@ -221,7 +223,7 @@ struct ConsoleSessions {
             .optional("providers", .strings),
         ])
 
-    /// What the page works with.
+    /// Returns the short-lived access token and the session details that the page uses.
     private func page(of session: VerifiedToken, in view: MemberView, _ more: JSONObject) throws(Problem) -> Answer {
         var mint = MintRequest(subject: session.subject, scopes: session.scopes.names)
         mint.client = MintRequest.Client(
@@ -248,7 +250,7 @@ struct ConsoleSessions {
         return exchange.markingAge(Answer.json(.object(answer)).with(.cacheControl, "no-store"))
     }
 
-    /// That nobody is signed in is no error, which a browser would report.
+    /// Being signed out is a successful response, because a browser would log an error status.
     private func signedOut(refused reason: RejectionReason?) -> Answer {
         var certificate = JSON.null
         if case .certificate(let record, nil) = exchange.caller,
@@ -257,7 +259,7 @@ struct ConsoleSessions {
         {
             certificate = ["name": .string(record.name), "scopes": [.string(scope)]]
         }
-        // Whose session was ended by somebody does not come back by itself.
+        // A session that was rejected for any reason other than expiry must not be renewed automatically.
         let isOver = reason.map { $0 != .expired } ?? false
         let answer = Answer.json([
             "token": .null, "refused": reason.map { .string($0.disclosed) } ?? .null, "certificate": certificate,
@@ -268,7 +270,7 @@ struct ConsoleSessions {
         return exchange.markingAge(isOver ? ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) : answer)
     }
 
-    // MARK: Ending
+    // MARK: Ending a session
 
     static let signOutSchema: Schema = .component(
         "ConsoleSignOut", "The result of signing out.",
@@ -292,9 +294,9 @@ struct ConsoleSessions {
             .with(.cacheControl, "no-store"))
     }
 
-    // MARK: The cookie
+    // MARK: Session cookie
 
-    /// Several clusters may be on one host, and share its cookies.
+    /// Includes the cluster ID, because clusters on the same host share cookies.
     private var cookieName: String { "__Secure-credence-\(exchange.state.cluster?.id ?? "")" }
 
     private var sessionCookie: String? { ConsoleCookies(exchange: exchange).cookie(named: cookieName) }

@@ -3,20 +3,20 @@ import Crypto
 import JOSE
 import Notation
 
-/// Where a member has the console's files from.
+/// The source from which a member serves the console's files.
 package enum ConsoleSource: Sendable {
     case off
     case embedded
-    /// For work on the console: asked for each request. Nil where there is no file of that name.
+    /// For console development. The closure is called on every request and returns nil if the file does not exist.
     case folder(@Sendable (_ name: String) -> [UInt8]?)
 }
 
-/// A file of the console as it is sent.
+/// A console file, ready to be served.
 struct ServedConsoleFile: Sendable {
     let plain: [UInt8]
-    /// The same through gzip.
+    /// The gzip-compressed content.
     let compressed: [UInt8]?
-    /// Of the styles that stand in it, as a policy names them (CSP Level 3 §2.3.1).
+    /// The hash of the file's inline styles, as a CSP source expression (CSP Level 3 §2.3.1).
     var styleHash: String?
 
     static let page = "index.html"

@@ -5,14 +5,15 @@ import JOSE
 import Notation
 import TrustStore
 
-/// What a browser keeps of a sign-in at an identity provider, where no script can read it: so any member can go on with it.
+/// The state of a sign-in at an identity provider, in a cookie that scripts cannot read. Because the browser stores the
+/// state, any member can continue the sign-in.
 enum ProviderCookie {
-    /// The browser is there, and has not come back yet.
+    /// The browser was redirected to the provider and has not returned yet.
     case away(provider: String, grant: CodeGrant, page: String)
-    /// Somebody is signed in, and gets more time by this token of the provider's.
+    /// The user is signed in, and the provider's refresh token can extend the session.
     case renewable(ConsoleRenewal)
 
-    /// For the time that somebody takes to sign in.
+    /// How long a user has to sign in at the provider.
     static let awaySecondsMax: Int64 = 600
 
     init?(_ text: String, member: Member) {

@@ -3,7 +3,7 @@ import Crypto
 package import JOSE
 import Notation
 
-/// What the answers of members mean for who runs them. Values in, values out; times in Unix seconds.
+/// Turns API responses of members into findings for operators. It performs no I/O. Times are in Unix seconds.
 package struct Diagnosis: Sendable {
     let now: Int64
 
@@ -15,7 +15,7 @@ package struct Diagnosis: Sendable {
     static let expiryWarningSeconds: Int64 = 30 * 86_400
     static let listWarningSeconds: Int64 = 86_400
 
-    /// Of `GET /1.0/cluster/status` of one member.
+    /// Checks one member's response to `GET /1.0/cluster/status`.
     package func cluster(_ status: JSON) -> [Finding] {
         let members = status["members"]?.arrayValue ?? []
         return [leader(status), member(status)] + time(status) + [quorum(members), versions(members)]
@@ -125,7 +125,7 @@ package struct Diagnosis: Sendable {
             check: "member \(name)", outcome: .good, detail: "online, \(Self.text(entry["role"])), up to date")
     }
 
-    /// Members of 0.1.0 do not tell.
+    /// Members that run 0.1.0 do not report `log_ahead_ms`.
     private func time(_ status: JSON) -> [Finding] {
         guard let ahead = status["log_ahead_ms"] else { return [] }
         guard let ahead = ahead.integerValue else {
@@ -150,7 +150,7 @@ package struct Diagnosis: Sendable {
 
     private static let logAheadMilliseconds: Int64 = 60_000
 
-    /// As an operator would say it.
+    /// Formats a duration in a readable unit.
     static func span(_ milliseconds: Int64) -> String {
         let seconds = milliseconds.magnitude / 1_000
         switch seconds {
@@ -215,7 +215,7 @@ package struct Diagnosis: Sendable {
         return Finding(check: check, outcome: .good, detail: detail)
     }
 
-    /// Of `GET /1.0`: what clients see.
+    /// Checks the server certificate in the response to `GET /1.0`.
     package func serverCertificate(_ server: JSON) -> Finding {
         clientsCertificate(server).explained(by: "the-certificate-that-clients-see")
     }
@@ -249,7 +249,8 @@ package struct Diagnosis: Sendable {
         )
     }
 
-    /// Of `GET /1.0` and the status. Nil where every member can be checked by its address.
+    /// Checks the responses to `GET /1.0` and `GET /1.0/cluster/status`. Returns nil if no member address is missing
+    /// from the server certificate.
     package func serverNames(_ server: JSON, _ status: JSON) -> Finding? {
         let missing = ServerNames.missing(in: server, of: status)
         guard !missing.isEmpty else { return nil }
@@ -262,7 +263,8 @@ package struct Diagnosis: Sendable {
             alarm: "the-certificate-that-clients-see")
     }
 
-    /// Of `GET /1.0` too: whom clients trust that do not pin a certificate. Nil where there is nothing to tell.
+    /// Checks the cluster CA certificate in the response to `GET /1.0`. Clients that do not pin the server certificate
+    /// trust this CA. Returns nil if the response has no readable CA certificate.
     package func authority(_ server: JSON) -> Finding? {
         let check = "certificate of the CA"
         guard let pem = server["environment"]?["certificate_authority"]?.stringValue,
@@ -282,7 +284,7 @@ package struct Diagnosis: Sendable {
         .explained(by: "the-certificate-that-clients-see")
     }
 
-    /// For a certificate that nobody accepts yet.
+    /// Returns a failure if the certificate is not valid yet.
     private func early(_ check: String, _ certificate: Certificate, advice: String) -> Finding? {
         guard certificate.notBeforeAt > now else { return nil }
         return Finding(
@@ -292,7 +294,7 @@ package struct Diagnosis: Sendable {
             advice: advice, alarm: "the-certificate-that-clients-see")
     }
 
-    /// Of `GET /readyz`.
+    /// Checks the result of `GET /readyz`. `reason` is nil if the member is ready.
     package func readiness(_ reason: String?) -> Finding {
         guard let reason else { return Finding(check: "ready", outcome: .good, detail: "this member verifies tokens") }
         return Finding(
@@ -304,7 +306,7 @@ package struct Diagnosis: Sendable {
                 : reason.hasPrefix("out_of_service") ? "out-of-service" : "a-member-rejects-all-tokens-member_stale")
     }
 
-    /// Of `GET /1.0/keys`.
+    /// Checks the response to `GET /1.0/keys`.
     package func keys(_ keys: JSON) -> Finding {
         let active = (keys.arrayValue ?? []).filter { $0["state"] == "active" }.compactMap {
             $0["algorithm"]?.stringValue
@@ -319,7 +321,7 @@ package struct Diagnosis: Sendable {
             check: "signing keys", outcome: .good, detail: "active: \(Set(active).sorted().joined(separator: ", "))")
     }
 
-    /// Of `GET /1.0/crls`.
+    /// Checks the response to `GET /1.0/crls`.
     package func revocationLists(_ lists: JSON) -> [Finding] {
         (lists.arrayValue ?? []).compactMap { list in
             guard let text = list["next_update"]?.stringValue, let next = RFC3339.seconds(text) else { return nil }
@@ -342,7 +344,7 @@ package struct Diagnosis: Sendable {
         }
     }
 
-    /// Of `GET /1.0/issuers`.
+    /// Checks the response to `GET /1.0/issuers`.
     package func issuers(_ issuers: JSON) -> [Finding] {
         (issuers.arrayValue ?? []).map { issuer in
             let name = Self.text(issuer["name"])
@@ -373,16 +375,16 @@ package struct Diagnosis: Sendable {
         }
     }
 
-    /// Why a member was not asked what it hears.
+    /// The reason why a member's status could not be fetched.
     package struct NoAnswer: Error, Equatable {
         let reason: String
 
         package init(_ reason: String) { self.reason = reason }
     }
 
-    /// What each member says of the others.
+    /// Checks which other members each member can reach.
     ///
-    /// - Parameter answers: by name; the status, or why there is none.
+    /// - Parameter answers: Each member's name, with its status or the reason why the status could not be fetched.
     package func reachability(_ answers: [(name: String, status: Result<JSON, NoAnswer>)]) -> [Finding] {
         answers.map { name, answer in
             switch answer {
@@ -403,12 +405,13 @@ package struct Diagnosis: Sendable {
         }
     }
 
-    /// The same, by what members tell the one whose status this is. Older ones do not.
+    /// Like `reachability`, but uses what the other members reported to the member that returned `status`. Older
+    /// members do not report this and are skipped.
     package func hearing(_ status: JSON) -> [Finding] {
         let members = status["members"]?.arrayValue ?? []
         return members.compactMap { member in
             guard let name = member["name"]?.stringValue, let heard = member["hears"]?.arrayValue else { return nil }
-            // Replicas keep to the voters.
+            // Replicas communicate only with voters.
             let neighbours = members.filter { $0["role"] == "voter" || member["role"] == "voter" }.compactMap {
                 $0["name"]?.stringValue
             }

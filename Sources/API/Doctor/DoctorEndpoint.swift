@@ -3,8 +3,8 @@ import HashTreeCollections
 import JOSE
 import TrustStore
 
-/// What this member makes of itself and of the cluster, in the words of `credence doctor`. It asks nobody: the others tell it
-/// whom they hear.
+/// Runs the checks of `credence doctor` on this member's view of itself and the cluster. It sends no requests, because
+/// the other members already report which peers they can reach.
 enum DoctorEndpoint {
     static let all: [Endpoint] = [
         .getWaiting(

@@ -1,22 +1,22 @@
 package import JOSE
 
-/// One thing that was looked at, and what came of it.
+/// The result of one health check.
 package struct Finding: Equatable, Sendable {
     package enum Outcome: String, Sendable {
         case good = "ok"
-        /// Works now, and will not for ever.
+        /// The checked item works, but will fail if no action is taken.
         case warning
         case failure
-        /// Could not be looked at; the detail says why.
+        /// The check could not run. `detail` has the reason.
         case skipped
     }
 
     package let check: String
     package let outcome: Outcome
     package let detail: String
-    /// What to do; empty when there is nothing.
+    /// What the operator should do. Empty if no action is needed.
     package var advice = ""
-    /// What explains it: a heading of docs/operating/alarms.md, as links name it.
+    /// The anchor of the section in docs/operating/alarms.md that explains the problem.
     package var alarm: String?
 
     package init(check: String, outcome: Outcome, detail: String, advice: String = "", alarm: String? = nil) {

@@ -2,7 +2,7 @@ import Crypto
 import EventLoop
 package import JOSE
 
-/// For which hosts the certificate that clients see is good.
+/// Checks which hosts the server certificate is valid for.
 package enum ServerNames {
     /// Whether the operator supplied the server certificate. `server` is the response of `GET /1.0`.
     package static func isCustom(in server: JSON) -> Bool {
@@ -15,11 +15,12 @@ package enum ServerNames {
         return !leaf.isIssued(by: authority)
     }
 
-    /// The hosts of members that it does not name, each as `10.0.0.2 (m2)`. Clients that check the name refuse to talk to them.
+    /// The member hosts that the server certificate does not include, each formatted as `10.0.0.2 (m2)`. Clients that
+    /// verify the host name cannot connect to them.
     ///
     /// - Parameters:
-    ///   - server: the answer of `GET /1.0`.
-    ///   - status: that of `GET /1.0/cluster/status`.
+    ///   - server: The response to `GET /1.0`.
+    ///   - status: The response to `GET /1.0/cluster/status`.
     package static func missing(in server: JSON, of status: JSON) -> [String] {
         guard let pem = server["environment"]?["certificate"]?.stringValue, let certificate = try? Certificate(pem: pem)
         else { return [] }

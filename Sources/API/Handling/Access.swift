@@ -1,34 +1,36 @@
-/// What a caller must have to use an operation. Stands in the OpenAPI file as `x-credence-scope`, and in more words as
-/// `x-credence-needs` where something else than a scope opens it.
+/// The credential that an operation requires. The OpenAPI document has it as `x-credence-scope`, and in more detail as
+/// `x-credence-needs` if something other than a scope can authorize the operation.
 enum Access: Sendable, Equatable {
-    /// Anybody, also without a credential.
+    /// Any caller, including one without a credential.
     case open
-    /// One of the ordered scopes or any above it.
+    /// This scope or a higher one.
     case scope(StandardScope)
-    /// The scope, or being the holder of a restricted certificate, who has none.
+    /// The scope, or a restricted certificate, which has no scopes.
     case scopeOrRestricted(StandardScope)
-    /// The scope, or holding a certificate of type metrics, which is nobody's elsewhere.
+    /// The scope, or a certificate of type metrics, which other operations do not accept.
     case scopeOrMetrics(StandardScope)
-    /// The scope, or being any local user on the Unix socket.
+    /// The scope, or any local user on the Unix socket.
     case scopeOrUnixSocket(StandardScope)
-    /// Something that opens this operation and no other. The operation looks for it, and asks for the scope where there is none.
+    /// The scope, or a proof that authorizes only this operation. The handler checks for the proof, and requires the
+    /// scope if there is none.
     case scopeOrProof(StandardScope, Proof)
-    /// Nothing else, whoever asks.
+    /// Only the proof, regardless of the caller's scopes.
     case proof(Proof)
 
     enum Proof: String, Sendable {
-        /// Secrets, each used up by what it opens.
+        /// Enrollment tokens and join tokens are single-use secrets.
         case addToken = "add-token"
         case joinToken = "join-token"
         /// An HMAC of the connection's channel binding with the secret of `--cluster-secret-file`.
         case clusterSecret = "cluster-secret"
-        /// The token that the operation is about, as the request's own credential, or being the client that got it.
+        /// The caller authenticates with the token that the operation targets, or is the client that it was issued to.
         case thatToken = "that-token"
-        /// A trusted certificate, on the connection or by an assertion that its key signed; or the secret of a client.
+        /// A client secret, or a trusted certificate. The certificate is presented on the connection or proven by an
+        /// assertion signed with its key.
         case client = "client-certificate or client-secret"
         /// A renewable certificate on the TLS connection.
         case renewableCertificate = "renewable-certificate"
-        /// By which a browser goes on being signed in to the console.
+        /// The cookie that holds a console session.
         case consoleCookie = "console-cookie"
     }
 
@@ -45,7 +47,7 @@ enum Access: Sendable, Equatable {
         }
     }
 
-    /// The scope without which nobody is let in.
+    /// The value of `x-credence-scope`. It is "none" if a proof can authorize the operation.
     var documentedScope: String {
         switch self {
         case .scopeOrProof, .proof: "none"
@@ -66,7 +68,7 @@ enum Access: Sendable, Equatable {
     }
 }
 
-/// The scopes that routes name. Each includes those before it.
+/// The scopes that routes can require. Each includes the ones before it.
 enum StandardScope: String, Sendable {
     case read, write, sign, admin
 }

@@ -3,12 +3,12 @@ import HTTPTypes
 import JOSE
 import Notation
 
-/// The id and the secret of a client, from the header or from the form (RFC 6749 §2.3.1).
+/// A client ID and secret, from the `Authorization` header or the form body (RFC 6749 §2.3.1).
 struct ClientCredentials {
     let id: String
     let secret: String
 
-    /// Nil where there is no secret. One in the header is the one that counts.
+    /// Returns nil if the request has no secret. The header takes precedence over the form.
     init?(_ request: IncomingRequest) {
         if let header = request.head.value(of: .authorization), let basic = Self.basic(header) {
             self = basic
@@ -25,7 +25,8 @@ struct ClientCredentials {
         self.secret = secret
     }
 
-    /// What is no such pair is one that nobody has: it must not count as no credential.
+    /// A malformed Basic header yields credentials that match no client. It must not be treated as a missing
+    /// credential.
     private static func basic(_ header: String) -> ClientCredentials? {
         let parts = header.split(separator: " ", maxSplits: 1)
         guard let scheme = parts.first, scheme.lowercased() == "basic" else { return nil }
@@ -35,7 +36,7 @@ struct ClientCredentials {
         return ClientCredentials(id: pair.first ?? "", secret: pair.count == 2 ? pair[1] : "")
     }
 
-    /// Each half is encoded as in a form.
+    /// The ID and the secret are each form-encoded.
     private static func formDecoded(_ bytes: ArraySlice<UInt8>) -> String {
         (try? PercentEncoding.decode(bytes, plusIsSpace: true)) ?? ""
     }

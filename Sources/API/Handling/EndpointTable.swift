@@ -1,9 +1,9 @@
 import HTTPTypes
 
-/// Every route this server has. The OpenAPI document is made from it, so the two cannot disagree.
+/// All routes of this server. The OpenAPI document is generated from this table, so the two cannot disagree.
 struct EndpointTable: Sendable {
     let endpoints: [Endpoint]
-    /// Those without parameters, by their path.
+    /// The routes without path parameters, keyed by path.
     private let literal: [[PathPattern.Segment]: [Route]]
 
     private init(endpoints: [Endpoint]) {
@@ -58,7 +58,7 @@ struct EndpointTable: Sendable {
             ConsoleSignIn.all, ConsoleProviderSignIn.all,
         ].flatMap(\.self))
 
-    /// A class, since a call is handed on many times, and an endpoint has dozens of references to count.
+    /// This is a class because a route is passed around often, and copying an `Endpoint` retains dozens of references.
     final class Route: Sendable {
         let endpoint: Endpoint
         let parameters: [String: String]
@@ -69,11 +69,11 @@ struct EndpointTable: Sendable {
         }
     }
 
-    /// Which endpoint serves a request. HEAD is served by GET; the HTTP layer leaves the body out.
+    /// Finds the endpoint for a request. A GET endpoint also serves HEAD, and the HTTP layer omits the body.
     func route(
         _ method: HTTPRequest.Method, path parts: [String], inClear: Bool
     ) throws(Problem) -> Route {
-        // `/1.0/tokens/verify` is itself, not the token called "verify".
+        // Literal paths take precedence: `/1.0/tokens/verify` does not refer to a token named "verify".
         var matches =
             literal[parts.map(PathPattern.Segment.literal)]
             ?? endpoints.compactMap { endpoint in

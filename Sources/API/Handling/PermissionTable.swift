@@ -1,22 +1,23 @@
 import HTTPTypes
 import TrustStore
 
-/// Who may do what: one row for each operation, and one for each method of JSON-RPC. The guards go by it, `x-credence-scope`
-/// in the OpenAPI document and docs/reference/permissions.md are made from it, and a test asks for everything in it as every
-/// kind of caller. Nothing is served without a row.
+/// The required access for each operation and each JSON-RPC method. Nothing is served without a row.
+///
+/// The authorization checks use this table. `x-credence-scope` in the OpenAPI document and
+/// docs/reference/permissions.md are generated from it. A test calls every row as every kind of caller.
 enum PermissionTable {
     static let operations: [String: Access] = usual.merging(proxied) { usual, _ in usual }
 
-    /// What a member says of itself, for whoever might ask it as far as it knows: without a majority it knows of no later
-    /// revocation, and people look then most of all.
+    /// The operations that a stale member still serves, so that operators can inspect it during an outage. Callers are
+    /// authorized against the last known state, which may lack later revocations.
     static let answeredWhenStale: Set<String> = [
         "GET /metrics", "GET /1.0/metrics", "GET /1.0/cluster/status", "GET /1.0/doctor", "GET /1.0/history",
         "GET /ui/sign-in", "POST /ui/sign-in", "DELETE /ui/sign-in",
         "POST \(ConsoleProviderSignIn.beginning)", "POST \(ConsoleProviderSignIn.answer)",
     ]
 
-    /// The operations that a role opens too, and the permission that the role needs. Each of them applies the role's limits
-    /// through `RoleAccess`.
+    /// The operations that a role can also authorize, and the permission that the role needs. Each of them applies the
+    /// role's limits through `RoleAccess`.
     static let roles: [String: RolePermission] = [
         "POST /1.0/tokens": .tokens,
         "GET /1.0/tokens": .tokens,
@@ -182,13 +183,13 @@ enum PermissionTable {
         "GET /1.0/metrics": .scopeOrMetrics(.read),
     ]
 
-    /// What proxies ask, by the method of the request that they ask about.
+    /// The auth subrequests of proxies, which use the HTTP method of the original request.
     private static let proxied = Dictionary(
         uniqueKeysWithValues: ([ForwardAuth.path, ForwardAuth.envoyPath] + CertificateAuth.paths).flatMap { path in
             ForwardAuth.methods.map { ("\($0.rawValue) \(path)", Access.open) }
         })
 
-    /// Whoever brings no token holds `read` there, as with Lotus.
+    /// As in Lotus, a JSON-RPC caller without a token has the `read` scope.
     static let methods: [String: StandardScope] = [
         "Filecoin.AuthNew": .admin,
         "Filecoin.AuthVerify": .read,

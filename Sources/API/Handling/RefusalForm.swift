@@ -1,12 +1,12 @@
 import HTTP
 
-/// How a refusal is written, by what the path belongs to.
+/// The format of an error response, which depends on the request path.
 enum RefusalForm: Equatable {
-    /// Under `/1.0`: the envelope, and 403 for a missing credential.
+    /// Under `/1.0`: the Incus envelope, with 403 for a missing credential.
     case incus
     /// Under `/oauth2`: RFC 6749 §5.2.
     case oauth
-    /// The envelope, and 401 for a missing credential.
+    /// All other paths: the Incus envelope, with 401 for a missing credential.
     case plain
 
     init(_ head: HTTPHead) {

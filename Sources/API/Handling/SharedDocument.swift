@@ -1,8 +1,8 @@
 import HTTP
 import HTTPTypes
 
-/// What programs in the pages of other sites may read: the documents by which anybody checks tokens (Fetch, "CORS protocol"). They
-/// are the same for everybody, so no credential is let in with the request.
+/// The public documents for verifying tokens, which scripts on other sites may read (Fetch, "CORS protocol"). They are
+/// the same for every caller, so credentialed cross-origin requests are not allowed.
 enum SharedDocument {
     private static let roots = ["/.well-known/", "/statuslists/", "/crl/"].map { Array($0.utf8) }
 
@@ -15,7 +15,7 @@ enum SharedDocument {
         .accessControlAllowOrigin: "*", .accessControlExposeHeaders: "ETag, Retry-After, Credence-Index",
     ]
 
-    /// Asked before a request with more than the plainest fields.
+    /// A browser sends a preflight before a request with headers that are not CORS-safelisted.
     static func isPreflight(_ head: HTTPHead) -> Bool {
         head.method == .options && head.value(of: .accessControlRequestMethod) != nil && isMeant(by: head)
     }

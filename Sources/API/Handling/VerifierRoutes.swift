@@ -1,13 +1,13 @@
 import HTTPTypes
 
-/// What a verifier answers besides `/auth/verify`. Who may ask is as on any member.
+/// The routes that a verifier serves in addition to `/auth/verify`. Authorization is the same as on other members.
 enum VerifierRoutes {
-    /// Also on the loopback port, since a verifier has no port with TLS.
+    /// These are also served on the loopback port, because a verifier has no TLS port.
     private static let forServices: Set<String> = [
         "POST /oauth2/introspect", "POST /kubernetes/tokenreview", "GET /metrics",
     ]
 
-    /// On the Unix socket: why a token is refused, and whether this machine is well.
+    /// These are served only on the Unix socket, to explain rejected tokens and to check this member's health.
     private static let forOperators: Set<String> = [
         "POST /1.0/tokens/explain", "GET /1.0", "GET /1.0/cluster/members", "GET /1.0/cluster/status",
         "GET /1.0/doctor", "GET /1.0/crls", "GET /1.0/issuers", "POST /1.0/cluster/heal",

@@ -5,7 +5,7 @@ import HashTreeCollections
 import JOSE
 import TrustStore
 
-/// Where identity providers say that somebody has left: all his tokens end, on every member.
+/// Receives logout notifications from identity providers and revokes the user's tokens on every member.
 enum BackChannelLogout {
     static let path = "/oidc/backchannel-logout"
 
@@ -44,9 +44,10 @@ enum BackChannelLogout {
             timeout: exchange.conditions.timeout)
     }
 
-    /// An offline token can outlive the session at the provider. Its ID tokens are newer than the logout, but have the same `sid`.
+    /// An offline token can outlive the session at the provider. Its ID tokens are newer than the logout, but have the
+    /// same `sid`.
     ///
-    /// The subject is already revoked, so this entry is left out when it could take the room of other logouts.
+    /// The subject is already revoked, so this entry is skipped when it could use up capacity that other logouts need.
     private static func revokeSession(of token: LogoutToken, _ exchange: Exchange) async throws(ProposeError) {
         guard let session = token.session, exchange.state.broadRevocations.count < StateLimits.broadRevocationsMax / 2
         else { return }
@@ -65,7 +66,7 @@ enum BackChannelLogout {
 private struct LogoutTokenReader {
     let exchange: Exchange
 
-    /// A provider whose key is new is asked for it.
+    /// If the key is unknown or the signature is invalid, refreshes the provider's keys and verifies once more.
     func logoutToken(_ text: String) async throws(Problem) -> LogoutToken {
         do throws(LogoutToken.Flaw) {
             return try LogoutToken(text, in: exchange.state, at: exchange.member.time.roughSeconds)

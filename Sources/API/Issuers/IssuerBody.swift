@@ -5,13 +5,13 @@ import Intake
 import JOSE
 import TrustStore
 
-/// What a POST and a PATCH of an issuer have in common. Of a PATCH, what is absent stays.
+/// The fields shared by the POST and PATCH bodies of an issuer. A PATCH leaves absent fields unchanged.
 struct IssuerSettingsBody {
     let audiences: [String]?
     let clientID: String?
-    /// DER; empty for the system's CAs.
+    /// DER-encoded CA certificates. Empty to use the system CAs.
     let authorities: [[UInt8]]?
-    /// Empty for the one in the discovery document.
+    /// Empty to use the URL from the discovery document.
     let keysURL: String?
     let keys: IssuerKeyList?
     /// Empty to remove the setting.
@@ -102,7 +102,8 @@ struct IssuerSettingsBody {
         guard keys == nil || keysURL == nil else { throw reader.error("keys", "cannot be combined with keys_url") }
     }
 
-    /// With the client as which people sign in, since their tokens are meant for it, and without one that it replaces.
+    /// The audiences to store. They include the sign-in client ID, because it is the audience of users' ID tokens. A
+    /// replaced client ID is removed from the existing audiences.
     func allAudiences(beside former: IssuerRecord? = nil) -> [String]? {
         guard let clientID = clientID ?? former?.clientID else { return audiences }
         let named = audiences ?? former?.audiences.filter { $0 == clientID || $0 != former?.clientID } ?? []

@@ -7,7 +7,7 @@ import JOSE
 import Notation
 import TrustStore
 
-/// Other issuers whose tokens are good here, and the rules for them.
+/// Manages trusted external issuers and their rules.
 enum IssuerEndpoints {
     private static let path = "/1.0/issuers"
 
@@ -175,7 +175,7 @@ enum IssuerEndpoints {
         return issuer
     }
 
-    /// As this member has it once it has applied the change.
+    /// The issuer as this member stores it after applying the change.
     private static func now(_ exchange: Exchange, _ name: String) -> JSON {
         exchange.member.view.state.issuers[name].map(json) ?? .object([:])
     }
@@ -257,7 +257,7 @@ enum IssuerEndpoints {
 }
 
 extension IssuerRecord {
-    /// In PEM.
+    /// The CA certificates in PEM format.
     var authoritiesText: String? { authorities.map { $0.map { PEM.encode(label: "CERTIFICATE", $0) }.joined() } }
 }
 
@@ -265,7 +265,7 @@ extension IssuerRecord {
 private struct IssuerUpdate {
     let exchange: Exchange
 
-    /// From here, for whoever waits for the answer: a mistake in the address shows at once.
+    /// Fetches the keys on this member while the caller waits, so that a wrong URL is reported immediately.
     func keys(by fetch: IssuerKeysFetch) async throws(Problem) -> IssuerKeyList {
         let time = exchange.member.time
         do throws(IssuerFetchError) {

@@ -3,18 +3,19 @@ import HashTreeCollections
 import JOSE
 import TrustStore
 
-/// A provider's word that somebody has signed out there, or was put out (OpenID Connect Back-Channel Logout 1.0 §2.4).
+/// A provider's statement that a user signed out or was signed out (OpenID Connect Back-Channel Logout 1.0 §2.4).
 ///
-/// That its `jti` was not used before need not be remembered: it ends what was issued until its `iat`, and once more that is nothing new.
+/// The `jti` is not stored for replay detection. The token revokes what was issued up to its `iat`, so a replay has no
+/// further effect.
 struct LogoutToken {
     static let event = "http://schemas.openid.net/event/backchannel-logout"
-    /// How long one without `exp` is good; also how far ahead the provider's clock may be.
+    /// The lifetime of a token without `exp`, and also how far ahead the provider's clock may be.
     static let usableSecondsMax: Int64 = 600
 
     enum Flaw: Error {
         case malformed(String)
         case unknownIssuer
-        /// The issuer may have a new one.
+        /// The issuer may have published a new key.
         case unknownKey(IssuerRecord)
         /// The issuer may have reused the `kid` for a new key.
         case badSignature(IssuerRecord)
@@ -26,7 +27,7 @@ struct LogoutToken {
     /// The session, if the token names one in addition to the subject.
     let session: Revoke.Target?
 
-    /// §2.6, in its order.
+    /// Validates the token in the order of §2.6.
     init(_ text: String, in state: TrustState, at now: Int64) throws(Flaw) {
         let bytes = Array(text.utf8)
         let token: JWSCompact
@@ -67,7 +68,7 @@ struct LogoutToken {
         }
         guard claims.expiresAt ?? (issuedAt + usableSecondsMax) > now else { throw .claim("the token has expired") }
         guard case .object? = claims.object["events"]?[event] else { throw .claim("events must contain \(event)") }
-        // An id_token has one, and must never do for this.
+        // ID tokens have a nonce, and must never be accepted as logout tokens.
         guard claims.object["nonce"] == nil else { throw .claim("nonce must not be present") }
         guard claims.tokenID?.isEmpty == false else { throw .claim("jti is required") }
         if let subject = claims.subject, !subject.isEmpty {

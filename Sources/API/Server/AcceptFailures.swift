@@ -1,14 +1,15 @@
 import EventLoop
 import Synchronization
 
-/// Connections that could not be accepted. Each is tried many times, on each loop; the operator is told once.
+/// Limits how often failures to accept a connection are logged. Every event loop retries many times, but the operator
+/// needs only one message.
 final class AcceptFailures: Sendable {
-    /// After so long without a failure, the next one is news again.
+    /// After this long without a failure, the next failure is logged again.
     static let quietPeriod: Duration = .seconds(60)
 
     private let last = Mutex<MonotonicInstant?>(nil)
 
-    /// To be asked at every failure.
+    /// Returns whether to log this failure. Must be called for every failure.
     func isNews(at now: MonotonicInstant) -> Bool {
         last.withLock { last in
             defer { last = now }

@@ -5,22 +5,22 @@ import Notation
 import Raft
 import Synchronization
 
-/// A day of this member's own figures, in memory: what happened in each stretch of 10 s of the last hour, and of 60 s of the last day.
+/// This member's recent metrics, in memory: the last hour in 10 s intervals, and the last day in 60 s intervals.
 final class History: Sendable {
     struct Stretch: Sendable {
         var accepted: UInt32 = 0
-        /// By the place in `RejectionReason.allCases`, of those that occurred.
+        /// `reason` is an index into `RejectionReason.allCases`. Only reasons that occurred are listed.
         var refused: [(reason: UInt8, count: UInt32)] = []
-        /// By class of status.
+        /// Response counts by status class, 1xx to 5xx.
         var answers: (UInt32, UInt32, UInt32, UInt32, UInt32) = (0, 0, 0, 0, 0)
-        /// Of what proxies asked; nil where they asked nothing.
+        /// The p50 (`median`) and p99 (`slowest`) latency of auth subrequests, in microseconds. Nil if there were none.
         var median: UInt32?
         var slowest: UInt32?
         var changes: UInt32 = 0
         var sizes: StorageSizes?
     }
 
-    /// Everything that only grows, at one moment.
+    /// A snapshot of the cumulative counters and the storage sizes.
     struct Totals: Sendable {
         var accepted: UInt64
         var refused: [UInt64]
@@ -33,7 +33,7 @@ final class History: Sendable {
     struct Ring: Sendable {
         let step: Int64
         let count: Int
-        /// By number of stretches since 1970.
+        /// `number` counts the intervals since the Unix epoch.
         private(set) var stretches: [(number: Int64, stretch: Stretch)] = []
         private var last: (number: Int64, totals: Totals)?
 
@@ -42,7 +42,8 @@ final class History: Sendable {
             self.count = count
         }
 
-        /// The stretch that ends now is what came since the last call, if that was in the one before.
+        /// Records the interval that just ended as the difference from the previous sample. Records nothing unless that
+        /// sample was taken in the preceding interval.
         mutating func take(_ totals: Totals, at now: Int64) {
             let number = now / step
             guard let last, last.number <= number else {
@@ -69,7 +70,7 @@ final class History: Sendable {
         }
     }
 
-    /// Looks at the counters as often as the shortest stretch is long.
+    /// Samples the counters once per shortest interval.
     func keep(_ member: Member, _ counters: RequestCounters, on loop: EventLoop) {
         let period: Duration = .seconds(Self.steps[0].seconds)
         loop.execute { [weak self, weak member] in
@@ -102,7 +103,7 @@ final class History: Sendable {
             .required("free_bytes", series),
         ])
 
-    /// The last hour or day, up to the stretch that has ended. Null stands where this member did not run.
+    /// The last hour or day, up to the last completed interval. Values are null where this member was not running.
     func json(step: Int64, member: String, at now: Int64) -> JSON? {
         guard let ring = rings.withLock({ $0.first { $0.step == step } }) else { return nil }
         let first = now / step - Int64(ring.count)

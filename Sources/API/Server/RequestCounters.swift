@@ -3,10 +3,11 @@ import EventLoop
 import Synchronization
 import Tokens
 
-/// How many requests were answered and tokens judged since the start, over all loops, and how long that took.
+/// Counts and times requests and token verifications since startup, across all event loops.
 ///
-/// Atomic words that nobody waits for: they are only ever added to, and a reader may see one a moment before another. What
-/// proxies ask all the time is counted apart by each loop, and told to have taken place in both counts.
+/// The counters are lock-free atomics that only increase, and a reader may see one update shortly before another.
+/// Accepted auth subrequests are very frequent, so each loop counts them separately. They are reported both as requests
+/// and as verifications.
 final class RequestCounters: Sendable {
     static let reasons = RejectionReason.allCases.map(\.rawValue)
 
@@ -16,10 +17,10 @@ final class RequestCounters: Sendable {
     private let refusedCalls = Counter()
     private let answers = DurationCounts()
     private let refusals = DurationCounts()
-    /// Of each request loop: the tokens of `/auth/verify` that were found good, which is most of all work.
+    /// One entry per request loop, for the tokens that `/auth/verify` accepted. This is most of a member's work.
     private let acceptedByLoop = Mutex<[DurationCounts]>([])
 
-    /// Only its loop adds there.
+    /// Creates the counts for one event loop. Only that loop may add to them.
     func countsOfLoop() -> DurationCounts {
         let counts = DurationCounts()
         acceptedByLoop.withLock { $0.append(counts) }
@@ -31,7 +32,7 @@ final class RequestCounters: Sendable {
         answers.add(.now() - start)
     }
 
-    /// A token that somebody asked about, or acted by.
+    /// Counts a token that a caller asked to verify or authenticated with.
     func judged(_ verdict: Verdict) {
         switch verdict {
         case .accepted: accepted.add()
@@ -40,18 +41,18 @@ final class RequestCounters: Sendable {
         }
     }
 
-    /// One that a proxy asked about. The answer is counted as any other.
+    /// Counts a token that an auth subrequest rejected. The response is counted separately, like any other.
     func refused(_ reason: RejectionReason, since start: MonotonicInstant) {
         judged(.rejected(reason))
         refusals.add(.now() - start)
     }
 
-    /// A call that needs a scope, by somebody who has not got it.
+    /// Counts a request that was denied because the caller lacks the required scope.
     func refusedCall() { refusedCalls.add() }
 
     private var acceptances: DurationSample { acceptedByLoop.withLock { $0 }.reduce(.zero) { $0 + $1.sample } }
 
-    /// What proxies asked.
+    /// The durations of auth subrequests.
     var verifications: DurationSample { acceptances + refusals.sample }
     var requests: DurationSample { acceptances + answers.sample }
 

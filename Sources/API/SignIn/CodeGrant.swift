@@ -3,15 +3,15 @@ package import HTTP
 import JOSE
 import Notation
 
-/// One sign-in by a browser: the code grant with PKCE (RFC 6749 §4.1, RFC 7636), as OpenID Connect has it.
+/// One browser sign-in, using the OpenID Connect authorization code grant with PKCE (RFC 6749 §4.1, RFC 7636).
 package struct CodeGrant: Equatable, Sendable {
-    /// Comes back with the answer, and shows that it belongs to this sign-in.
+    /// Returned in the authorization response, which ties the response to this sign-in.
     package let state: String
-    /// Comes back inside the token.
+    /// Returned in the ID token.
     package let nonce: String
-    /// Only who has it can use the code.
+    /// The PKCE verifier, which is required to redeem the code.
     package let verifier: String
-    /// Where the browser brings the answer.
+    /// The URL to which the browser delivers the authorization response.
     package let redirect: String
 
     package init(state: String, nonce: String, verifier: String, redirect: String) {
@@ -31,7 +31,7 @@ package struct CodeGrant: Equatable, Sendable {
         [("code_challenge", Base64URL.encode(SHA256.hash(Array(verifier.utf8)))), ("code_challenge_method", "S256")]
     }
 
-    /// What the browser is to open.
+    /// The authorization URL that the browser opens.
     package func location(at document: ProviderDocument, for provider: SignInProvider) throws(SignInError) -> String {
         guard let endpoint = try document.url(of: .authorization) else { throw .notOffered(.browser) }
         let items: [(name: String, value: String)] =
@@ -43,9 +43,9 @@ package struct CodeGrant: Equatable, Sendable {
         return "\(endpoint)\(endpoint.target.contains("?") ? "&" : "?")\(PercentEncoding.form(items))"
     }
 
-    /// The code of an answer to this sign-in.
+    /// Returns the code from an authorization response to this sign-in.
     package func code(in answer: QueryItems, from provider: SignInProvider) throws(SignInError) -> String {
-        // First, also of a refusal: another site may have sent the browser here.
+        // Check `state` first, even for an error response, because another site may have sent the browser here.
         guard answer.values("state") == [state] else { throw .notAsked }
         guard answer["iss"].map({ $0.hasSameBytes(as: provider.issuer) }) ?? true else { throw .notAsked }
         if let code = answer["error"] { throw .refused(code: code, words: answer["error_description"]) }
@@ -53,27 +53,27 @@ package struct CodeGrant: Equatable, Sendable {
         return code
     }
 
-    /// What the code is exchanged by.
+    /// The form that exchanges the code for tokens.
     package func form(code: String) -> [(name: String, value: String)] {
         [("grant_type", "authorization_code"), ("code", code), ("redirect_uri", redirect), ("code_verifier", verifier)]
     }
 
-    /// Before the token goes to the cluster, which judges all the rest of it. Its signature need not be looked at here: it came from the
-    /// provider itself, over TLS.
+    /// Checks the issuer, audience and nonce before the token is sent to the cluster, which verifies the rest. The
+    /// signature need not be checked here, because the token came directly from the provider over TLS.
     package func check(_ idToken: String, from provider: SignInProvider) throws(SignInError) {
         try IDToken.check(idToken, from: provider)
         guard IDToken.claims(idToken)?["nonce"]?.stringValue == nonce else { throw .wrongToken(claim: "nonce") }
     }
 }
 
-/// What a provider says of who has signed in.
+/// Reads an ID token, in which a provider describes the user who signed in.
 package enum IDToken {
     static func claims(_ text: String) -> JSON? {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         return parts.count == 3 ? Base64URL.decode(String(parts[1])).flatMap { try? JSON(parsing: $0) } : nil
     }
 
-    /// What people are called by; the subject is often a number.
+    /// A readable name for the user. The subject is often only a number.
     static func person(_ claims: JSONObject) -> String? {
         (claims["email"] ?? claims["preferred_username"])?.stringValue
     }
@@ -82,7 +82,7 @@ package enum IDToken {
         if case .object(let claims)? = claims(text) { person(claims) } else { nil }
     }
 
-    /// That it is for this client, and of this provider.
+    /// Checks that the token has this provider as its issuer and this client as an audience.
     package static func check(_ text: String, from provider: SignInProvider) throws(SignInError) {
         guard text.utf8.count(where: { $0 == UInt8(ascii: ".") }) != 4 else { throw .encryptedToken }
         guard let claims = claims(text) else { throw .unusableAnswer(lacking: "id_token") }

@@ -1,21 +1,21 @@
 import HTTP
 package import JOSE
 
-/// What a provider answers to a device that wants somebody to sign in (RFC 8628 §3.2).
+/// A provider's device authorization response (RFC 8628 §3.2).
 package struct DeviceGrant: Equatable, Sendable {
-    /// For the device alone.
+    /// Known only to the device, and not shown to the user.
     let deviceCode: String
     /// The PKCE verifier, if the request had a challenge.
     private let verifier: String?
-    /// What the person types at `verification`.
+    /// The code that the user enters at the `verification` URL.
     package let userCode: String
     package let verification: String
-    /// With the code in it.
+    /// The verification URL with the user code included.
     package let verificationComplete: String?
     package let expiresInSeconds: Int64
     package let intervalSeconds: Int64
 
-    /// A sign-in that is never given up would wait for nobody.
+    /// Bounds the wait, so that an abandoned sign-in does not poll forever.
     private static let expiresInSecondsMax: Int64 = 3_600
     private static let intervalSecondsDefault: Int64 = 5
     private static let intervalSecondsMax: Int64 = 60
@@ -32,7 +32,7 @@ package struct DeviceGrant: Equatable, Sendable {
         self.verifier = verifier
         deviceCode = try text("device_code")
         userCode = try text("user_code")
-        // Some say it as Google did before the standard.
+        // Some providers use `verification_url`, Google's name from before the standard.
         verification = try answer["verification_uri"] == nil ? text("verification_url") : text("verification_uri")
         verificationComplete = answer["verification_uri_complete"]?.stringValue
         expiresInSeconds = min(
@@ -50,9 +50,9 @@ package struct DeviceGrant: Equatable, Sendable {
     }
 }
 
-/// How often the device asks whether somebody has signed in (RFC 8628 §3.5). The time comes in.
+/// The polling schedule of a device sign-in (RFC 8628 §3.5). The caller supplies the current time.
 package struct DevicePoll: Equatable, Sendable {
-    /// Until the next question.
+    /// The delay before the next poll.
     package private(set) var intervalSeconds: Int64
     /// Unix seconds.
     private let endsAt: Int64
@@ -67,13 +67,13 @@ package struct DevicePoll: Equatable, Sendable {
 
     package func secondsLeft(now: Int64) -> Int64 { max(0, endsAt - now) }
 
-    /// Returns when the device is to ask again; throws when that is of no use.
+    /// Returns if the device should poll again. Throws if further polling cannot succeed.
     package mutating func notYet(because error: SignInError, now: Int64) throws(SignInError) {
         switch error {
         case .refused("authorization_pending", _): break
         case .refused("slow_down", _): intervalSeconds += Self.slowDownSeconds
         case .refused("expired_token", _): throw .expired
-        // The provider may only be busy: it is asked less often.
+        // The provider may only be overloaded, so poll less often.
         case .busy(_, let seconds?): intervalSeconds = max(intervalSeconds, min(seconds, Self.intervalSecondsMax))
         case _ where error.isTemporary: intervalSeconds = min(intervalSeconds * 2, Self.intervalSecondsMax)
         default: throw error

@@ -5,11 +5,11 @@ import HTTPTypes
 import JOSE
 import Notation
 
-/// What a provider gives to whoever has signed in.
+/// The tokens that a provider issues after a sign-in.
 package struct ProviderTokens: Sendable {
-    /// Of some providers only the first answer has one.
+    /// Some providers omit it from refresh responses.
     package let idToken: String?
-    /// Gets new ones without asking the person; nil where the provider gives none.
+    /// Obtains new tokens without user interaction. Nil if the provider issued none.
     package let refreshToken: String?
 
     package func requireIDToken() throws(SignInError) -> String {
@@ -18,11 +18,11 @@ package struct ProviderTokens: Sendable {
     }
 }
 
-/// Speaks with one identity provider for somebody who signs in there.
+/// Calls one identity provider on behalf of a user who signs in there.
 package struct ProviderClient: Sendable {
     package let provider: SignInProvider
     private let web: WebClient
-    /// Most clients of people have none.
+    /// The client secret. Most sign-in clients are public and have none.
     private let secret: String?
 
     /// - Parameter now: Unix seconds.
@@ -56,7 +56,7 @@ package struct ProviderClient: Sendable {
         return try ProviderDocument(bytes, of: provider.issuer, isSecure: location.isSecure)
     }
 
-    /// By a code, a device's code or a refresh token: whatever `form` says.
+    /// Requests tokens with the grant in `form`: an authorization code, a device code or a refresh token.
     package func tokens(by form: [(name: String, value: String)], at document: ProviderDocument)
         async throws(SignInError) -> ProviderTokens
     {
@@ -81,7 +81,7 @@ package struct ProviderClient: Sendable {
         return try DeviceGrant(response, verifier: verifier)
     }
 
-    /// RFC 7009. Nothing is said of one that the provider does not know any more.
+    /// Revokes a refresh token (RFC 7009). The provider reports no error for a token that it no longer knows.
     package func revoke(refreshToken: String, at document: ProviderDocument) async throws(SignInError) {
         guard let endpoint = try document.url(of: .revocation) else { return }
         _ = try await ask(endpoint, [("token", refreshToken), ("token_type_hint", "refresh_token")], document)
@@ -107,7 +107,7 @@ package struct ProviderClient: Sendable {
         var form = form
         var fields = HTTPFields()
         if let secret, usingBasic {
-            // RFC 6749 §2.3.1: each of the two is encoded before they are joined.
+            // RFC 6749 §2.3.1: the ID and the secret are each encoded before they are joined.
             fields[.authorization] =
                 "Basic "
                 + Base64.encode(

@@ -1,31 +1,32 @@
 import Crypto
 package import HTTP
 
-/// Why nobody was signed in at an identity provider. The texts hold no token, code or secret.
+/// The reason why a sign-in at an identity provider failed. Descriptions never contain a token, code or secret.
 package enum SignInError: Error, Equatable, Sendable {
-    /// The provider gave no answer that can be used.
+    /// The request to the provider failed.
     case server(WebClientError)
-    /// What the cluster or the provider names as the address of something is none.
+    /// A URL from the cluster or the provider is invalid.
     case malformedURL(of: String, WebURLFlaw)
-    /// The provider's certificates of CAs cannot be read.
+    /// The CA certificates that are configured for the provider cannot be read.
     case unusableAuthorities
-    /// What is there describes another provider (OpenID Connect Discovery 1.0 §4.3).
+    /// The discovery document has a different issuer (OpenID Connect Discovery 1.0 §4.3).
     case otherIssuer
-    /// An answer lacks something, or has it in another form.
+    /// A field of the response is missing or malformed.
     case unusableAnswer(lacking: String)
-    /// The provider does not offer this way to sign in.
+    /// The provider does not support this sign-in flow.
     case notOffered(Way)
-    /// The provider's refusal: a code of RFC 6749 or RFC 8628, and its words, which are not to be trusted on a terminal.
+    /// An error response with a code from RFC 6749 or RFC 8628. `words` is the provider's description, which is
+    /// untrusted and must be sanitized before it is printed to a terminal.
     case refused(code: String, words: String?)
     /// The provider is overloaded or limits the request rate.
     case busy(status: Int, retryAfterSeconds: Int64?)
     /// The ID token is a JWE.
     case encryptedToken
-    /// An answer that belongs to another sign-in (RFC 6749 §10.12), or comes from another provider (RFC 9207).
+    /// The response belongs to another sign-in (RFC 6749 §10.12) or comes from another provider (RFC 9207).
     case notAsked
     /// The token is not for this sign-in: `nonce`, `aud` or `iss` (OpenID Connect Core 1.0 §3.1.3.7).
     case wrongToken(claim: String)
-    /// Nobody signed in while it was time.
+    /// The user did not sign in before the deadline.
     case expired
 
     package enum Way: Equatable, Sendable { case browser, device }
@@ -41,7 +42,7 @@ package enum SignInError: Error, Equatable, Sendable {
 }
 
 extension SignInError: CustomStringConvertible {
-    /// To follow the provider's name and a colon.
+    /// Worded to follow the provider's name and a colon.
     package var description: String {
         switch self {
         case .server(.certificate(.unknownAuthority)):

@@ -1,19 +1,19 @@
 package import JOSE
 
-/// An identity provider at which people sign in, as `GET /1.0/providers` describes it. Holds no secret.
+/// An identity provider at which users sign in, as `GET /1.0/providers` describes it. It contains no secret.
 package struct SignInProvider: Equatable, Sendable {
     private static let scopesMax = 128
-    /// Of all certificates, in PEM.
+    /// The limit for all CA certificates together, in PEM format.
     private static let authoritiesBytesMax = 256 << 10
 
     package let name: String
-    /// As tokens have it in `iss`, to the letter.
+    /// Exactly as it appears in the `iss` claim.
     package let issuer: String
     package let clientID: String
     package let scopes: [String]
-    /// Its CAs in PEM; nil for one that the system's CAs certify.
+    /// The provider's CA certificates in PEM format. Nil to use the system CAs.
     package let authorities: String?
-    /// Nil for the standard location below `issuer`.
+    /// Nil for the standard location under `issuer`.
     package let discoveryURL: String?
     /// Whether an administrator chose the scopes. They are then requested even if the provider does not list them.
     package let hasExactScopes: Bool
@@ -31,7 +31,7 @@ package struct SignInProvider: Equatable, Sendable {
         self.authorities = authorities
     }
 
-    /// Later members may say more.
+    /// Ignores unknown fields, which newer members may send.
     package init(json: JSON) throws(JSONFieldError) {
         var reader = try JSONObjectReader(json)
         self.init(

@@ -2,24 +2,24 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Who asks at the token endpoint, and what he may have there.
+/// The authenticated caller of the token endpoint, and what it may request.
 struct OAuthClient {
-    /// The fingerprint of a certificate, or the id of a client with a secret.
+    /// The fingerprint of a certificate, the ID of a client with a secret, or the subject of an external token.
     let id: String
-    /// What tokens that speak for the client itself may permit; nil for whoever could mint any.
+    /// The scopes that the client's own tokens may have. Nil for a client that may issue any token.
     let scopes: ScopeSet?
     let scopesUnasked: [String]
-    /// What it may have of somebody else's token; nil for all of that.
+    /// The scopes that the client may keep when it exchanges a token. Nil for all of that token's scopes.
     let scopesOfExchange: ScopeSet?
-    /// Whether it may make a token that was meant for one good for another.
+    /// Whether the client may exchange a token for one with a different audience.
     let choosesAudience: Bool
-    /// The fingerprint of the one by which it proves itself.
+    /// The fingerprint of the certificate with which the client authenticated.
     let certificate: String?
-    /// `AuthorityClient.claim`, without an entry.
+    /// The `AuthorityClient.claim` of a client that has no trust store entry.
     let certificatesClaim: JSON?
 
-    /// An unrestricted certificate administers, and could mint any token as well; unasked it gets the least. A restricted one
-    /// gets a token that says who it is, and permits nothing.
+    /// An unrestricted certificate is an administrator and may request any scope, but gets only `read` by default. A
+    /// restricted certificate gets a token that identifies it and has no scopes.
     init(_ record: TrustedCertificateRecord, certificates: JSON? = nil) {
         id = record.fingerprint
         scopes = record.isRestricted ? ScopeSet([]) : nil
@@ -41,7 +41,7 @@ struct OAuthClient {
         certificatesClaim = nil
     }
 
-    /// Somebody who has a token of a trusted issuer, and nothing else.
+    /// A caller whose only credential is a token from a trusted external issuer.
     init(holderOf token: VerifiedToken) {
         id = token.subject
         scopes = token.scopes

@@ -1,7 +1,7 @@
 import HTTPTypes
 import JOSE
 
-/// A refusal of the endpoints of OAuth, in the form of RFC 6749 §5.2. The code is for programs, the description for people.
+/// An OAuth error response (RFC 6749 §5.2). The code is machine-readable, and the description is human-readable.
 struct OAuthError: Error, Equatable {
     enum Code: String {
         case invalidRequest = "invalid_request"
@@ -14,14 +14,14 @@ struct OAuthError: Error, Equatable {
         case unsupportedGrantType = "unsupported_grant_type"
         case temporarilyUnavailable = "temporarily_unavailable"
         case serverError = "server_error"
-        /// RFC 6750 §3.1, of whoever proves himself by a token.
+        /// RFC 6750 §3.1, for callers that authenticate with a token.
         case invalidToken = "invalid_token"
         case insufficientScope = "insufficient_scope"
     }
 
     let code: Code
     let description: String
-    /// The scheme by which to try again, of `invalid_client`.
+    /// For `invalid_client`: the authentication scheme with which to retry.
     let challenge: BearerChallenge
     /// For the member's log only.
     var detail: String?
@@ -63,7 +63,7 @@ struct OAuthError: Error, Equatable {
 }
 
 extension OAuthError {
-    /// What was refused before, or without, a look at what OAuth says of it.
+    /// Converts an error that was raised outside the OAuth handling.
     init(_ problem: Problem) {
         let code: Code =
             switch problem.challenge {

@@ -8,8 +8,9 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// `/oauth2/token`: a client gets tokens (RFC 6749 §4.4), and exchanges tokens for narrower ones (RFC 8693). It proves who it is by
-/// mutual TLS (RFC 8705 §2), by a token signed with its certificate's key (RFC 7523), or by a secret.
+/// Serves `/oauth2/token`, where a client requests tokens (RFC 6749 §4.4) or exchanges them for narrower ones
+/// (RFC 8693). The client authenticates with mTLS (RFC 8705 §2), a JWT signed with its certificate's key (RFC 7523), or
+/// a secret.
 enum OAuthTokenEndpoint {
     static let path = "/oauth2/token"
     static let clientCredentials = "client_credentials"
@@ -17,7 +18,7 @@ enum OAuthTokenEndpoint {
     static let assertionType = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
     static let accessTokenType = "urn:ietf:params:oauth:token-type:access_token"
     static let jwtType = "urn:ietf:params:oauth:token-type:jwt"
-    /// What people get who sign in at an identity provider. It is taken, and never given.
+    /// The type of an identity provider's ID token. It is accepted as a subject token, but never issued.
     static let idTokenType = "urn:ietf:params:oauth:token-type:id_token"
 
     static let all: [Endpoint] = [
@@ -84,7 +85,7 @@ enum OAuthTokenEndpoint {
         bodyType: .form, statuses: [200, 400, 401, 429, 503])
 }
 
-/// The parameters of one request, before it is known who sends it.
+/// The parameters of a token request, parsed before the client is authenticated.
 struct OAuthTokenRequest {
     enum Grant {
         case clientCredentials
@@ -99,7 +100,7 @@ struct OAuthTokenRequest {
     let isBound: Bool
     let lifetimeSeconds: Int64?
     let history: SignInHistory?
-    /// What programs look for in the token's `typ`.
+    /// Selects the `typ` header of the issued token, which some applications check.
     let tokenType: MintRequest.TokenType
 
     init(_ form: FormBody) throws(OAuthError) {

@@ -7,7 +7,7 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// What anybody may ask, outside `/1.0`.
+/// The endpoints outside `/1.0` that require no credential.
 enum PublicEndpoints {
     static let all: [Endpoint] =
         [
@@ -58,7 +58,7 @@ enum PublicEndpoints {
         ]
     }
 
-    /// In the table for the OpenAPI file; `APIHandler` answers it before it looks here.
+    /// The route is in the table only for the OpenAPI document. `APIHandler` serves it before it consults the table.
     private static func verification(_ method: HTTPRequest.Method, at path: String, _ document: EndpointDocument)
         -> Endpoint
     {
@@ -129,7 +129,7 @@ enum PublicEndpoints {
             .cacheControl, "public, max-age=\(keySetSecondsMax)")
     }
 
-    /// A copy as old as this, and one more fetch, still fit into the time for which a key is published before it signs.
+    /// The cache lifetime plus one more fetch must fit within the time for which a key is published before it signs.
     private static let keySetSecondsMax = Member.keyAnnouncementSeconds / 2
 
     private static let healthSchema: Schema = .component(
@@ -139,14 +139,14 @@ enum PublicEndpoints {
             .optional("warning", .string, "Present if the member is serving from stale state."),
         ])
 
-    /// A member that cannot write still verifies, and says here that it should be looked at.
-    /// What is wrong with the member comes first: that its state then goes stale only follows from it.
+    /// A member that cannot write still verifies tokens, but reports here that it needs attention.
+    /// A fault of the member is reported before staleness, because the staleness is only a consequence of the fault.
     static func ready(_ exchange: Exchange) throws(Problem) -> Answer {
         guard !exchange.settings.shutdown.hasBegun else {
             throw .unavailable("shutting_down: this member is about to stop; send new requests to another member")
         }
         if let trouble = exchange.member.trouble {
-            // Paths on this machine are for its operators.
+            // The details can include local paths, so only trusted callers see them.
             let why = exchange.caller.isTrusted ? ": \(trouble)" : ""
             throw .unavailable("out_of_service\(why)", retryAfterSeconds: 5)
         }

@@ -4,8 +4,9 @@ import HTTPTypes
 import JOSE
 import Synchronization
 
-/// JSON-RPC on a WebSocket, as Lotus and its libraries dial it: each message is a call or a batch, answered in its order. For callers
-/// with a token, since everybody else could keep a member's connections by doing nothing.
+/// JSON-RPC over a WebSocket, as Lotus and its libraries use it. Each message is a call or a batch, and responses are
+/// sent in order. A token is required, because unauthenticated clients could otherwise exhaust a member's connections
+/// by staying idle.
 enum RPCSocket {
     static func endpoint(_ version: RPCVersion) -> Endpoint {
         Endpoint(
@@ -44,9 +45,9 @@ enum RPCSocket {
     }
 }
 
-/// Messages that wait for their answers.
+/// The received messages that have not been processed yet.
 final class RPCInbox: Sendable {
-    /// More than a client of Lotus has under way at once. Who sends more without reading is cut off.
+    /// More than a Lotus client has in flight. A client that sends more without reading is disconnected.
     static let countMax = 1_024
     static let bytesMax = 1 << 20
 
@@ -63,7 +64,7 @@ final class RPCInbox: Sendable {
         }
     }
 
-    /// All that there are, so that taking them costs each client the same however many he sent.
+    /// Removes all messages in one step, so the cost does not depend on how many the client sent.
     func take() -> [[UInt8]] {
         waiting.withLock { waiting in
             defer { waiting = ([], 0) }
@@ -72,7 +73,7 @@ final class RPCInbox: Sendable {
     }
 }
 
-/// Answers one client, confined to the loop of its connection.
+/// Serves one client. Confined to the event loop of its connection.
 private final class RPCTalk {
     private let inbox: RPCInbox
     private let place: EventHub.Place
@@ -94,7 +95,7 @@ private final class RPCTalk {
         saidAt = settings.now()
     }
 
-    /// Who calls is judged anew each time: his token may be revoked meanwhile.
+    /// The caller is authorized again for each message, because its token may have been revoked.
     func next() async -> WebSocketStream.Output {
         while !Task.isCancelled {
             if let problem = later.refusal(.read), problem.status != .serviceUnavailable {
@@ -115,7 +116,7 @@ private final class RPCTalk {
         return .close(.goingAway)
     }
 
-    /// What would be the status of a request is an error of the call here: the connection goes on.
+    /// A failure that would be an HTTP error status becomes a JSON-RPC error, and the connection stays open.
     private func answer(to call: [UInt8]) async -> JSON? {
         do throws(Problem) {
             return try await RPCEndpoints.answer(to: call, RPCRequest(exchange: later.exchange(), version: version))

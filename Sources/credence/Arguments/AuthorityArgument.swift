@@ -2,9 +2,9 @@ import HTTP
 import Intake
 import JOSE
 
-/// An authority, by its name or its fingerprint.
+/// Resolves a trusted CA from its name or fingerprint.
 enum AuthorityArgument {
-    /// Where the API has it.
+    /// The API path of the CA.
     static func target(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
         "/1.0/authorities/\(PercentEncoding.encode(try await fingerprint(text, remote)))"
     }
@@ -16,7 +16,7 @@ enum AuthorityArgument {
             text, among: authorities.map { ($0["name"]?.stringValue ?? "", $0["fingerprint"]?.stringValue ?? "") })
     }
 
-    /// What could be the name of one and the beginning of another one's fingerprint is refused.
+    /// Rejects an ambiguous argument, such as the name of one CA that is also a fingerprint prefix of another.
     static func chosen(_ text: String, among authorities: [(name: String, fingerprint: String)]) throws(CommandFailure)
         -> String
     {

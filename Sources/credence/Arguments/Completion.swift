@@ -3,13 +3,13 @@ import HTTPTypes
 import JOSE
 import Notation
 
-/// Names that a shell offers.
+/// Shell completion of resource names.
 enum Completion {
-    /// - Parameter kind: as `NamesCommand` knows it.
+    /// - Parameter kind: A raw value of `NamesCommand.Kind`.
     static func names(_ kind: String) -> CompletionKind { .shellCommand("credence names \(kind) 2>/dev/null") }
 }
 
-/// What the completion of a shell asks for: names, one a line, and nothing where no member answers.
+/// Prints names for shell completion, one per line. Prints no names if no member responds.
 struct NamesCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "names", abstract: "Print resource names for shell completion.", shouldDisplay: false)
@@ -20,7 +20,7 @@ struct NamesCommand: Verb {
         case members, tokens, clients, certificates, authorities, issuers, roles, keys, settings
     }
 
-    /// Somebody waits at a prompt.
+    /// Short, because a user is waiting at the prompt.
     private static let patience: Duration = .seconds(2)
 
     func perform() async throws(CommandFailure) {

@@ -2,12 +2,12 @@ import Crypto
 import Intake
 import Notation
 
-/// Files that are named on the command line. They are read here, so that of all that lies in them only what was asked for is
-/// sent anywhere: never a private key that lies beside a certificate.
+/// Reads files named on the command line. They are parsed locally so that only the required part is sent. A private key
+/// in the same file as a certificate is never sent with it.
 enum FileArgument {
     static let bytesMax = 1 << 20
 
-    /// Also of a pipe, as `<(…)` of a shell is one.
+    /// Also reads pipes, such as a shell's `<(…)`.
     static func read(_ path: String, bytesMax: Int = bytesMax) throws(CommandFailure) -> [UInt8] {
         guard path != "-" else { return try Terminal.readInput(bytesMax: bytesMax) }
         let unreadable = CommandFailure.refused("cannot read \(path); check that the file exists and is readable")
@@ -60,17 +60,17 @@ enum FileArgument {
         }
     }
 
-    /// In PEM, of somebody who proves that it is his.
+    /// Returns the file's client certificate in PEM format.
     static func client(_ path: String) throws(CommandFailure) -> String {
         try chosen(path) { (file) throws(CertificateFile.Flaw) in try file.client() }
     }
 
-    /// In PEM, of a CA.
+    /// Returns the file's CA certificate in PEM format.
     static func authority(_ path: String) throws(CommandFailure) -> String {
         try chosen(path) { (file) throws(CertificateFile.Flaw) in try file.authority() }
     }
 
-    /// The client's certificate and what comes with it, in PEM.
+    /// Returns the client certificate followed by the file's other certificates, in PEM format.
     static func chain(_ path: String) throws(CommandFailure) -> String {
         let all = try certificates(path).certificates
         let leaf = all.first { !$0.isAuthority } ?? all.first
@@ -106,13 +106,13 @@ enum FileArgument {
         .key
     }
 
-    /// - Parameter passphraseFile: what `--passphrase-file` names; nil to ask, where somebody can answer.
+    /// - Parameter passphraseFile: The value of `--passphrase-file`. If nil, prompts when there is a terminal.
     static func key(in source: ImportSource, passphraseFile: String?) throws(CommandFailure) -> PrivateKey {
         let given = try passphraseFile.map { (file) throws(CommandFailure) in try Passphrase.read(file) }
         return try opened(source.bytes, of: source.name, given: given, otherwise: "pass --passphrase-file FILE").key
     }
 
-    /// A certificate and its key from one file, whose passphrase is asked for once.
+    /// Reads a certificate and its key from one file. Prompts for the passphrase at most once.
     static func identity(_ path: String) throws(CommandFailure) -> (certificates: CertificateFile, key: PrivateKey) {
         let bytes = try read(path)
         let (key, passphrase) = try opened(
@@ -125,7 +125,7 @@ enum FileArgument {
         }
     }
 
-    /// - Parameter otherwise: what to do where nobody can be asked.
+    /// - Parameter otherwise: The advice in the error message if there is no terminal to prompt on.
     private static func opened(
         _ bytes: [UInt8], of path: String, given: SecretBytes?, otherwise: String
     ) throws(CommandFailure) -> (key: PrivateKey, passphrase: SecretBytes?) {
@@ -148,7 +148,7 @@ enum FileArgument {
         key.pkcs8().withSpan { bytes in PEM.encode(label: "PRIVATE KEY", bytes.indices.map { bytes[$0] }) }
     }
 
-    /// In PEM.
+    /// Returns the certificate signing request in PEM format.
     static func request(_ path: String) throws(CommandFailure) -> String {
         let bytes = try read(path)
         do throws(RequestFile.Flaw) {

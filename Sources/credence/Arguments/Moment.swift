@@ -3,39 +3,40 @@ import Intake
 import JOSE
 import Notation
 
-/// A time on the command line, in Unix seconds. Tokens are dated by the cluster, so what is said of them counts from the
-/// cluster's time: by a laptop whose clock is behind, `now` would spare the newest.
+/// Parses a time on the command line into Unix seconds. The cluster timestamps tokens, so relative times use the
+/// cluster's time. With a local clock that is behind, `now` would miss the newest tokens.
 enum Moment {
-    /// Of a day its first second.
+    /// For a date, returns the first second of the day.
     static func start(of text: String, option: String, _ direction: TimeText.Direction, now: Int64)
         throws(CommandFailure) -> Int64
     {
         try range(text, option, direction, now).lowerBound
     }
 
-    /// Up to when something was issued: of a day that is not over until now.
+    /// The upper bound for an issue time. For a day that has not ended yet, returns `now`.
     static func passed(_ text: String, option: String, now: Int64) throws(CommandFailure) -> Int64 {
         let range = try range(text, option, .past, now)
         return range.contains(now) ? now : range.upperBound
     }
 
-    /// Of a day its last second.
+    /// For a date, returns the last second of the day.
     static func end(of text: String, option: String, _ direction: TimeText.Direction, now: Int64) throws(CommandFailure)
         -> Int64
     {
         try range(text, option, direction, now).upperBound
     }
 
-    /// For `--before`. The present reaches into the next second, where another member may be already.
+    /// Parses `--before`. The current time is extended by one second, because another member's clock may already be
+    /// there.
     static func issuedUntil(_ text: String, at connection: ConnectionOptions) async throws(CommandFailure) -> Int64 {
         let now = try await now(for: text, at: connection)
         let seconds = try passed(text, option: "--before", now: now)
         return seconds == now && needsClock(text) ? now + 1 : seconds
     }
 
-    /// The cluster's time, which is asked for only where the text's meaning hangs on it.
+    /// Returns the cluster's time if the meaning of `text` depends on it, and the local time otherwise.
     static func now(for text: String?, at connection: ConnectionOptions) async throws(CommandFailure) -> Int64 {
-        // Members of the first version tell none.
+        // Members that run 0.1.0 do not report the time.
         guard let text, needsClock(text), let time = try await clusterTime(at: connection)
         else {
             return WallClock.nowSeconds()
@@ -57,7 +58,7 @@ enum Moment {
         }
     }
 
-    /// False for one certain second, and for what is no time at all.
+    /// False for text that names one absolute second, and for text that is not a valid time.
     static func needsClock(_ text: String) -> Bool {
         let meanings = [4_000_000_000, 8_000_000_000].compactMap { try? TimeText.seconds(text, now: $0, .past) }
         return meanings.first?.lowerBound != meanings.last?.upperBound

@@ -1,8 +1,9 @@
-/// Scopes of one's own are allowed, so a typing mistake in one of the cluster's is a token that permits nothing here.
+/// Detects misspelled built-in scopes. Custom scopes are allowed, so a typo would silently produce a token that grants
+/// no access to Credence.
 enum ScopeMistake {
     private static let known = ["read", "write", "sign", "admin"]
 
-    /// Nil when all is well, as far as can be told.
+    /// Returns nil if no scope looks misspelled.
     static func warning(of scopes: [String]) -> String? {
         for scope in scopes.flatMap({ $0.split(whereSeparator: { $0 == "," || $0 == " " }).map(String.init) })
         where !known.contains(scope) {
@@ -13,7 +14,7 @@ enum ScopeMistake {
         return nil
     }
 
-    /// One letter too many, too few, wrong, or two in the wrong order.
+    /// Whether the strings differ by at most one insertion, deletion, substitution or swap of adjacent letters.
     static func isNear(_ text: String, _ word: String) -> Bool {
         let (text, word) = (Array(text), Array(word))
         guard abs(text.count - word.count) <= 1 else { return false }

@@ -2,9 +2,9 @@ import HTTP
 import Intake
 import JOSE
 
-/// A trusted certificate, by its name or its fingerprint.
+/// Resolves a trusted certificate from its name or fingerprint.
 enum TrustArgument {
-    /// A fingerprint, or the beginning of one.
+    /// Returns a fingerprint or a fingerprint prefix.
     static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
         if let whole = FingerprintText.whole(text) { return whole }
         let listed = try await candidates(named: text, remote)
@@ -39,13 +39,13 @@ enum TrustArgument {
 
     /// A list that includes all certificates with this name.
     static func candidates(named name: String, _ remote: Remote) async throws(CommandFailure) -> [JSON] {
-        // In a filter that word would begin another clause.
+        // In a filter, " and " would start another clause, so such a name is not filtered on the server.
         let clause = "name eq \(name)"
         let filter = clause.contains(" and ") ? "" : "&filter=\(PercentEncoding.encode(clause))"
         return try await remote.list("/1.0/certificates?recursion=1\(filter)", id: "fingerprint").arrayValue ?? []
     }
 
-    /// All of the fingerprint, also from the beginning that lists show.
+    /// Returns the full fingerprint, also for the prefix that lists show.
     static func whole(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
         let digits = try await fingerprint(text, remote)
         if let whole = FingerprintText.whole(digits) { return whole }
@@ -55,15 +55,17 @@ enum TrustArgument {
         return try await remote.get("/1.0/certificates/\(digits)")["fingerprint"]?.stringValue ?? digits
     }
 
-    /// Fewer may be a name that is gone (`db`, `ada`), and begin another one's fingerprint by chance.
+    /// A shorter argument may be the name of a removed certificate (`db`, `ada`) that happens to be a prefix of another
+    /// certificate's fingerprint.
     private static let certainDigitsMin = 6
 
-    /// The digits of what may begin a fingerprint: `db-1` does not.
+    /// Returns the digits if `text` can be a fingerprint prefix. `db-1` cannot.
     static func beginning(_ text: String) -> String? {
         FingerprintText.digits(text).flatMap { $0.count < certainDigitsMin && text.contains("-") ? nil : $0 }
     }
 
-    /// A holder chooses his common name, also one that lists show as another one's fingerprint.
+    /// A client chooses its own common name, and could choose one that is a prefix of another certificate's
+    /// fingerprint.
     private static func checkIsNoOthers(_ name: String, than fingerprint: String, _ remote: Remote)
         async throws(CommandFailure)
     {

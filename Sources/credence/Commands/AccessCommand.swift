@@ -112,7 +112,7 @@ struct Access {
     }
 
     let items: [Item]
-    /// The number of all items, which can be more than the response holds.
+    /// The total number of items, which can exceed the number in the response.
     let count: Int64
 
     static func of(_ holder: String, since: Int64? = nil, _ remote: Remote) async throws(CommandFailure) -> Access {

@@ -4,13 +4,13 @@ import FoundationEssentials
 import HTTP
 import JOSE
 
-/// Key and certificate for a person or a program in one go. The key is made here, and never leaves this machine.
+/// Supports issuing a key and a certificate in one step. The key is generated locally and never leaves this machine.
 struct CertificateIssue {
     let keyPath: String
     let certificatePath: String
     private let key: PrivateKey
 
-    /// Makes `BASE.key`, for this user only.
+    /// Creates `BASE.key`, readable only by the current user.
     init(base: String) throws(CommandFailure) {
         (keyPath, certificatePath) = (base + ".key", base + ".crt")
         guard !PrivateFile.exists(certificatePath) else {

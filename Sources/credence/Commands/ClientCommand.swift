@@ -11,7 +11,8 @@ struct ClientCommand: Noun {
     static let path = "/1.0/clients"
     static func target(_ id: String) -> String { "\(path)/\(PercentEncoding.encode(id))" }
 
-    /// The secret is shown this once. As lines that a shell can take in, since it goes into a configuration next.
+    /// The secret is shown only once. It is printed as shell assignments, because it usually goes into a configuration
+    /// file next.
     static func show(_ grant: JSON, _ connection: ConnectionOptions) {
         if let text = connection.format.text(of: grant) { return Terminal.out(text) }
         Terminal.error("save the secret now; it cannot be shown again")

@@ -15,7 +15,7 @@ struct IssuerCommand: Noun {
     static func target(_ name: String) -> String { "\(path)/\(PercentEncoding.encode(name))" }
 }
 
-/// What can be said of an issuer when it is added, and changed later.
+/// The options shared by `issuer add` and `issuer edit`.
 struct IssuerSettings: ParsableArguments {
     @Option(
         name: [.customLong("audience"), .customLong("audiences")],
@@ -65,7 +65,7 @@ struct IssuerSettings: ParsableArguments {
         if let refresh { body["refresh_seconds"] = .integer(try Lifetime.seconds(refresh, option: "--refresh")) }
     }
 
-    /// Read here, so that nothing leaves this machine but public keys.
+    /// The file is parsed locally so that only public keys leave this machine.
     private static func publicKeys(_ path: String) throws(CommandFailure) -> JSON {
         let bytes = try FileArgument.read(path)
         do throws(PublicKeyFile.Flaw) {

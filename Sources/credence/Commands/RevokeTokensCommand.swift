@@ -24,7 +24,7 @@ extension RevokeCommand {
         @OptionGroup var options: RevocationOptions
 
         private static let fileBytesMax = 256 << 20
-        /// In one request: what its body and its list may hold.
+        /// The limits on the body size and the number of IDs in one request.
         private static let batchBytesMax = 8_000_000
         private static let batchCountMax = 100_000
 
@@ -39,7 +39,8 @@ extension RevokeCommand {
                     "WARNING: \(foreignCount) of the IDs are not in Credence's format. They match only tokens that were signed elsewhere with an imported key."
                 )
             }
-            // Members store them by id: in any other order nearly each one has them write a page of their file anew.
+            // Members store revocations by ID. In any other order, almost every ID would make them rewrite a database
+            // page.
             if ids.count > Self.batchCountMax { ids.sort() }
             let now = try await Moment.now(for: expiresAt, at: options.connection)
             let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in
@@ -55,7 +56,7 @@ extension RevokeCommand {
                 var body: JSONObject = ["token_ids": .strings(batch)]
                 body["expires_at"] = expiresAt.map(JSON.integer)
                 body["reason"] = options.reason.map(JSON.string)
-                // The last one waits for all: entries take effect in their order.
+                // Only the last batch needs to wait, because log entries take effect in order.
                 if done + batch.count == ids.count { body["wait"] = options.wait.map(JSON.string) }
                 let watch = Task { [done] in await Self.watch(remote, progress, from: done, to: done + batch.count) }
                 defer { watch.cancel() }
@@ -79,7 +80,8 @@ extension RevokeCommand {
             Terminal.error(RevocationCheck.summary(count: ids.count, stored: stored))
         }
 
-        /// While one request revokes many, the member's count of them shows how far it has come: roughly, as others revoke too.
+        /// Shows the progress of a large request by polling the member's count of revoked tokens. The result is
+        /// approximate, because other callers may revoke tokens too.
         private static func watch(_ remote: Remote, _ progress: Progress, from done: Int, to end: Int) async {
             guard progress.isShown, let before = await revokedCount(remote) else { return }
             while !Task.isCancelled {
@@ -98,7 +100,7 @@ extension RevokeCommand {
 
         private static func batch(_ ids: ArraySlice<String>) -> [String] {
             var bytes = 0
-            // Quotes and a comma around each.
+            // Each ID also needs two quotes and a comma.
             return Array(
                 ids.prefix(batchCountMax).prefix { id in
                     bytes += id.utf8.count + 3

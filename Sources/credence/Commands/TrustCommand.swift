@@ -15,13 +15,13 @@ struct TrustCommand: Noun {
             CertificateRenewCommand.self, ListTokens.self, RevokeToken.self,
         ], aliases: ["cert"])
 
-    /// - Parameter certificate: its name, or its fingerprint or the beginning of it.
+    /// - Parameter certificate: A name, a fingerprint or a fingerprint prefix.
     static func target(_ certificate: String, _ remote: Remote) async throws(CommandFailure) -> String {
         "/1.0/certificates/\(PercentEncoding.encode(try await TrustArgument.fingerprint(certificate, remote)))"
     }
 }
 
-/// What an entry says of its holder; shared by all that make or change one.
+/// The access options of a trust store entry, shared by all commands that create or change one.
 struct TrustConditions: ParsableArguments {
     @Flag(
         inversion: .prefixedNo,
@@ -47,9 +47,10 @@ struct TrustConditions: ParsableArguments {
         if let projects { body["projects"] = .strings(projects.split(separator: ",").map(String.init)) }
     }
 
-    /// As in Incus, projects alone restrict nobody; who names some hardly means that.
+    /// As in Incus, projects have no effect on an unrestricted client. A user who names projects probably expects a
+    /// restriction.
     ///
-    /// - Parameter entry: as it is now; nil for a new one.
+    /// - Parameter entry: The current entry, or nil for a new one.
     func warnIfUnrestricted(_ entry: JSON? = nil) {
         guard projects?.isEmpty == false, restricted == nil, entry?["restricted"] != true else { return }
         Terminal.error(
@@ -436,7 +437,7 @@ extension TrustCommand {
 }
 
 private enum AddTokens {
-    /// The client builds it, as Incus has it.
+    /// As in Incus, the client assembles the token from the operation's metadata.
     static func text(of metadata: JSON, for name: String) -> String {
         var token: JSONObject = [
             "client_name": .string(name), "fingerprint": metadata["fingerprint"] ?? .null,

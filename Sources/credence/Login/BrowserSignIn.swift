@@ -3,14 +3,13 @@ import EventLoop
 import HTTP
 import HTTPTypes
 
-/// Signing in by a browser on this machine, which brings the provider's answer to a port that only this machine reaches
-/// (RFC 8252 §7.3).
+/// Signs in with a browser on this machine, which delivers the provider's response to a loopback port (RFC 8252 §7.3).
 struct BrowserSignIn {
-    /// How long it waits for somebody to sign in.
+    /// How long to wait for the user to sign in.
     static let patience: Duration = .seconds(300)
 
     let provider: SignInProvider
-    /// Zero for any that is free.
+    /// Zero selects any free port.
     let port: UInt16
 
     func tokens(by client: ProviderClient, at document: ProviderDocument, on loop: EventLoop)
@@ -37,7 +36,7 @@ struct BrowserSignIn {
         } catch {
             result = .failure(error)
         }
-        // The browser gets its page to the end.
+        // The grace period lets the browser receive the whole page.
         await server.stop(grace: .seconds(1))
         return try result.get()
     }
@@ -75,12 +74,12 @@ struct BrowserSignIn {
     }
 }
 
-/// Takes the query of the one request that is an answer, and shows nothing of it.
+/// Captures the query string of the authorization response. The page does not echo any of it.
 private struct AnswerPage: RequestHandler {
     let arrival: AsyncStream<[UInt8]>.Continuation
 
     func handle(_ request: IncomingRequest) -> Reply {
-        // Browsers also ask for an icon.
+        // Browsers also request a favicon.
         guard request.method == .get, request.head.path == "/", let query = request.head.query, query.contains("state=")
         else {
             return .now(

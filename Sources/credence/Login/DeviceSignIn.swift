@@ -2,8 +2,8 @@ import API
 import EventLoop
 import HTTP
 
-/// Signing in by a browser on any machine: the person types a code there, while this command asks the provider now and then
-/// whether he has (RFC 8628).
+/// Signs in with a browser on any machine (RFC 8628). The user enters a code there while this command polls the
+/// provider.
 struct DeviceSignIn {
     let provider: SignInProvider
 
@@ -30,7 +30,7 @@ struct DeviceSignIn {
         }
     }
 
-    /// The short address, since it may have to be typed; the long one is for terminals that make a link of it.
+    /// The short URL comes first because it may have to be typed. The long one is for terminals that render links.
     private func invite(_ grant: DeviceGrant) {
         Terminal.error(
             "to sign in to \(Table.printable(provider.name)), open this URL in any browser:\n\(Table.printable(grant.verification))\nand enter the code\n\(Table.printable(grant.userCode))"

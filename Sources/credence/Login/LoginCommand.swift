@@ -134,7 +134,7 @@ struct LogoutCommand: Verb {
             return login
         }
         guard let login else { throw .refused("you are not signed in to \(remote.name)") }
-        // It is forgotten here in any case; what is left elsewhere ends by itself.
+        // The sign-in is already deleted locally. Tokens that cannot be revoked remotely expire on their own.
         var left: [String] = []
         do throws(CommandFailure) { try await remote.revoke(login.token) } catch { left.append(error.message) }
         do throws(CommandFailure) { try await Self.endRenewal(of: login) } catch { left.append(error.message) }
@@ -152,7 +152,7 @@ struct LogoutCommand: Verb {
     }
 }
 
-/// The secret of a provider's client: never on the command line, where everybody on the machine sees it.
+/// The OAuth client secret for a provider. It is never passed on the command line, where all local users could see it.
 enum ClientSecret {
     static let variable = "CREDENCE_CLIENT_SECRET"
     private static let bytesMax = 4_096
@@ -166,7 +166,7 @@ enum ClientSecret {
 }
 
 extension ClusterPlace {
-    /// With what the cluster says of itself to somebody whom it trusts.
+    /// Adds the certificate fingerprints that the cluster reports to a trusted caller.
     fileprivate func known(by environment: JSON?) -> ClusterPlace {
         var known = self
         if let fingerprint = environment?["certificate_fingerprint"]?.stringValue, !fingerprint.isEmpty {

@@ -5,14 +5,15 @@ import HTTPTypes
 import JOSE
 import Notation
 
-/// Keeps somebody signed in without asking him: new tokens from the provider, and for them one from the cluster.
+/// Renews a sign-in without user interaction: refreshes the provider's tokens and exchanges the ID token for a cluster
+/// token.
 extension Remote {
-    /// The token to send now.
+    /// Returns the token to send, after renewing it if necessary.
     func bearer(of login: SignedIn) async throws(CommandFailure) -> String {
         guard !login.isGood(at: WallClock.nowSeconds()) else { return login.token }
         let store = LoginStore()
         return try await store.locked { () async throws(CommandFailure) in
-            // Another command may have renewed it, or ended it, while this one waited.
+            // Another command may have renewed or removed the sign-in while this one waited for the lock.
             guard let current = try store.login(at: login.place) else {
                 throw Self.signInAgain(login.provider, "you have signed out")
             }
@@ -21,7 +22,8 @@ extension Remote {
             do throws(CommandFailure) {
                 return try await renewed(current, in: store).token
             } catch {
-                // This one still counts, whatever the provider does.
+                // If renewal fails, use the current token as long as it has not expired and the sign-in is still
+                // stored.
                 guard current.endsAt > WallClock.nowSeconds(), try store.login(at: login.place) != nil else {
                     throw error
                 }
@@ -40,7 +42,7 @@ extension Remote {
             try await client.tokens(refreshing: refreshToken, at: try await client.document())
         }
         if let next = tokens.refreshToken {
-            // At once: the one before is used up.
+            // Store the new refresh token immediately, because the previous one is used up.
             renewed.refreshToken = next
             try store.put(renewed)
         }
@@ -67,14 +69,14 @@ extension Remote {
         return renewed
     }
 
-    // MARK: - When the cluster refuses it
+    // MARK: - Rejection by the cluster
 
-    /// Somebody has revoked it: it is not renewed behind his back.
+    /// Removes a sign-in whose token was revoked, so that automatic renewal does not undo the revocation.
     func forgetLogin(_ sent: ClientRequest, refusedBy response: ClientResponse) async throws(CommandFailure) {
         guard token == nil, let login, Self.isRevoked(response.fields[.wwwAuthenticate] ?? "") else { return }
         let store = LoginStore()
         try await store.locked { () throws(CommandFailure) in
-            // Somebody may have signed in anew meanwhile.
+            // The user may have signed in again in the meantime.
             guard let current = try store.login(at: login.place),
                 sent.fields[.authorization] == "Bearer \(current.token)"
             else { return }
@@ -82,14 +84,15 @@ extension Remote {
         }
     }
 
-    /// Why it is refused is told only to those who could know: of what a clock decides, and of nothing else.
+    /// The cluster does not disclose that a token is revoked. Any `invalid_token` that is not caused by the token's
+    /// validity period is therefore treated as a revocation.
     private static func isRevoked(_ challenge: String) -> Bool {
         challenge.contains("error=\"invalid_token\"") && !challenge.contains("expired")
             && !challenge.contains("not_yet_valid")
     }
 
     static func afterRefusal(of login: SignedIn, _ challenge: String) -> String {
-        // One that could not be renewed is sent until its last second, and may end on the way.
+        // A token that could not be renewed is used until its last second, and may expire in transit.
         if isRevoked(challenge) || challenge.contains("expired") {
             return
                 "; your sign-in as \(Table.printable(login.user)) \(isRevoked(challenge) ? "was revoked" : "has expired"), so sign in again with `credence login \(ShellWord.quoted(login.provider.name))`"
@@ -103,9 +106,9 @@ extension Remote {
         )
     }
 
-    // MARK: - At the cluster
+    // MARK: - Requests to the cluster
 
-    /// The same member, asked with another token or none.
+    /// The same remote with a different token, or with none.
     func speaking(as token: String?) -> Remote { Remote(name: name, endpoint: endpoint, others: others, token: token) }
 
     private func post(_ target: String, form: [(name: String, value: String)]) async throws(CommandFailure)
@@ -117,10 +120,10 @@ extension Remote {
                 method: .post, target: target, fields: fields, body: .bytes(Array(PercentEncoding.form(form).utf8))))
     }
 
-    /// As its bearer (RFC 7009).
+    /// Revokes a token, authenticating with the token itself (RFC 7009).
     func revoke(_ token: String) async throws(CommandFailure) {
         let response = try await speaking(as: token).post("/oauth2/revoke", form: [("token", token)])
-        // One that is no good any more has what its owner wants.
+        // A 401 means that the token is already invalid, which is the goal.
         guard response.status == .ok || response.status == .unauthorized else {
             throw .refused("\(name) responded with HTTP status \(response.status.code)")
         }
@@ -132,7 +135,7 @@ extension Remote {
         let scopes: [String]
     }
 
-    /// The cluster's token for one of the provider's (RFC 8693).
+    /// Exchanges the provider's ID token for a cluster token (RFC 8693).
     func exchange(_ idToken: String, of provider: SignInProvider) async throws(CommandFailure) -> Granted {
         let asked = WallClock.nowSeconds()
         return try grant(in: try await requestExchange(idToken, more: []), for: idToken, of: provider, askedAt: asked)

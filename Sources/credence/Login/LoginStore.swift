@@ -1,11 +1,11 @@
 import EventLoop
 import JOSE
 
-/// Where this user is signed in: `logins.json`, of mode 0600, beside the remotes. One sign-in for each cluster.
+/// This user's sign-ins, one per cluster. They are stored next to the remotes in `logins.json`, with mode 0600.
 struct LoginStore {
     static let loginsMax = 256
     static let fileBytesMax = 16 << 20
-    /// How long a command waits for another one that renews or writes.
+    /// How long a command waits for another command that holds the lock.
     private static let lockPatience: Duration = .seconds(30)
     private static let lockPause: Duration = .milliseconds(20)
 
@@ -29,7 +29,7 @@ struct LoginStore {
         return logins.first { $0.place == place } ?? logins.first { $0.place.covers(place) }
     }
 
-    /// In the place of one at the same cluster. Only while the lock is held.
+    /// Replaces any sign-in to the same cluster. The caller must hold the lock.
     func put(_ login: SignedIn) throws(CommandFailure) {
         let others = try logins().filter { !$0.place.isSame(as: login.place) }
         guard others.count < Self.loginsMax else {
@@ -40,7 +40,7 @@ struct LoginStore {
         try write(others + [login])
     }
 
-    /// Only while the lock is held.
+    /// The caller must hold the lock.
     func remove(_ login: SignedIn) throws(CommandFailure) {
         try write(try logins().filter { $0.place != login.place })
     }
@@ -53,7 +53,8 @@ struct LoginStore {
         }
     }
 
-    /// Of all commands of this user one at a time is in here. A refresh token is good for one use at many providers.
+    /// Runs `body` under a lock that all of this user's commands share. Many providers allow a refresh token to be used
+    /// only once.
     func locked<Value>(_ body: () async throws(CommandFailure) -> Value) async throws(CommandFailure) -> Value {
         let lock = try await lock()
         defer { lock.release() }

@@ -2,7 +2,7 @@ import API
 import EventLoop
 import HTTP
 
-/// A command that speaks with an identity provider: on a loop of its own, and its errors in a command's words.
+/// Runs calls to an identity provider on a dedicated event loop, and converts their errors to `CommandFailure`.
 enum ProviderSession {
     static func with<Value: Sendable>(
         _ provider: SignInProvider, secret: String?, _ body: (ProviderClient) async throws(SignInError) -> Value

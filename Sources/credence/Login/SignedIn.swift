@@ -3,22 +3,22 @@ import Crypto
 import JOSE
 import Notation
 
-/// Somebody who is signed in to one cluster, and what renews it.
+/// A user's sign-in to one cluster, and the data needed to renew it.
 struct SignedIn: Equatable {
     let provider: SignInProvider
-    /// Of the provider's client; most have none.
+    /// The OAuth client secret for the provider. Most clients have none.
     let secret: String?
-    /// Whom the cluster takes him for.
+    /// The user's identity in the cluster, for display.
     var user: String
-    /// The cluster's token.
+    /// The token that the cluster issued.
     var token: String
-    /// Unix seconds of this machine's clock.
+    /// The token's expiry time, in Unix seconds on this machine's clock.
     var endsAt: Int64
-    /// The provider's; nil where it gives none.
+    /// The provider's refresh token, or nil if it issued none.
     var refreshToken: String?
     let place: ClusterPlace
 
-    /// A token that ends sooner is renewed first: a request takes its time, and clocks differ.
+    /// A token that expires within this margin is renewed first, to allow for request latency and clock skew.
     static let marginSeconds: Int64 = 30
 
     /// The parameters that tell the cluster which sign-in a renewal continues. Each renewed token inherits the start time in `parent_iat`.
@@ -31,7 +31,7 @@ struct SignedIn: Equatable {
     func isGood(at now: Int64) -> Bool { endsAt - now > Self.marginSeconds }
 }
 
-/// By what a cluster is recognised before anything is sent to it.
+/// Identifies a cluster before any request is sent to it.
 struct ClusterPlace: Equatable {
     /// `HOST:PORT`, or `unix:` and a path.
     var addresses: [String]
@@ -40,7 +40,7 @@ struct ClusterPlace: Equatable {
     /// SHA-256 of the cluster's own server certificate and CA, as it reported them at sign-in.
     var ownFingerprints: [String] = []
 
-    /// Stands in `fingerprints` for the CAs of the system.
+    /// Represents the system CAs in `fingerprints`.
     static let systemAuthorities = "system"
     private static let listedMax = 16
 

@@ -1,6 +1,6 @@
 import EventLoop
 
-/// A command that waits for a person, and shows on a terminal how long it still will.
+/// Waits for a user, and shows the remaining time on a terminal.
 struct Waiting {
     private let what: String
     private let deadline: MonotonicInstant
@@ -28,7 +28,7 @@ struct Waiting {
         }
     }
 
-    /// The first element; nil when the time is over before there is one.
+    /// Returns the first element, or nil if the deadline passes first.
     func first<Element: Sendable>(
         of stream: AsyncStream<Element>, ending continuation: AsyncStream<Element>.Continuation
     ) async -> Element? {

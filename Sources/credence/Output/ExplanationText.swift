@@ -9,7 +9,7 @@ enum ExplanationText {
         }
         let steps = explanation["steps"] ?? .array([])
         format.show(steps, columns: [.init("CHECK", "check"), .init("OUTCOME", "outcome"), .init("DETAIL", "detail")])
-        // In a table of values there is no place for what concerns one of them only.
+        // CSV has no place for hints, which apply only to individual steps.
         guard format == .table else { return }
         for step in steps.arrayValue ?? [] {
             if let hint = step["hint"], hint != .null { Terminal.out("hint: \(Table.cell(hint))") }

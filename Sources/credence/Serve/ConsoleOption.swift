@@ -2,10 +2,10 @@ import API
 import EventLoop
 import FoundationEssentials
 
-/// What `serve --console` says.
+/// The value of `serve --console`.
 enum ConsoleOption: Equatable {
     case on, off
-    /// For work on the console itself: its files are read from there, each time anew.
+    /// For console development. The files are read from this directory on every request.
     case folder(String)
 
     init(_ text: String) throws(CommandFailure) {
@@ -25,7 +25,7 @@ enum ConsoleOption: Equatable {
         switch self {
         case .on: .embedded
         case .off: .off
-        // A name without a slash cannot lead out of the folder.
+        // A name without a slash cannot escape the directory.
         case .folder(let folder):
             .folder { $0.contains("/") ? nil : try? PrivateFile.read("\(folder)/\($0)", bytesMax: 16 << 20) }
         }

@@ -2,22 +2,23 @@ import EventLoop
 import Logging
 import Synchronization
 
-/// Standard error of a member: lines wait here, and a thread of its own writes them. So whoever logs never waits for whoever reads,
-/// be it a stopped terminal, a pipe that nobody empties, or a collector that hangs.
+/// Queues a member's standard error output and writes it on a dedicated thread. Logging therefore never blocks on the
+/// reader, such as a stopped terminal, a full pipe or a hung log collector.
 final class ErrorLines: Sendable {
-    /// What may wait. Further lines are dropped, counted, and the number is said in their place.
+    /// The queue limit. Further lines are dropped, and a notice with their count is written instead.
     static let waitingBytesMax = 4 << 20
-    /// A pipe takes so much as a whole or not at all (PIPE_BUF in pipe(7)): a process that ends leaves no half line there.
+    /// Pipe writes up to this size are atomic (PIPE_BUF in pipe(7)), so a process that exits leaves no partial line.
     private static let pieceBytesMax = 4_096
-    /// After a write, so long lines are gathered for the next: waking a thread for each would cost more than the line.
+    /// After a write, lines are collected for this long. Waking the thread for each line would cost more than writing
+    /// it.
     private static let gatheringTime: Duration = .milliseconds(10)
-    /// How long the end of the process waits for a reader.
+    /// How long the process waits for the reader when it exits.
     static let endPatience: Duration = .seconds(2)
 
     private struct Waiting {
         var lines: [String] = []
         var byteCount = 0
-        /// Since `lines` was last taken; all came after those.
+        /// The number of lines dropped since `lines` was last taken. All of them came after the queued lines.
         var droppedCount = 0
         var isWriting = false
         var finisher: CheckedContinuation<Void, Never>?
@@ -30,8 +31,8 @@ final class ErrorLines: Sendable {
     private let notice: @Sendable (_ droppedCount: Int) -> String
 
     /// - Parameters:
-    ///   - write: may take as long as it likes.
-    ///   - notice: the line for those that were dropped.
+    ///   - write: May block for any length of time.
+    ///   - notice: Returns the line that reports the number of dropped lines.
     init(
         bytesMax: Int = ErrorLines.waitingBytesMax, write: @escaping @Sendable (String) -> Void,
         notice: @escaping @Sendable (Int) -> String
@@ -42,11 +43,11 @@ final class ErrorLines: Sendable {
         self.notice = notice
     }
 
-    /// Never waits.
+    /// Never waits for the reader.
     func add(_ line: String) {
         let size = line.utf8.count + 1
         let isFirst = waiting.withLock { waiting in
-            // Once one is dropped all are, so that the notice stands where they are missing.
+            // After one line is dropped, all later ones are dropped too, so that the notice appears exactly at the gap.
             if waiting.droppedCount == 0, waiting.byteCount + size <= bytesMax {
                 waiting.lines.append(line)
                 waiting.byteCount += size
@@ -74,7 +75,8 @@ final class ErrorLines: Sendable {
         timer.schedule(after: Self.gatheringTime) { [self] in writeWaiting(timer) }
     }
 
-    /// All that wait; nil when there are none, and then the next one begins anew.
+    /// Removes and returns all queued lines. Returns nil if there are none, and the next `add` then restarts the
+    /// writer.
     private func take() -> [String]? {
         let taken = waiting.withLock { waiting in
             let taken = waiting
@@ -88,7 +90,7 @@ final class ErrorLines: Sendable {
         return nil
     }
 
-    /// Returns when all is written, or when nobody read it for so long. To be called once, at the end.
+    /// Returns when all lines are written or `patience` has elapsed. Call it once, at exit.
     func finish(within patience: Duration = ErrorLines.endPatience) async {
         await withCheckedContinuation { continuation in
             let isDone = waiting.withLock { waiting in
@@ -107,11 +109,11 @@ final class ErrorLines: Sendable {
         }
     }
 
-    // MARK: Of this process
+    // MARK: Process-wide instance
 
     private static let ofProcess = Mutex<ErrorLines?>(nil)
 
-    /// Of a member that runs in this process, from its start on; nil for commands, which may wait for their reader.
+    /// Set once a member starts in this process. Nil for other commands, which may block on their reader.
     static var current: ErrorLines? { ofProcess.withLock { $0 } }
 
     static func start(_ format: LogFormat) throws(CommandFailure) -> ErrorLines {

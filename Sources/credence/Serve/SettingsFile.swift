@@ -3,14 +3,14 @@ import Intake
 import JOSE
 import YAMLSyntax
 
-/// What `serve --config` and `init --preseed` name: names and their values, in YAML or as a JSON object.
+/// The file for `serve --config` and `init --preseed`: option names and values, as YAML or a JSON object.
 ///
-/// Options are texts and lists of texts, so a number or a date is the text that it is written as, and nothing is nested.
+/// Options are strings or lists of strings. A number or a date is therefore kept as written, and nothing is nested.
 enum SettingsFile {
     static let bytesMax = 64 * 1024
 
     struct Failure: Error, Equatable, CustomStringConvertible {
-        /// Counted from 1.
+        /// Starts at 1.
         let line: Int
         let column: Int
         let problem: String
@@ -36,7 +36,7 @@ enum SettingsFile {
         }
     }
 
-    /// - Parameter names: the options that there are.
+    /// - Parameter names: The valid option names.
     static func parse(_ text: String, names: [String]) throws -> JSONObject {
         if text.first(where: { !$0.isWhitespace }) == "{", let json = try? JSON(parsing: text),
             case .object(let object) = json
@@ -49,7 +49,7 @@ enum SettingsFile {
         do {
             return try object(of: text, names)
         } catch {
-            // Copied from a web page, perhaps: blanks that are none.
+            // Text copied from a web page may contain characters that only look like spaces.
             let visible = PlainText.visible(text)
             guard visible != text, let object = try? object(of: visible, names) else { throw error }
             return object
@@ -63,7 +63,7 @@ enum SettingsFile {
         } catch {
             throw Failure(error.place, error.problem + advice(on: text, line: error.place.line))
         }
-        // An empty text is what a file of comments and a line of hyphens holds.
+        // A file with only comments and `---` parses as an empty string.
         guard let root, root.text != "" else { return JSONObject() }
         guard case .mapping(let pairs) = root.content else {
             throw Failure(root.place, "expected NAME: VALUE, with a space after the colon")
@@ -108,7 +108,7 @@ enum SettingsFile {
             throw Failure(place, "typographic quotes would become part of the value; use \" or ' instead")
         }
         switch style {
-        // Its last line end belongs to the way of writing it.
+        // The final newline is part of the block syntax, not of the value.
         case .block: return .string(text.last?.isNewline == true ? String(text.dropLast()) : text)
         case .quoted: return .string(text)
         case .plain: break
@@ -121,7 +121,7 @@ enum SettingsFile {
         }
     }
 
-    /// In words; nil for what is not there any more.
+    /// Describes the position of an option's value in the file. Returns nil if the option is no longer there.
     static func place(of name: String, in path: String) -> String? {
         guard let bytes = try? PrivateFile.read(path, bytesMax: bytesMax),
             case .mapping(let pairs)? = try? YAML.document(PlainText.of(bytes))?.content
@@ -129,7 +129,7 @@ enum SettingsFile {
         return pairs.first { $0.key.text == name }?.value.place.description
     }
 
-    /// With the name that was meant, if there is one like it.
+    /// The error message for an unknown option. It suggests a similar name if there is one.
     static func explanation(of unknown: String, _ names: [String]) -> String {
         let word = unknown.lowercased().replacing("_", with: "-")
         let nearest = names.min { EditDistance.between(word, $0) < EditDistance.between(word, $1) }
@@ -140,7 +140,7 @@ enum SettingsFile {
         return "\(what); the options are \(names.joined(separator: ", "))"
     }
 
-    /// The commonest mistake: `listen: [::]:8443`.
+    /// Advice for the most common mistake, an unquoted value such as `listen: [::]:8443`.
     private static func advice(on text: String, line: Int) -> String {
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         let near = lines.dropFirst(max(0, line - 2)).prefix(2)

@@ -4,11 +4,12 @@ import JOSE
 import Raft
 import TrustStore
 
-/// `GET /1.0/audit?before=`: the newest changes first, as people look at them. The record itself is read forwards, a window at a time.
+/// Serves `GET /1.0/audit?before=`, which lists the newest entries first. The audit log itself is read forwards, one
+/// window at a time.
 struct AuditBackwards {
     private let query: AuditQuery
     private let exchange: Exchange
-    /// Everything before this is still to be looked at.
+    /// The entries before this index have not been scanned yet.
     private var end: LogIndex
     private var items: [(index: LogIndex, json: JSON)] = []
     private var scanned = 0
@@ -29,7 +30,7 @@ struct AuditBackwards {
             try await readWindow()
         }
         let shown = items.prefix(query.limit)
-        // What did not fit is for the next page.
+        // Entries beyond the limit go on the next page.
         let next = items.count > query.limit ? shown.last?.index : isAtBeginning ? nil : end
         return .sync(
             .object([
@@ -57,7 +58,7 @@ struct AuditBackwards {
                 throw Problem(error)
             }
             guard let run, let newest = run.records.last?.entry.index else { break }
-            // Where the record begins later there is nothing before.
+            // A gap means that the audit log starts here, so any earlier records are discarded.
             if let first = run.records.first?.entry.index, first > after.next { records = [] }
             records += run.records
             after = newest

@@ -5,16 +5,17 @@ import Raft
 import Tokens
 import TrustStore
 
-/// What `GET /1.0/audit` was asked for.
+/// The query parameters of `GET /1.0/audit`.
 struct AuditQuery: Sendable {
     static let limitDefault = 100
-    /// An answer is built and queued whole, so its length needs a bound.
+    /// A response is built and queued in one piece, so its size must be bounded.
     static let limitMax = 1_000
-    /// Entries looked at for one answer: a filter that few entries pass must not read the whole record at once.
+    /// The maximum number of entries scanned for one response. It keeps a selective filter from reading the whole audit
+    /// log in one request.
     static let scannedMax = 5_000
-    /// Of one read, in payload.
+    /// The maximum payload size of one read.
     static let bytesMax = 1 << 20
-    /// Shorter than what clients wait for an answer.
+    /// Shorter than the response timeout of clients.
     static let waitSecondsMax = 25
 
     static let names: Set = [
@@ -23,9 +24,10 @@ struct AuditQuery: Sendable {
     ]
 
     let after: LogIndex
-    /// What was done before this entry, newest first; from the newest on when it has no value. Nil for the usual order.
+    /// Selects the entries before this index, newest first. `.some(nil)` starts at the newest entry. Nil selects the
+    /// default order, oldest first.
     let before: LogIndex??
-    /// In lower case.
+    /// Lowercased.
     let about: String?
     let limit: Int
     let actor: Identifier?
@@ -37,7 +39,7 @@ struct AuditQuery: Sendable {
     let waitSeconds: Int
 
     init(_ query: QueryParameters, now: Int64) throws(Problem) {
-        // A filter that is misspelt would show everything.
+        // Unknown parameters are rejected, because a misspelled filter would return every entry.
         try query.requireOnly(Self.names, mayBeEmpty: "before")
         after = LogIndex(UInt64(try Self.number(query, "after", in: 0...Int(LogIndex.max.rawValue)) ?? 0))
         let first = try Self.number(query, "before", in: 1...Int(LogIndex.max.rawValue)).map { LogIndex(UInt64($0)) }
@@ -79,14 +81,14 @@ struct AuditQuery: Sendable {
 
     var isFilter: Bool { about != nil || actor != nil || kind != nil || since != nil || until != nil }
 
-    /// - Parameter state: knows the certificates that are trusted under an actor's name.
+    /// - Parameter state: Resolves names, such as a certificate's name, to actors.
     func takes(_ item: AuditItem, _ state: TrustState) -> Bool {
         if let actor {
             guard let id = item.command?.actor.id, actor.matches(actor: id, in: state) else { return false }
         }
         // The raw form is for verifying the hash chain, which needs every entry.
         if kind == nil, !isRaw, item.kind == NoteUse.kindName { return false }
-        // `revoke` stands for all that is revoked, as `revoke_token` does for one kind of it.
+        // A prefix selects a group: `revoke` matches `revoke_token` and every other kind of revocation.
         if let kind, item.kind != kind, !item.kind.hasPrefix(kind + "_") { return false }
         if let about, !item.mentions(about, state) { return false }
         if let until, (item.seconds ?? .max) > until { return false }

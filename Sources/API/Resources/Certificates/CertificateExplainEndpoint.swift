@@ -6,7 +6,7 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Why a client's certificate is accepted or not.
+/// Explains why a client certificate is accepted or rejected.
 enum CertificateExplainEndpoint {
     static let all: [Endpoint] = [
         .post("/1.0/certificates/explain", document, reading: Request.init) {

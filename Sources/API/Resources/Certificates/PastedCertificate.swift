@@ -1,9 +1,9 @@
 import Crypto
 import Intake
 
-/// A certificate in a request's body: PEM with a chain or words around it, or base64 of DER or PKCS #7.
+/// A certificate in a request body: PEM, optionally with a chain or surrounding text, or base64-encoded DER or PKCS #7.
 enum PastedCertificate {
-    /// - Parameter choose: which of several is meant.
+    /// - Parameter choose: Selects the certificate if the text contains several.
     static func parse(
         _ text: String, _ choose: (CertificateFile) throws(CertificateFile.Flaw) -> Certificate
     ) throws(Problem) -> Certificate {
@@ -23,7 +23,7 @@ enum PastedCertificate {
         .badRequest("Invalid certificate material: \(flaw)")
     }
 
-    /// Nothing of what was sent is repeated.
+    /// The message does not echo any of the input.
     private static let keyRefusal = Problem.badRequest(
         "Invalid certificate material: it includes a private key. Generate a new key, because this one has left its owner's machine, and send only the certificate"
     )

@@ -7,7 +7,7 @@ import Notation
 import Tokens
 import TrustStore
 
-/// Programs that prove who they are by an id and a secret, at `/oauth2` only.
+/// Manages OAuth clients. They authenticate with an ID and a secret, and only under `/oauth2`.
 enum ClientEndpoints {
     private static let path = "/1.0/clients"
 
@@ -170,7 +170,7 @@ private struct NewClientBody {
     }
 }
 
-/// What is absent stays.
+/// Absent fields are left unchanged.
 private struct ClientChangeBody {
     let name: String?
     let scopes: [String]?
@@ -183,7 +183,7 @@ private struct ClientChangeBody {
 }
 
 private enum ClientScopes {
-    /// As the minter has them, or the client could never get a token.
+    /// Applies the same rules as token issuance. Otherwise the client could never get a token.
     static func check(_ scopes: [String], _ reader: JSONObjectReader) throws(JSONFieldError) {
         guard scopes.allSatisfy({ ScopeToken.isValid($0) && $0.utf8.count <= StateLimits.scopeBytesMax }),
             Set(scopes).count == scopes.count

@@ -2,7 +2,7 @@ import Cluster
 import JOSE
 import TrustStore
 
-/// The way back when clocks that ran ahead have dated the log in the future.
+/// Recovers from log entries that were timestamped in the future because clocks ran ahead.
 enum ClusterTimeEndpoint {
     static let all: [Endpoint] = [
         .post("/1.0/cluster/time", document, reading: NoFields.init) { (exchange, _) async throws(Problem) in

@@ -4,7 +4,7 @@ import HTTPTypes
 import JOSE
 import TrustStore
 
-/// What an operator may tune for the whole cluster.
+/// Reads and updates the cluster-wide settings.
 enum SettingEndpoints {
     static let path = "/1.0/cluster/settings"
 
@@ -39,11 +39,12 @@ enum SettingEndpoints {
                 "\(setting.summary).")
         }, statuses: [200, 412])
 
-    /// Of `If-Match`. The log looks once more, so that of two who saw the same settings one wins.
+    /// Checks `If-Match`. The settings are compared again when the log entry is applied, so only one of two concurrent
+    /// updates with the same ETag succeeds.
     private static func expected(_ exchange: Exchange) throws(Problem) -> ExpectedSettings? {
         guard let given = exchange.request.head.value(of: .ifMatch), given != "*" else { return nil }
         let tag = EntityTag.of(json(exchange.state))
-        // Clients of Incus leave the quotes out.
+        // Incus clients omit the quotes.
         guard EntityTag.matches(given, tag) || EntityTag.matches("\"\(given)\"", tag) else {
             throw Problem(
                 .preconditionFailed, "the settings have changed since you read them; read them again, then retry")
@@ -65,6 +66,7 @@ enum SettingEndpoints {
 }
 
 extension TrustState {
-    /// For the log to compare with. Members of the first version cannot.
+    /// The settings to compare when the log entry is applied. Nil below feature level 2, where members cannot compare
+    /// them.
     var expectedSettings: ExpectedSettings? { featureLevel >= 2 ? cluster.map(ExpectedSettings.init) : nil }
 }

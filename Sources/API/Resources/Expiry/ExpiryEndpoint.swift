@@ -10,7 +10,8 @@ import Synchronization
 import Tokens
 import TrustStore
 
-/// `GET /1.0/expiries`: whom and what the cluster trusts, by when that ends. Whatever is over or revoked is not in it.
+/// Serves `GET /1.0/expiries`, which lists everything that the cluster trusts by expiry time. Expired and revoked items
+/// are omitted.
 enum ExpiryEndpoint {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/expiries", document) { (exchange) async throws(Problem) in
@@ -69,7 +70,7 @@ enum ExpiryEndpoint {
             }
             return place
         }
-        // By halves, since a page of a hundred thousand must not be looked for from the beginning.
+        // Binary search, because the list can have 100,000 items.
         let start = place.map { place in found.partitioningIndex { place < $0.place } } ?? 0
         let items = found[start...].prefix(page.limit)
         return .object([
@@ -81,24 +82,24 @@ enum ExpiryEndpoint {
     }
 }
 
-/// One thing that is trusted until some time.
+/// A trusted item and its expiry time.
 struct ExpiringItem: Sendable {
     enum Kind: String, Sendable, CaseIterable {
         case certificate, token, client, authority, key, member
         case addToken = "add_token"
         case joinToken = "join_token"
-        /// The cluster's own: that of its CA, and that which clients see.
+        /// The cluster CA certificate and the server certificate.
         case cluster
     }
 
     let kind: Kind
     let id: String
     let name: String
-    /// What its holder may do here, in a word or some.
+    /// A short description of the access that the item grants.
     let may: String
-    /// Unix seconds; nil for what does not end by itself.
+    /// Unix seconds. Nil if the item does not expire.
     let endsAt: Int64?
-    /// Whether something or somebody puts another in its place before that.
+    /// Whether the item is expected to be renewed before it expires.
     var isRenewed = false
     /// For a client certificate. The lifetime is nil unless the certificate is renewable.
     var renewal: (lifetime: Int64?, hasConflict: Bool)?
@@ -133,7 +134,7 @@ struct ExpiringItem: Sendable {
         return .object(object)
     }
 
-    /// Where it stands in the list. What does not end comes last.
+    /// An item's position in the list. Items that do not expire come last.
     struct Place: Comparable {
         let end: Int64
         let kind: String
@@ -161,10 +162,10 @@ struct ExpiringItem: Sendable {
     var place: Place { Place(end: endsAt ?? .max, kind: kind.rawValue, id: id) }
 }
 
-/// The list of one view, kept because people turn over its pages. A hundred thousand certificates take long to look at, so they are
-/// sorted again only when something about them has changed.
+/// Caches the list for one view, because callers page through it. Processing 100,000 certificates is slow, so they are
+/// sorted again only when state that affects them has changed.
 final class ExpiryCache: Sendable {
-    /// What is over meanwhile stays in the list for so long.
+    /// The maximum age of the cached list. An expired item can stay in the list for this long.
     private static let secondsMax: Int64 = 10
 
     private struct Entry: Sendable {
@@ -173,7 +174,7 @@ final class ExpiryCache: Sendable {
         let items: [ExpiringItem]
         let certificates: [ExpiringItem]
         let state: TrustState
-        /// The last one that was requested.
+        /// The most recently requested selection.
         var selection: ExpirySelection?
     }
 
@@ -200,7 +201,7 @@ final class ExpiryCache: Sendable {
         return Entry(index: view.index, madeAt: now, items: items, certificates: certificates, state: state)
     }
 
-    /// Quick, since a state shares with the one before all that has not changed.
+    /// This is fast because a state shares all unchanged storage with the previous state.
     private static func haveSameCertificates(_ one: TrustState, _ other: TrustState) -> Bool {
         one.certificates == other.certificates && one.broadRevocations == other.broadRevocations
             && one.revocationLists == other.revocationLists
@@ -233,7 +234,7 @@ final class ExpiryCache: Sendable {
         }
     }
 
-    /// The index has them in the order of the list already.
+    /// The index is already in list order.
     private static func tokens(_ view: TokenView, at now: Int64) -> [ExpiringItem] {
         view.state.tokensByExpiry(after: now).filter { StatusList.isGood($0, in: view, at: now) }.map { record in
             ExpiringItem(
@@ -309,7 +310,7 @@ final class ExpiryCache: Sendable {
 }
 
 extension Array {
-    /// The first place from which on `isBehind` holds, in a list that is sorted by it.
+    /// The first index at which `isBehind` is true. The array must be partitioned by that predicate.
     fileprivate func partitioningIndex(where isBehind: (Element) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {

@@ -5,7 +5,7 @@ import Raft
 import Tokens
 import TrustStore
 
-/// Of long lists, what people look for first: the newest, and what is about somebody.
+/// Searches long revocation lists: newest first, or filtered by a string.
 extension RevocationEndpoints {
     static let newestMax = 1_000
 
@@ -36,7 +36,7 @@ extension RevocationEndpoints {
         }
     }
 
-    /// One revocation, and whether every member refuses what it names by now.
+    /// Returns one revocation, and whether it is in effect on every member yet.
     static func standing(_ exchange: Exchange) async throws(Problem) -> Answer {
         guard let place = RevocationPlace(exchange.parameter("id")), place.index <= exchange.view.index else {
             throw .notFound("no such revocation")
@@ -57,7 +57,7 @@ extension RevocationEndpoints {
     }
 }
 
-/// What is about somebody or something: a part of its id, of whom or what it names, of who revoked it, or of the reason.
+/// Matches revocations by a substring of their target, their creator or their reason.
 struct RevocationMatcher: Sendable {
     private let text: String
     private let state: TrustState
