@@ -3,9 +3,9 @@ import Testing
 
 @testable import API
 
-@Suite("Connections that cannot be accepted")
+@Suite("Logging of accept failures")
 struct AcceptFailuresTests {
-    @Test("are news once, however long it lasts, and again after a minute without any")
+    @Test("a run of failures is reported once, and again only after a minute without failures")
     func news() {
         let failures = AcceptFailures()
         let start = MonotonicInstant(nanoseconds: 0)

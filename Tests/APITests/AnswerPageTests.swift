@@ -2,8 +2,8 @@ import FoundationEssentials
 import Testing
 import Tokens
 
-/// docs/reference/api.md says what callers are told when the answer is no.
-@Suite("The page of error codes and reasons")
+/// docs/reference/api.md must list the error codes and rejection reasons that callers can receive.
+@Suite("Reference page for error codes and rejection reasons")
 struct AnswerPageTests {
     private static let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..").standardized
 
@@ -11,7 +11,7 @@ struct AnswerPageTests {
         String(decoding: try Data(contentsOf: root.appending(path: path)), as: UTF8.self)
     }
 
-    /// What stands in backquotes in the first column of the tables below a heading.
+    /// The names in backticks in the first column of the tables under a heading.
     private static func names(below heading: String) throws -> [String] {
         let sections = try text("docs/reference/api.md").split(separator: "\n## ")
         let section = try #require(sections.first { $0.hasPrefix(heading + "\n") })
@@ -23,14 +23,14 @@ struct AnswerPageTests {
         }
     }
 
-    @Test("every reason for which a token is refused is on it once, and no other")
+    @Test("the page lists every token rejection reason exactly once, and no others")
     func reasons() throws {
         #expect(
             try Self.names(below: "Why a token is refused").sorted()
                 == RejectionReason.allCases.map(\.rawValue).sorted())
     }
 
-    @Test("so is every code with which an error begins")
+    @Test("the page lists every error code exactly once, and no others")
     func codes() throws {
         var codes: Set<String> = []
         for file in try FileManager.default.subpathsOfDirectory(atPath: Self.root.appending(path: "Sources/API").path)

@@ -10,9 +10,9 @@ import TrustStore
 
 @testable import API
 
-@Suite("The console's files", .timeLimit(.minutes(5)))
+@Suite("Console files", .timeLimit(.minutes(5)))
 struct ConsoleTests {
-    @Test("the page is asked for each time, names what never changes, and runs nothing but that")
+    @Test("the page is always revalidated, links to immutable files, and has a strict content security policy")
     func page() async throws {
         try await ServedMember.with { served async throws in
             let page = try await served.send("GET", "/ui/")
@@ -41,7 +41,7 @@ struct ConsoleTests {
         }
     }
 
-    @Test("every file is served, and compressed to whoever takes that; another version's address is not kept")
+    @Test("every file is served, with gzip if the client accepts it; URLs of other versions are not cached")
     func files() async throws {
         try await ServedMember.with { served async throws in
             #expect(!ConsoleFile.all.isEmpty)
@@ -61,7 +61,7 @@ struct ConsoleTests {
         }
     }
 
-    @Test("a member whose console is off serves none of it")
+    @Test("a member with the console disabled serves no console routes")
     func off() async throws {
         try await ServedMember.with { served async throws in
             var settings = APISettings(ownUserID: ServedMember.ownUserID)
@@ -83,7 +83,7 @@ struct ConsoleSignInTests {
     private static let path = "/ui/sign-in"
     private static let fromPage = "Sec-Fetch-Site: same-origin"
 
-    /// A browser, as far as it matters here.
+    /// A minimal browser that stores the session cookie.
     private struct Browser {
         let served: ServedMember
         var channel = ServedMember.Channel.tls
@@ -104,7 +104,7 @@ struct ConsoleSignInTests {
             return answer
         }
 
-        /// The page's token.
+        /// Fetches the access token that the console page uses.
         mutating func token() async throws -> String { try #require(try await ask("GET").json["token"]?.stringValue) }
 
         func status(_ method: String, _ target: String, _ body: String? = nil, token: String) async throws -> Int {
@@ -114,7 +114,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test("whoever brings a token gets one for the page with its scope, and only the cookie stays")
+    @Test("signing in with a token returns a page token with its scope, and sets a session cookie")
     func byToken() async throws {
         try await ServedMember.with { served async throws in
             for (scopes, shown, mayChange) in [
@@ -133,7 +133,7 @@ struct ConsoleSignInTests {
                     try await browser.status(
                         "POST", "/1.0/tokens", #"{"subject":"b","scopes":["read"],"name":"b"}"#, token: token)
                         == (mayChange ? 201 : 403))
-                // What the cookie holds opens nothing else, wherever it is sent.
+                // The cookie's value grants no API access, either as a bearer token or as a cookie.
                 let held = try #require(browser.cookie?.split(separator: "=").last.map(String.init))
                 #expect(try await browser.status("GET", "/1.0/keys", token: held) == 403)
                 #expect(
@@ -143,7 +143,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test("it lasts no longer than the token that was brought, and ends with it at once")
+    @Test("a session expires no later than the sign-in token, and ends immediately when that is revoked")
     func ends() async throws {
         try await ServedMember.with { served async throws in
             let given = try await served.mint("alice", ["admin"], ["expires_in": 100])
@@ -157,7 +157,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test("signing out revokes what the page has; an administrator's session is in the list of tokens until then")
+    @Test("an administrator's session is in the token list until sign-out, which revokes the page token")
     func signOut() async throws {
         try await ServedMember.with { served async throws in
             func listed() async throws -> Int {
@@ -175,9 +175,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test(
-        "a browser's certificate is offered, and signs in only when it is asked to; a restricted one and a stranger's do not"
-    )
+    @Test("a trusted browser certificate signs in only on request; restricted and unknown certificates cannot")
     func byCertificate() async throws {
         try await ServedMember.with { served async throws in
             func browser(_ more: JSONObject?) async throws -> Browser {
@@ -212,7 +210,7 @@ struct ConsoleSignInTests {
     }
 
     @Test(
-        "a page's token that is refused stays so: the browser's certificate does not step in, as it does for programs")
+        "a browser with a rejected token does not fall back to its client certificate, unlike other clients")
     func refusedStaysRefused() async throws {
         try await ServedMember.with { served async throws in
             let client = try TestClient()
@@ -226,7 +224,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test("without a majority people sign in to look at this member, and for nothing more; who was signed in still is")
+    @Test("without a quorum, new and existing sessions can read only this member's diagnostics")
     func withoutMajority() async throws {
         try await ThreeMembers.with { members async throws in
             let served = members.served[0]
@@ -253,7 +251,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test("only the console's own page is answered")
+    @Test("sign-in routes accept only same-origin requests")
     func otherPages() async throws {
         try await ServedMember.with { served async throws in
             for site in [nil, "none", "same-site", "cross-site", "same-origin\r\nSec-Fetch-Site: same-origin"] {
@@ -269,9 +267,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test(
-        "a provider's answer is taken from the browser that was sent there, and the browser is sent from the console's page only"
-    )
+    @Test("provider sign-in must start from the console page, and finish in the browser that started it")
     func providerAnswers() async throws {
         try await ServedMember.with { served async throws in
             func post(_ route: String, _ body: String, _ more: [String] = [Self.fromPage]) async throws -> Reception {
@@ -301,7 +297,7 @@ struct ConsoleSignInTests {
         }
     }
 
-    @Test("the page makes no token without a name, by no route")
+    @Test("the page token cannot issue unnamed tokens, through either the REST API or JSON-RPC")
     func namedTokensOnly() async throws {
         try await ServedMember.with { served async throws in
             var browser = Browser(served: served)

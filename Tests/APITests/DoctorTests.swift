@@ -5,9 +5,9 @@ import Testing
 
 @testable import API
 
-@Suite("What a member says is wrong", .timeLimit(.minutes(5)))
+@Suite("Member diagnostics", .timeLimit(.minutes(5)))
 struct DoctorTests {
-    @Test("a member alone works, warns that none may fail, and names what explains that")
+    @Test("a single member is ready, warns that it tolerates no failure, and names the runbook")
     func alone() async throws {
         try await ServedMember.with { served async throws in
             let reader = try await served.mint("r", ["read"])
@@ -25,13 +25,13 @@ struct DoctorTests {
         }
     }
 
-    @Test("each member tells the others whom it hears and how much it judged")
+    @Test("each member reports which members it can reach, and how many tokens it accepted and rejected")
     func sight() async throws {
         try await ThreeMembers.with { members async throws in
             let (asked, other) = (members.served[0], members.served[1])
             let token = try await other.mint("a", ["read"])
             for candidate in [token, "nonsense"] { _ = try await other.send("GET", "/auth/verify", token: candidate) }
-            /// Nil until all have told that they hear both others: one may have spoken before it did.
+            /// Returns nil until every member reports that it can reach both others. An early report may be incomplete.
             func seen() async throws -> JSON? {
                 let all = try await asked.operate("GET", "/1.0/cluster/status")["members"]?.arrayValue ?? []
                 guard all.allSatisfy({ $0["hears"]?.arrayValue?.count == 2 }) else { return nil }
@@ -54,7 +54,7 @@ struct DoctorTests {
         }
     }
 
-    @Test("whoever may read may ask why a token is refused, and learns by what time it was judged")
+    @Test("a caller with the read scope can explain a rejected token, and gets the time used for the check")
     func explanation() async throws {
         try await ServedMember.with { served async throws in
             let reader = try await served.mint("r", ["read"])

@@ -3,9 +3,9 @@ import Synchronization
 import Testing
 import TrustStore
 
-@Suite("Changes that a member carries to its leader")
+@Suite("Changes forwarded to the leader")
 struct ForwardedChangeTests {
-    @Test("leave at once, not with the next tick of the log's clock")
+    @Test("a forwarded change is sent immediately, without waiting for the next Raft tick")
     func withoutTick() async throws {
         var timing = MemberTiming()
         timing.tick = .milliseconds(500)
@@ -16,8 +16,9 @@ struct ForwardedChangeTests {
             let follower = try #require(members.served.map(\.member).first { $0.id != leader })
             let ticks = Atomic<Int>(0)
             await follower.reportProgress(every: .zero) { ticks.add(1, ordering: .relaxed) }
-            // Between two ticks of this member comes one of the leader's, whose heartbeat takes along what waits: so two would be
-            // done. On a busy machine a tick without hindrance may take a while to come.
+            // The leader ticks once between two ticks of this member, and its heartbeat also flushes waiting changes.
+            // So two changes per tick would complete even without immediate sending. On a busy machine, it may take
+            // many tries to get a tick interval without delays.
             let (wanted, triesMax) = (5, 300)
             var (tick, done, number) = (-1, 0, 0)
             while done < wanted, number < triesMax {

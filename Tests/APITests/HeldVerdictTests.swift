@@ -5,10 +5,10 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("A verdict that waits to be written", .timeLimit(.minutes(5)))
+@Suite("Buffered verification responses", .timeLimit(.minutes(5)))
 struct HeldVerdictTests {
     @Test(
-        "leaves before any call begins that may take long",
+        "a buffered response is flushed before a request that may be slow is handled",
         arguments: [("/auth/verify", true), ("/1.0/certificates", false), ("/nowhere", false)])
     func leaves(path: String, mayWait: Bool) async throws {
         try await ServedMember.with { served in

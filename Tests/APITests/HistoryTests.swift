@@ -6,7 +6,7 @@ import Tokens
 
 @testable import API
 
-@Suite("What a member remembers of its own day")
+@Suite("A member's 24-hour metrics history")
 struct HistoryTests {
     private static let start: Int64 = 1_800_000_000
 
@@ -21,9 +21,7 @@ struct HistoryTests {
             sizes: StorageSizes(log: 1, state: 2, audit: 3, free: 4))
     }
 
-    @Test(
-        "each stretch has what happened in it; where the member did not run there is nothing, and nothing is made up between"
-    )
+    @Test("each interval has its own counts; intervals when the member did not run are null, not interpolated")
     func stretches() throws {
         let history = History()
         let durations = DurationCounts()
@@ -31,7 +29,7 @@ struct HistoryTests {
         for _ in 0..<99 { durations.add(.microseconds(10)) }
         durations.add(.milliseconds(5))
         history.take(Self.totals(107, expired: 2, changes: 3, durations), at: Self.start + 10)
-        // The machine slept.
+        // The gap simulates a suspended machine.
         history.take(Self.totals(200, expired: 2, changes: 9, durations), at: Self.start + 60)
         history.take(Self.totals(201, expired: 2, changes: 9, durations), at: Self.start + 70)
         let json = try #require(history.json(step: 10, member: "m1", at: Self.start + 70))
@@ -51,7 +49,7 @@ struct HistoryTests {
         #expect(history.json(step: 11, member: "m1", at: Self.start) == nil)
     }
 
-    @Test("a day of it takes less than a mebibyte, however long the member runs")
+    @Test("the history uses less than 1 MiB, however long the member runs")
     func size() throws {
         let history = History()
         for number in 0..<20_000 {
@@ -61,12 +59,13 @@ struct HistoryTests {
         let day = try #require(history.json(step: 60, member: "m1", at: end))
         #expect(
             day["accepted"]?.arrayValue?.allSatisfy { $0 == 6 } == true && day["accepted"]?.arrayValue?.count == 1_440)
-        // Twice as many are kept at most before the oldest half goes, each with an array of reasons beside it.
+        // Up to twice the required intervals are kept before the older half is dropped. Each interval also has an array
+        // of rejection reasons.
         let each = MemoryLayout<(Int64, History.Stretch)>.stride + 32 + 3 * MemoryLayout<(UInt8, UInt32)>.stride
         #expect(History.steps.reduce(0) { $0 + 2 * $1.count } * each < 1 << 20)
     }
 
-    @Test("it is served to whoever may read", .timeLimit(.minutes(5)))
+    @Test("the history is served to callers with the read scope", .timeLimit(.minutes(5)))
     func served() async throws {
         try await ServedMember.with { served async throws in
             let reader = try await served.mint("r", ["read"])

@@ -7,7 +7,7 @@ import Testing
 
 @testable import API
 
-@Suite("The name under which programs know the cluster", .timeLimit(.minutes(5)))
+@Suite("The cluster's issuer URL", .timeLimit(.minutes(5)))
 struct IssuerTests {
     private func claims(_ token: String, _ served: ServedMember) async throws -> JSON {
         try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])
@@ -17,7 +17,7 @@ struct IssuerTests {
         try await served.send("GET", "/.well-known/openid-configuration").json
     }
 
-    /// The claims of the list that a token names, asked for by its own address.
+    /// Fetches the status list that a token refers to. Returns the list's URI and its `sub` claim.
     private func list(of token: String, _ served: ServedMember) async throws -> (uri: String, subject: String?) {
         let uri = try #require(
             try await claims(token, served)["claims"]?["status"]?["status_list"]?["uri"]?.stringValue)
@@ -27,9 +27,7 @@ struct IssuerTests {
         return (uri, try JSON(parsing: try #require(payload, "\(uri): \(answer)"))["sub"]?.stringValue)
     }
 
-    @Test(
-        "after a change tokens, documents and status lists have the new name, and everything with the old one is good yet"
-    )
+    @Test("new tokens, discovery documents and status lists use a changed issuer; old ones remain valid")
     func change() async throws {
         try await ServedMember.with { served async throws in
             let former = try #require(try await discovered(served)["issuer"]?.stringValue)
@@ -64,7 +62,7 @@ struct IssuerTests {
         }
     }
 
-    @Test("an assertion may name the cluster by any of its names, or by the member that is asked")
+    @Test("an assertion's audience may be the current issuer, a previous issuer, or the member's own URL")
     func assertions() async throws {
         try await ServedMember.with { served async throws in
             let client = try TestClient()

@@ -9,7 +9,8 @@ import TrustStore
 
 @testable import API
 
-/// A token that somebody else signed works wherever one of the cluster's does, and is proof enough for one of those.
+/// An external issuer's token works wherever a cluster token does. It can be exchanged for a cluster token without any
+/// other credential.
 @Suite("Tokens of trusted issuers, over HTTP", .timeLimit(.minutes(5)))
 struct IssuerTokenAPITests {
     private struct Issuer {
@@ -56,7 +57,7 @@ struct IssuerTokenAPITests {
             "POST", "/oauth2/token", body: body, fields: ["Content-Type: application/x-www-form-urlencoded"])
     }
 
-    @Test("It is accepted by /auth/verify, introspection, TokenReview and the API")
+    @Test("an external token is accepted by /auth/verify, /1.0/tokens/verify and the API")
     func accepted() async throws {
         try await ServedMember.with { served async throws in
             let issuer = try await trusted(served)
@@ -74,7 +75,7 @@ struct IssuerTokenAPITests {
         }
     }
 
-    @Test("Whoever brings one gets a token of the cluster for it, without being a client, which ends with it")
+    @Test("an external token is exchanged without client credentials, and revoking it revokes the new token")
     func exchanged() async throws {
         try await ServedMember.with { served async throws in
             let issuer = try await trusted(served)
@@ -91,7 +92,7 @@ struct IssuerTokenAPITests {
             let less = try await exchange(foreign, served, "&scope=read")
             #expect(less.json["scope"] == "read")
             #expect(try await exchange(foreign, served, "&scope=admin").json["error"] == "invalid_scope")
-            // Nobody is made by a token that is good for nothing, nor by one of the cluster's own.
+            // Neither a token that matches no rule nor a cluster token authenticates the caller for an exchange.
             #expect(
                 try await exchange(try issuer.token(["groups": ["staff"]]), served).json["error"] == "invalid_request")
             #expect(try await exchange(token, served).json["error"] == "invalid_client")

@@ -9,10 +9,10 @@ import TrustStore
 @testable import API
 @testable import Cluster
 
-@Suite("A member that is asked for a change before it has read the log")
+@Suite("Requests to a joining member that has not applied the log yet")
 struct JoinerTests {
     @Test(
-        "as far as its own join reads it first, and makes the change",
+        "the member applies the log up to its own join before it makes a change",
         arguments: [
             ("DELETE", "/1.0/cluster/certificate", nil), ("POST", "/1.0/cluster/members", ["server_name": "n3"]),
             ("POST", "/1.0/cluster/authority", [:]), ("POST", "/1.0/cluster/data-key", nil),
@@ -25,7 +25,7 @@ struct JoinerTests {
         }
     }
 
-    @Test("as far as another's join names that one too in the cluster's new certificate")
+    @Test("a new cluster certificate includes a member whose join this member had not applied yet")
     func anothersJoin() async throws {
         try await Scene.with { scene in
             try await scene.admit("n2", at: "127.0.0.2", as: Admission(replicas: 1))
@@ -72,7 +72,7 @@ struct JoinerTests {
         }
     }
 
-    /// A founder that listens, and joiners that reach it by their own connections.
+    /// A running first member, and joining members that connect to it over the network.
     private final class Scene {
         private let directory = "\(TemporaryDirectory.undisturbed)/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
         private let loop: EventLoop
@@ -113,7 +113,7 @@ struct JoinerTests {
             founder = try await CredenceServer.start(options, logger: RecordedLog().logger) { _ in }
         }
 
-        /// The join alone: the member is not started, so it reads nothing.
+        /// Performs only the join. The member is not started, so it applies no log entries.
         func admit(_ name: String, at host: String, as admission: Admission = Admission()) async throws {
             let actor = TrustStore.Actor(id: "test", method: "unix", address: nil)
             let grant = try await #require(founder).member.createJoinToken(for: name, admitting: admission, by: actor)
@@ -137,7 +137,7 @@ struct JoinerTests {
             await served.member.stop()
         }
 
-        /// The founder comes back when the request is under way.
+        /// Sends the request while the first member is stopped, then restarts that member while the request is pending.
         func askWhileLeaderIsAway(
             _ name: String, _ method: String, _ path: String, _ body: JSON?
         ) async throws -> Reception {

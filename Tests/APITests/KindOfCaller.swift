@@ -10,24 +10,24 @@ import TrustStore
 
 @testable import API
 
-/// A way to come to a member, and what whoever comes so holds. That is written down here and nowhere worked out: it is what
-/// the guards are measured by.
+/// A caller's credentials and connection, with the permissions that it should have. The permissions are written by
+/// hand, not derived, because the authorization checks are tested against them.
 struct KindOfCaller: Sendable {
     let name: String
     var token: String?
     var channel = ServedMember.Channel.tls
-    /// In the words of `x-credence-scope`.
+    /// The expected permissions, named as in `x-credence-scope`.
     var holds: Set<String> = []
-    /// Of a refusal, the beginning of `WWW-Authenticate`.
+    /// The expected prefix of `WWW-Authenticate` when a request is rejected.
     var challenge = "Bearer"
 
-    /// What he proves himself by at `/oauth2`, and nowhere else.
+    /// The header with the client secret, which authenticates the caller only under `/oauth2`.
     var secret: String?
 
-    /// His token proves nothing here, and is good all the same.
+    /// The token is valid, but has another service's audience and so grants nothing here.
     var isMeantForOthers = false
 
-    /// Comes with a token that proves nothing.
+    /// Whether the caller presents a token that does not authenticate it.
     var isRefusedToken: Bool { token != nil && challenge == Self.badToken }
 
     static let badToken = #"Bearer error="invalid_token""#
@@ -54,7 +54,7 @@ extension KindOfCaller {
             challenge: holds.contains("restricted") ? restricted : "Bearer")
     }
 
-    /// All kinds there are, made by an operator of this member.
+    /// Creates every kind of caller through this member's API.
     static func all(of served: ServedMember) async throws -> [KindOfCaller] {
         try await [tokens(served), certificates(served), others(served), roleHolders(served)].flatMap(\.self)
     }
@@ -91,7 +91,7 @@ extension KindOfCaller {
         return kinds + [withToken("an expired token", expiring)]
     }
 
-    /// One holder for each permission. A role's permission appears in `holds` as `role:PERMISSION`.
+    /// One caller for each permission. A role's permission appears in `holds` as `role:PERMISSION`.
     private static func roleHolders(_ served: ServedMember) async throws -> [KindOfCaller] {
         var older = withToken("a token that is older than its role", try await served.mint("o", ["role:tokens"]))
         older.challenge = tooLittle
@@ -200,7 +200,7 @@ extension KindOfCaller {
     }
 }
 
-/// A CA of somebody's own.
+/// A CA that is external to the cluster.
 struct TestAuthority {
     let certificate: Certificate
     private let key: PrivateKey

@@ -48,7 +48,7 @@ struct OAuthClientTests {
         return verdict["reason"]
     }
 
-    @Test("id and secret are a proof in the header and in the form; nothing else is")
+    @Test("a client authenticates with its ID and secret in the header or the form; bad credentials are rejected")
     func proofs() async throws {
         try await ServedMember.with { served async throws in
             let client = try await made(served, ["read", "reports"])
@@ -69,7 +69,7 @@ struct OAuthClientTests {
             ]
             for field in wrong {
                 for (path, body) in [("token", grant), ("introspect", "token=x"), ("revoke", "token=\(token)")] {
-                    // A right secret in the form does not make up for a wrong one in the header.
+                    // A correct secret in the form does not make up for a wrong one in the header.
                     let refused = try await served.send(
                         "POST", "/oauth2/\(path)", body: body + "&" + client.post, fields: [Self.form, field])
                     #expect(
@@ -86,7 +86,7 @@ struct OAuthClientTests {
         }
     }
 
-    @Test("a client gets what its scopes permit and nothing else, and keeps nothing when it loses some or is ended")
+    @Test("a client gets only its own scopes; removing a scope or the client invalidates the affected tokens")
     func scopes() async throws {
         try await ServedMember.with { served async throws in
             let client = try await made(served, ["write", "reports"])
@@ -109,9 +109,7 @@ struct OAuthClientTests {
         }
     }
 
-    @Test(
-        "of somebody else's token a client gets the part that it may have too, for the same audience; and that goes with the client"
-    )
+    @Test("an exchanged token has the shared scopes and the same audience, and is invalid once the client is deleted")
     func exchange() async throws {
         try await ServedMember.with { served async throws in
             let client = try await made(served, ["read", "reports"])
@@ -135,7 +133,7 @@ struct OAuthClientTests {
         }
     }
 
-    @Test("with read a client introspects; it revokes its own tokens, and with admin all")
+    @Test("a client introspects with the read scope, and revokes its own tokens, or any token with admin")
     func resourceServer() async throws {
         try await ServedMember.with { served async throws in
             let reader = try await made(served, ["read"])
@@ -158,7 +156,7 @@ struct OAuthClientTests {
         }
     }
 
-    @Test("a client that proves itself by its certificate revokes what it got, too")
+    @Test("a client that authenticates with a certificate can revoke only its own tokens")
     func ownTokenOfCertificate() async throws {
         try await ServedMember.with { served async throws in
             let client = try TestClient()
@@ -180,9 +178,7 @@ struct OAuthClientTests {
         }
     }
 
-    @Test(
-        "a secret is told once, is in no answer, log or stored byte, and a new one ends it, at once or after an overlap"
-    )
+    @Test("a secret is returned once and never logged; rotation invalidates it immediately or after an overlap")
     func secrets() async throws {
         try await ServedMember.with { served async throws in
             let client = try await made(served, ["read"])
@@ -200,7 +196,7 @@ struct OAuthClientTests {
                 + served.operate("GET", "/1.0/audit?limit=1000").encodedString + served.log.text
             #expect(told.contains(client.id))
             for secret in [client.secret, overlapping.secret, last.secret] { #expect(!told.contains(secret)) }
-            // The answer to a repeated request is gone with the secret.
+            // A repeated request cannot get the original response, because the secret is not stored.
             let repeated = ["Idempotency-Key: once"]
             let first = try await served.send(
                 "POST", "/1.0/clients", body: #"{"name":"a","scopes":[]}"#, fields: repeated, over: ServedMember.root)
@@ -210,7 +206,7 @@ struct OAuthClientTests {
         }
     }
 
-    @Test("who is vouched for by an authority gets tokens, which go when the authority, its word or its CRL does")
+    @Test("tokens of a client with a CA-issued certificate fail on revocation, or if the CA is restricted or removed")
     func vouched() async throws {
         try await ServedMember.with { served async throws in
             let office = try TestAuthority("Office")

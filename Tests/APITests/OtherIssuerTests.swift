@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import API
 
-/// An identity provider's key, and what it signs.
+/// An identity provider's signing key, with helpers that sign its tokens.
 private struct Provider {
     let key: JWSSigningKey
     let issuer = "https://sso.example/realms/corp"
@@ -19,7 +19,7 @@ private struct Provider {
 
     var body: JSON { ["name": "Corp", "issuer": .string(issuer), "client_id": "credence", "keys": keys] }
 
-    /// A logout token; a claim of null is left out.
+    /// Signs a logout token. A claim set to null is omitted.
     func logout(_ changes: JSONObject = [:], at now: Int64, by other: JWSSigningKey? = nil) throws -> String {
         var claims: JSONObject = [
             "iss": .string(issuer), "sub": "alice", "aud": "credence", "iat": .integer(now), "exp": .integer(now + 120),
@@ -32,11 +32,11 @@ private struct Provider {
     }
 }
 
-@Suite("Other issuers, over the API", .timeLimit(.minutes(5)))
+@Suite("External issuers, over the API", .timeLimit(.minutes(5)))
 struct OtherIssuerTests {
     private static let form = "Content-Type: application/x-www-form-urlencoded"
 
-    @Test("an issuer is added with keys of a file, changed, given rules, and removed")
+    @Test("an issuer with static keys can be added, changed, given rules, and removed")
     func life() async throws {
         let provider = try Provider()
         try await ServedMember.with { served async throws in
@@ -64,7 +64,7 @@ struct OtherIssuerTests {
         }
     }
 
-    @Test("what is wrong is named, and nothing is added")
+    @Test("an invalid issuer or rule is rejected with an error that names the problem")
     func mistakes() async throws {
         let provider = try Provider()
         try await ServedMember.with { served async throws in
@@ -102,7 +102,7 @@ struct OtherIssuerTests {
         }
     }
 
-    @Test("a provider's word ends what a person had until then; said twice it ends no more")
+    @Test("back-channel logout revokes the user's earlier tokens, and a replay revokes nothing more")
     func logout() async throws {
         let provider = try Provider()
         try await ServedMember.with { served async throws in
@@ -126,7 +126,7 @@ struct OtherIssuerTests {
         }
     }
 
-    @Test("nobody else's word, and no other token of the provider's, ends anything")
+    @Test("an invalid logout token, or one signed with another key, revokes nothing")
     func noLogout() async throws {
         let provider = try Provider()
         let stranger = try JWSSigningKey.generate(.es256)
@@ -157,7 +157,7 @@ struct OtherIssuerTests {
         }
     }
 
-    @Test("the doctor and a metric name an issuer's fault, and since when")
+    @Test("the doctor and a metric report a failure to fetch an issuer's keys")
     func fault() async throws {
         let provider = try Provider()
         try await ServedMember.with { served async throws in

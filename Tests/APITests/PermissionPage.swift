@@ -3,7 +3,7 @@ import TrustStore
 
 @testable import API
 
-/// `docs/reference/permissions.md`, made from the table that the guards go by.
+/// Generates `docs/reference/permissions.md` from the tables that the authorization checks use.
 enum PermissionPage {
     static var text: String {
         """

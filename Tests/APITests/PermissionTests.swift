@@ -13,18 +13,18 @@ import TrustStore
 
 @testable import API
 
-/// Everything that can be asked, asked by every kind of caller of every member: let through, or refused as he must be.
-@Suite("Who may do what", .timeLimit(.minutes(10)))
+/// Calls every operation on every member as every kind of caller, and checks whether the request is authorized.
+@Suite("Authorization", .timeLimit(.minutes(10)))
 struct PermissionTests {
     private struct Operation: Sendable {
         let method: String
         let path: String
-        /// `x-credence-scope`, part by part.
+        /// The alternatives in `x-credence-needs`, or else in `x-credence-scope`.
         let needs: [String]
         /// `x-credence-role`.
         var role: String?
 
-        /// Nobody's name: what is let through then finds nothing.
+        /// The path with a nonexistent name for each parameter, so that an authorized request finds nothing.
         let target: String
 
         init(method: String, path: String, needs: [String]) {
@@ -32,11 +32,11 @@ struct PermissionTests {
             target = path.replacing(/\{[a-z_]+\}/, with: "nobody")
         }
 
-        /// What is refused only after it was seen who asks: it lacks what the operation needs, or names what there is not.
+        /// A request that fails only after authorization, because it is incomplete or names something nonexistent.
         var body: (text: String?, fields: [String]) {
             let form = ["Content-Type: application/x-www-form-urlencoded"]
             return switch path {
-            // For the console's own page only.
+            // These routes accept only same-origin requests.
             case "/ui/sign-in", "/ui/sign-in-provider", "/ui/sign-in-answer":
                 (method == "POST" ? #"{"no such member":1}"# : nil, ["Sec-Fetch-Site: same-origin"])
             case _ where method == "GET" || method == "DELETE": (nil, [])
@@ -54,8 +54,9 @@ struct PermissionTests {
         }
     }
 
-    /// What the document says, not what the guards go by. `/auth/verify`, which answers about the token and not to its holder,
-    /// and JSON-RPC, which has a table of its own, are looked at apart.
+    /// Taken from the OpenAPI document, not from the table that the authorization checks use. Two groups are tested
+    /// separately. `/auth/verify` reports on the token instead of authorizing the caller, and JSON-RPC has its own
+    /// table.
     private static let operations: [Operation] = (OpenAPIDocument.document["paths"]?.objectValue?.members ?? []).flatMap
     { path in
         (path.value.objectValue?.members ?? []).map { operation in
@@ -70,12 +71,12 @@ struct PermissionTests {
         }
     }.filter { !$0.path.hasPrefix("/auth/") && !$0.path.hasPrefix("/rpc/") }
 
-    /// Verification, the public keys for it, and health, as `--listen-loopback` is documented.
+    /// Verification, JWKS and health checks, as documented for `--listen-loopback`.
     private static let servedInClear: Set = [
         "/healthz", "/readyz", "/1.0/tokens/verify", "/.well-known/jwks.json", ForwardAuth.path, "/auth/envoy/{path}",
     ]
 
-    /// On each member at once.
+    /// Runs `body` on all members concurrently and sums the results.
     private func onEach(_ members: ThreeMembers, _ body: @escaping @Sendable (ServedMember) async throws -> Int)
         async throws -> Int
     {
@@ -85,7 +86,7 @@ struct PermissionTests {
         }
     }
 
-    @Test("each kind of caller is let through or refused by what he holds, at every operation of every member")
+    @Test("every operation on every member allows or rejects each kind of caller according to its permissions")
     func everything() async throws {
         try await ThreeMembers.with { members async throws in
             let kinds = try await KindOfCaller.all(of: members.served[0])
@@ -100,8 +101,8 @@ struct PermissionTests {
                 return refused
             }
             let record = try await members.served[0].operate("GET", "/1.0/audit?after=\(before.rawValue)&limit=1000")
-            // Members keep house by themselves; nobody else has changed anything.
-            // A client that gets an administrator's token, as it may, has that on record.
+            // Only two kinds of audit entry are expected: the members' own maintenance, and admin tokens issued to a
+            // client that is allowed to request them.
             let changes = (record["entries"]?.arrayValue ?? []).filter { entry in
                 guard let method = entry["actor"]?["method"]?.stringValue, method != "member" else { return false }
                 return !(method == "client" && entry["kind"] == "record_token")
@@ -118,10 +119,10 @@ struct PermissionTests {
         }
     }
 
-    /// A key that is too long is noticed after it was seen who asks, and before anything is changed.
+    /// An overlong idempotency key is rejected after authorization, but before anything is changed.
     private static let harmless = "Idempotency-Key: " + String(repeating: "x", count: 256)
 
-    /// - Returns: whether he was let through.
+    /// - Returns: Whether the caller is expected to be authorized.
     private static func isAsExpected(_ kind: KindOfCaller, _ operation: Operation, _ served: ServedMember) async throws
         -> Bool
     {
@@ -166,7 +167,7 @@ struct PermissionTests {
         }
     }
 
-    /// Too many params are noticed after it was seen who calls.
+    /// Each call has too many parameters, which is detected only after authorization.
     private static func checkCalls(_ kind: KindOfCaller, _ served: ServedMember) async throws {
         for method in OpenRPCDocument.document["methods"]?.arrayValue ?? [] {
             let name = method["name"]?.stringValue ?? ""
@@ -190,7 +191,7 @@ struct PermissionTests {
         }
     }
 
-    @Test("where --listen-loopback listens there is verification and health, and nothing else")
+    @Test("the --listen-loopback listener serves only verification and health checks")
     func clearListener() async throws {
         try await ThreeMembers.with { members async throws in
             let loop = try EventLoop(name: "client")
@@ -220,7 +221,7 @@ struct PermissionTests {
         }
     }
 
-    @Test("every operation and every method has its row, and every row its operation or method")
+    @Test("the permission table has exactly one row for each operation and JSON-RPC method")
     func rows() {
         let served = EndpointTable.all.endpoints.filter { $0.document.access == nil }.map {
             "\($0.method.rawValue) \($0.path.template)"
@@ -229,8 +230,8 @@ struct PermissionTests {
         #expect(Set(RPCMethod.all.map(\.name)) == Set(PermissionTable.methods.keys))
     }
 
-    /// Written down once more, so that nobody opens an operation by a slip in the table.
-    @Test("whatever is no GET takes an administrator, but for what is listed here")
+    /// The exceptions are repeated here on purpose, so that a mistake in the table cannot expose an operation.
+    @Test("every operation other than GET requires admin, except those listed here")
     func changes() {
         let others = Self.operations.filter { $0.method != "GET" && $0.needs != ["admin"] }.map {
             "\($0.method) \($0.path): \($0.needs.joined(separator: ", "))"
@@ -250,7 +251,7 @@ struct PermissionTests {
             ])
     }
 
-    @Test("roles open only the operations that are listed here")
+    @Test("roles grant only the operations listed here")
     func roles() {
         let opened = Dictionary(grouping: Self.operations.filter { $0.role != nil }) { $0.role ?? "" }
             .mapValues { Set($0.map { "\($0.method) \($0.path)" }) }
@@ -270,7 +271,7 @@ struct PermissionTests {
             ])
     }
 
-    @Test("the secret of a join token adds no certificate, and that of an add token no member")
+    @Test("a join token's secret cannot add a certificate, and an add token's secret cannot add a member")
     func secrets() async throws {
         try await ServedMember.with { served async throws in
             let joining =
@@ -289,7 +290,7 @@ struct PermissionTests {
                         "certificate_request": "AA", "addresses": ["127.0.0.1:1"],
                     ])
             }
-            // With its own secret a joiner gets as far as his request, which is none.
+            // The correct secret passes authorization. The join then fails on the invalid certificate request.
             #expect(try await join(joining).status == 400)
             #expect(try await join(adding).status == 403)
             let client = try TestClient()
@@ -309,8 +310,8 @@ struct PermissionTests {
         }
     }
 
-    /// Set `CREDENCE_WRITE_REFERENCE=1` to write the file anew after a change of the table.
-    @Test("docs/reference/permissions.md says what the table says, to the letter")
+    /// Set `CREDENCE_WRITE_REFERENCE=1` to regenerate the file after changing the table.
+    @Test("docs/reference/permissions.md matches the permission table exactly")
     func fileAgrees() throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
             path: "../../docs/reference/permissions.md"

@@ -1,13 +1,13 @@
 import JOSE
 import Testing
 
-@Suite("Where a revocation is told to wait")
+@Suite("The wait option of a revocation")
 struct RevocationWaitTests {
     private func awaitedCount(_ query: String, _ body: JSON, _ served: ServedMember) async throws -> Int? {
         try await served.operate("POST", "/1.0/revocations" + query, body)["members"]?.arrayValue?.count
     }
 
-    @Test("wait=everywhere counts in the query as in the body, whatever the other says")
+    @Test("wait=everywhere applies if either the query or the body has it")
     func everywhere() async throws {
         let requests: [(query: String, body: JSON)] = [
             ("?wait=everywhere", ["token_id": "a"]),
@@ -23,7 +23,7 @@ struct RevocationWaitTests {
         }
     }
 
-    @Test("any other wait in the query is ignored, as by the released program, and the revocation is made")
+    @Test("other wait values in the query are ignored, as in earlier releases, and the revocation succeeds")
     func others() async throws {
         try await ServedMember.with { served async throws in
             for (number, query) in ["", "?wait", "?wait=committed", "?wait=30", "?wait=1&wait=2"].enumerated() {

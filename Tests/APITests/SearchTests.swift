@@ -6,9 +6,9 @@ import Testing
 
 @testable import API
 
-@Suite("Long lists as people look at them", .timeLimit(.minutes(5)))
+@Suite("Paging and searching long lists", .timeLimit(.minutes(5)))
 struct SearchTests {
-    @Test("revocations, newest first, page by page, are the list turned round")
+    @Test("paging revocations newest first returns the full list in reverse")
     func revocationsBackwards() async throws {
         try await ServedMember.with { served async throws in
             _ = try await served.operate(
@@ -41,7 +41,7 @@ struct SearchTests {
         }
     }
 
-    @Test("one revocation says who refuses by now, and since when")
+    @Test("a revocation's details show which members have applied it, and how long each took")
     func standing() async throws {
         try await ThreeMembers.with { members async throws in
             let served = members.served[0]
@@ -66,7 +66,7 @@ struct SearchTests {
         }
     }
 
-    @Test("changes, newest first, page by page, are the record turned round; a filter leaves out the rest")
+    @Test("paging the audit log newest first returns it in reverse, and a filter omits other entries")
     func auditBackwards() async throws {
         try await ServedMember.with { served async throws in
             for number in 0..<9 {
@@ -84,19 +84,19 @@ struct SearchTests {
                     before = String(next)
                 }
             }
-            // Each page is answered from the state of its time, and so may be of the record's newest entries.
+            // Each page reflects the state when it is requested, so it may include entries newer than `all`.
             let newest = all.last?["index"]
             #expect(
                 try await backwards("limit=4").drop { $0["index"] != newest }.map { $0["index"] }
                     == all.reversed().map { $0["index"] })
-            // Three letters alone stand in a random id now and then.
+            // The search includes the @ sign, because three letters alone sometimes occur in a random ID.
             let ofBob = try await backwards("limit=2&about=BOB%40")
             #expect(ofBob.compactMap { $0["summary"]?["name"]?.stringValue } == ["n6", "n3", "n0"])
             #expect(try await served.send("GET", "/1.0/audit?before=3&after=2", over: ServedMember.root).status == 400)
         }
     }
 
-    @Test("what is trusted comes by its end, soonest first, with how many end in each week; what is revoked is gone")
+    @Test("expiries are listed soonest first, with weekly counts and without revoked credentials")
     func expiries() async throws {
         try await ServedMember.with { served async throws in
             var fingerprints: [String] = []
@@ -127,7 +127,7 @@ struct SearchTests {
                         "certificate", "token", "key", "member", "cluster",
                     ]))
             #expect(all.first { $0["kind"] == "member" }?["renews"] == true)
-            // Another token changes nothing about certificates, and is there at once.
+            // A new token is listed immediately and does not affect the certificates.
             _ = try await served.mint("x", ["read"], ["name": "brandnew", "expires_in": 60])
             #expect(try await names("limit=1") == ["brandnew"])
             #expect(try await names("kind=certificate") == ["soon", "late"])

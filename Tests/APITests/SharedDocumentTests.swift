@@ -3,14 +3,14 @@ import Testing
 
 @testable import API
 
-@Suite("What is fetched again and again, by programs and by pages", .timeLimit(.minutes(5)))
+@Suite("Conditional and cross-origin requests", .timeLimit(.minutes(5)))
 struct SharedDocumentTests {
     private static let documents = [
         "/.well-known/jwks.json", "/.well-known/openid-configuration", "/.well-known/oauth-authorization-server",
         "/statuslists/0",
     ]
 
-    @Test("whoever has a document is told only that it is the same, until it is another one")
+    @Test("If-None-Match returns 304 until the document changes")
     func revalidation() async throws {
         try await ServedMember.with { served async throws in
             var tags: [String: String] = [:]
@@ -35,7 +35,7 @@ struct SharedDocumentTests {
         }
     }
 
-    @Test("a page of any site may read keys and status lists, and nothing that somebody's credential opens")
+    @Test("CORS allows any origin to read keys and status lists, but nothing that needs a credential")
     func pages() async throws {
         try await ServedMember.with { served async throws in
             let page = ["Origin: https://app.example", "Sec-Fetch-Site: cross-site"]
@@ -71,7 +71,7 @@ struct SharedDocumentTests {
         }
     }
 
-    @Test("If-Match on the settings: who has seen others changes nothing")
+    @Test("a settings update with an outdated If-Match changes nothing")
     func settings() async throws {
         try await ServedMember.with { served async throws in
             let path = "/1.0/cluster/settings"

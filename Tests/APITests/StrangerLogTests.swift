@@ -2,9 +2,9 @@ import Testing
 
 @testable import API
 
-@Suite("Refused client certificates in the log")
+@Suite("Logging of rejected client certificates")
 struct StrangerLogTests {
-    @Test("each is told once a minute, and no more of them than there is room for")
+    @Test("each certificate is logged at most once a minute, and the number of certificates is limited")
     func bounded() {
         var log = StrangerLog()
         let again = [0, 59, 60].map { log.isNews("a", at: $0) }

@@ -12,13 +12,13 @@ import TrustStore
 
 @testable import API
 
-/// Three members of one cluster in this process, each with its listeners and with the links between them; beside that a
-/// handler for each, which is asked as `ServedMember` is.
+/// A three-member cluster in this process, with real listeners and peer connections. Each member also has a
+/// `ServedMember`, which passes requests directly to a handler.
 final class ThreeMembers: Sendable {
     private let servers: [CredenceServer]
     private let ended = Mutex<Set<Int>>([])
     let served: [ServedMember]
-    /// Where the first one listens in clear.
+    /// The first member's plain HTTP port.
     let loopbackPort: UInt16
 
     private init(_ servers: [CredenceServer], _ served: [ServedMember], loopbackPort: UInt16) {
@@ -27,7 +27,7 @@ final class ThreeMembers: Sendable {
         self.loopbackPort = loopbackPort
     }
 
-    /// Founds the cluster, waits until all three vouch, and ends them whatever `body` does.
+    /// Bootstraps the cluster and waits until all three members verify tokens. Stops them even if `body` throws.
     static func with(timing: MemberTiming = MemberTiming(), _ body: (ThreeMembers) async throws -> Void) async throws {
         let directory = "\(TemporaryDirectory.undisturbed)/credence-test-\(Hex.encode(SecureRandom.bytes(8)))"
         defer { TemporaryDirectory.remove(directory) }
@@ -71,12 +71,12 @@ final class ThreeMembers: Sendable {
         for position in 0..<3 { await members.end(position) }
     }
 
-    /// Once is enough.
+    /// Stops a member. Repeated calls do nothing.
     func end(_ position: Int) async {
         if ended.withLock({ $0.insert(position).inserted }) { await servers[position].stop() }
     }
 
-    /// Until every member votes, has what the first one has, and vouches.
+    /// Waits until every member is a voter, has caught up with the first member, and verifies tokens.
     func settle() async throws {
         while await served[0].member.status().members.count(where: { $0.role == .voter }) < served.count {
             try await served[0].betweenQuestions()
@@ -87,10 +87,11 @@ final class ThreeMembers: Sendable {
         }
     }
 
-    /// Below those that the system hands out, which another test's connection may take before a member listens.
+    /// These are below the ephemeral range. Another test's connection could take an ephemeral port before a member
+    /// listens on it.
     private static let unusedPorts = Mutex<[UInt16]>((28_000..<30_000).shuffled())
 
-    /// Ports that nobody listens on, and that no other test of this run was given.
+    /// Returns ports that have no listener and that no other test in this run was given.
     static func freePorts(_ count: Int, on loop: EventLoop) async throws -> [UInt16] {
         var found: [UInt16] = []
         while found.count < count {

@@ -4,9 +4,9 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    @Suite("When somebody leaves")
+    @Suite("Revoking a user's access")
     struct AccessTests {
-        @Test("what he gets in with is found by his name, and goes from every member, with all that he made")
+        @Test("a user's credentials are found by name and revoked on every member, with all their descendants")
         func leaver() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
@@ -31,7 +31,7 @@ extension ClusterTests {
                         ],
                         environment: ["CREDENCE_TOKEN": nil, "CREDENCE_ADDRESS": nil])
                 }
-                // Both files that `cluster certificate` prints tell whom to trust.
+                // Both outputs of `cluster certificate` work as `--ca`.
                 let made = try await asAlice(["token", "create", "--subject", "backup", "--scope", "admin"], authority)
                 #expect(made.exitCode == 0, "\(made.transcript)")
                 #expect(try await asAlice(["token", "list"], leaf).exitCode == 0)
@@ -83,9 +83,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "a refused certificate has the same reason in the log as in the explanation, and a CA that can vouch for nobody is told at once"
-        )
+        @Test("the log and trust explain give the same rejection reason, and adding an unusable CA prints a warning")
         func reasons() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -124,7 +122,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a shell is offered names, and nothing where no member answers")
+        @Test("shell completion offers names, and prints nothing if no member is reachable")
         func names() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -142,7 +140,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "whoever gives up at the prompt for a passphrase gets a terminal that shows what is typed",
+            "Ctrl-C at the passphrase prompt restores terminal echo",
             .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/python3")))
         func prompt() async throws {
             let folder = "/tmp/credence-test-\(UInt32.random(in: .min ... .max))"
@@ -155,7 +153,7 @@ extension ClusterTests {
             #expect(done.output == "hidden\nshown\n", "\(done.transcript)")
         }
 
-        /// Runs a command on a terminal of its own, waits until it hides what is typed, and presses Ctrl-C.
+        /// Runs a command on a new pseudo-terminal, waits until it disables echo, and presses Ctrl-C.
         private static let typist = """
             import fcntl, os, pty, struct, sys, termios, time
             child, terminal = pty.fork()

@@ -8,7 +8,7 @@ extension ClusterTests {
         "Wrong clocks",
         .enabled("no libfaketime: see cluster/test") { FileManager.default.fileExists(atPath: Files.fakeTime) })
     struct ClockTests {
-        @Test("the leader's clock jumps a year ahead and back: no verdict, no date, no revocation and no join shows it")
+        @Test("one-year jumps of the leader's clock do not affect verification, timestamps, revocations or joins")
         func leader() async throws {
             try await withCluster(["m1", "m2", "m3"]) { cluster in
                 let members = await cluster.members
@@ -57,9 +57,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "a log that is dated a year ahead makes no tokens, says so, and is set right by one command, after which no older token counts"
-        )
+        @Test("a log timestamped a year ahead blocks token issuance until set-time, which invalidates older tokens")
         func setTime() async throws {
             let cluster = try TestCluster(keystore: .openKeyFile)
             do {
@@ -85,7 +83,7 @@ extension ClusterTests {
                 let minted = try await member.operate("token", "create", "--subject", "alice", "--scope", "read")
                 #expect(try await member.verdict(on: minted.line)["valid"] == true, "\(minted.transcript)")
                 #expect(try await member.verdict(on: ahead.line)["valid"] == false)
-                // Its own certificates, founded a year ahead, are good today.
+                // The cluster's certificates, first issued a year in the future, are valid at the corrected time.
                 let authority = try await member.operate("cluster", "certificate", "--authority")
                 try Files.write(authority.output, to: "\(cluster.directory)/ca.crt")
                 #expect(
@@ -101,7 +99,7 @@ extension ClusterTests {
     }
 }
 
-/// The wall clock of one member's machine, to be moved while it runs.
+/// A member's wall clock, which a test can change while the member runs.
 private struct MovableClock {
     private let path: String
 

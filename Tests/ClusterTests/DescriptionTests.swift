@@ -2,8 +2,8 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    /// What generators and testers of APIs make of docs/openapi.yaml.
-    @Suite("The interface as its description has it")
+    /// Runs a client generator and an API fuzzer against docs/openapi.yaml.
+    @Suite("Conformance to the OpenAPI document")
     struct DescriptionTests {
         private static let description = "\(PythonTool.repository)/docs/openapi.yaml"
         /// Longer than the longest `wait` of `GET /1.0/audit`.
@@ -56,11 +56,13 @@ extension ClusterTests {
             }
         }
 
-        /// Not asked: whether each request that fits the schema is taken, since rules such as that a name must exist are no part of
-        /// it; and 401 for a missing credential, which is 403 under /1.0. Events never end, JSON-RPC has a description of its own,
-        /// and /auth answers methods that no description can name. The other checks run, including `response_schema_conformance`.
+        /// Some checks are excluded. A request that matches the schema may be rejected, because the schema cannot
+        /// express rules such as that a name must exist. A missing credential returns 403 under /1.0, not 401.
+        ///
+        /// Some paths are excluded too. Event streams never end, JSON-RPC has its own document, and /auth accepts
+        /// methods that OpenAPI cannot describe. All other checks run, including `response_schema_conformance`.
         @Test(
-            "a minute of generated requests finds no failure, and no answer that is not described",
+            "a minute of generated requests causes no failure and no undocumented response",
             .enabled("no schemathesis: see cluster/test") { await PythonTool.has("schemathesis") })
         func generatedRequests() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -72,7 +74,7 @@ extension ClusterTests {
                     "positive_data_acceptance,missing_required_header,ignored_auth",
                     "--phases", "coverage,fuzzing", "--max-examples", "20", "--max-time", "60", "--seed", "1",
                     "--continue-on-failure", "--no-shrink", "--request-timeout", Self.requestTimeoutSeconds,
-                    // With more, the parser of Python 3.11 fails now and then.
+                    // With more workers, the Python 3.11 parser fails intermittently.
                     "--workers", "1",
                 ]
                 let run = try await PythonTool.runProgram(

@@ -4,7 +4,7 @@ import Testing
 extension ClusterTests {
     @Suite("Commands that revoke several things")
     struct EverywhereTests {
-        @Test("a member that may go on accepting makes them fail, and only after all is revoked")
+        @Test("if a member may still accept the tokens, the commands fail, but only after revoking everything")
         func silentMember() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
@@ -36,7 +36,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a file whose lines hold more than an id is refused, and not said to be revoked")
+        @Test("a file with more than a token ID on a line is rejected, not reported as revoked")
         func columns() async throws {
             try await withCluster(["m1"]) { cluster in
                 let file = "\(cluster.directory)/ids.csv"

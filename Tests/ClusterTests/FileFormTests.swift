@@ -3,7 +3,7 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    /// Made by openssl and changed as people's programs do, through the real command.
+    /// Creates files with openssl, alters them as common applications do, and passes them to the real CLI.
     @Suite("Files and pasted text")
     struct FileFormTests {
         private static let script = """
@@ -29,7 +29,7 @@ extension ClusterTests {
             openssl x509 -in carol.pem -outform DER -out carol.cer
             """
 
-        @Test("an authority, its list and clients' certificates are taken from the files that other programs write")
+        @Test("CAs, CRLs and client certificates are read in the formats that other applications write")
         func certificates() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -53,7 +53,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a member joins with the token as a mail has it, and reads a configuration as Windows has it")
+        @Test("a member joins with a token quoted in an email and a configuration file in Windows format")
         func joining() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]

@@ -4,12 +4,12 @@ import Testing
 
 extension ClusterTests {
     @Suite(
-        "The API server of Kubernetes",
+        "Kubernetes API server",
         .enabled("no kube-apiserver with etcd: see cluster/test") {
             ["kube-apiserver", "etcd"].allSatisfy { GuardProgram.path($0) != nil }
         })
     struct KubernetesTests {
-        /// The file for the webhook, as the manual has it.
+        /// Writes the webhook configuration from the documentation and returns its path.
         private func webhook(of member: Member) async throws -> String {
             let authority = "\(member.directory)/authority.crt"
             try Files.write(try await member.operate("cluster", "certificate", "--authority").output, to: authority)
@@ -86,7 +86,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manifest updates the one of 0.2.0 in place, and Helm installs and upgrades the chart",
+            "the manifest updates the 0.2.0 manifest in place, and Helm installs and upgrades the chart",
             .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
         func chart() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -134,7 +134,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("by the manual's commands the token of one of its service accounts is good here, and another's is not")
+        @Test("the documented commands trust the tokens of one service account, and not those of another")
         func serviceAccounts() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -168,9 +168,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "it knows the holder of a token by the manual's webhook until the token is revoked, and takes the manifests"
-        )
+        @Test("the documented webhook authenticates a token until it is revoked, and the manifests are accepted")
         func review() async throws {
             try await withCluster(["m1"]) { cluster in
                 let (member, admin) = (await cluster[0], await cluster.adminToken)

@@ -3,7 +3,7 @@ import Notation
 import Testing
 
 extension ClusterTests {
-    @Suite("Commands where there is more than one answer holds")
+    @Suite("Commands with lists that exceed one response")
     struct LongListTests {
         private static let count = 1_001
 
@@ -18,7 +18,7 @@ extension ClusterTests {
             try #require(made.exitCode == 0, "\(made.transcript)")
         }
 
-        @Test("all clients are listed, and all of a holder's are taken away, however many tokens he has")
+        @Test("all clients are listed, and all of a principal's clients are removed, however many tokens it has")
         func pages() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -33,7 +33,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("an add token of a cluster with 80 addresses makes a remote that works")
+        @Test("an add token from a cluster with 80 addresses creates a working remote")
         func addresses() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in
                 let first = await cluster[0]

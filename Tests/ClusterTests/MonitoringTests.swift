@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Testing
 
-/// Debian's package prometheus has it.
+/// Provided by the Debian package `prometheus`.
 private enum Promtool {
     static let path = ProcessInfo.processInfo.environment["CREDENCE_PROMTOOL"] ?? "/usr/bin/promtool"
     static let isThere = FileManager.default.isExecutableFile(atPath: path)
@@ -17,19 +17,20 @@ extension ClusterTests {
             #expect(result.exitCode == 0, "\(arguments): \(result.transcript)")
         }
 
-        @Test("each alert comes when it should, and a cluster in order wakes nobody")
+        @Test("each alert fires when it should, and none fires for a healthy cluster")
         func rules() async throws {
             try await promtool(["check", "rules", "\(Self.folder)/alerts.yaml"])
             try await promtool(["test", "rules", "\(Self.folder)/alerts-test.yaml"])
         }
 
-        @Test("a running member's metrics are in order, and have all that the alerts and the dashboard ask for")
+        @Test("a member's metrics pass promtool and include all that the alerts and the dashboard use")
         func metrics() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let text = try await member.callLocally("GET", "/metrics").body
                 try await promtool(["check", "metrics"], input: text)
-                // Authorities have some of them, and this cluster has none: the line that explains a metric is there all the same.
+                // Some metrics have samples only for trusted CAs, and this cluster has none. Their `# TYPE` lines are
+                // still present.
                 let names = Set(
                     text.matches(of: /# TYPE (credence_\w+) (\w+)/).flatMap { match in
                         match.2 == "histogram" ? ["\(match.1)_bucket"] : ["\(match.1)"]
@@ -45,12 +46,12 @@ extension ClusterTests {
     }
 
     @Suite(
-        "What explains an alarm",
+        "Runbook links",
         .enabled(
             if: FileManager.default.fileExists(atPath: "\(DocumentationPage.root)/docs/operating/alarms.md"),
             "there is no page of all alarms"))
     struct AlarmHeadingTests {
-        @Test("each alert, and each line of a member's own doctor, names a heading that says what to do")
+        @Test("each alert and each doctor finding refers to an existing runbook heading")
         func headings() throws {
             let anchors = try DocumentationPage("docs/operating/alarms.md").anchors
             let alerts = Files.text("\(DocumentationPage.root)/cluster/monitoring/alerts.yaml").matches(

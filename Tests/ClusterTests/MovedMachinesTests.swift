@@ -2,14 +2,14 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    @Suite("Machines that move, and members that were away")
+    @Suite("Members that change address or were offline")
     struct MovedMachinesTests {
-        @Test("of two members one starts at a new address, which the other does not know: they have a leader and go on")
+        @Test("when one of two members restarts at an unknown address, they elect a leader and keep working")
         func oneOfTwo() async throws {
             try await withCluster(["m1", "m2"]) { cluster in
                 let members = await cluster.members
                 let admin = await cluster.adminToken
-                // Killed, so that nobody is told.
+                // The member is killed, so that it cannot notify the other one.
                 try await cluster.kill(members[0])
                 let moved = try await elsewhere(members[0], cluster)
                 try await cluster.start(moved, arguments: ["--advertise", moved.address])
@@ -18,9 +18,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "of three members two start at new addresses, then all three do, with the address of one of them as the only hint"
-        )
+        @Test("two of three members move to new addresses, then all three do with one address as the only hint")
         func twoThenAllOfThree() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
@@ -36,7 +34,7 @@ extension ClusterTests {
                 for moved in [second, third] { try await awaitAddress(of: moved, accordingTo: members[0]) }
 
                 let all = try await killAndMove(members, cluster)
-                // The first one is told nothing, and the other two do not know each other's address.
+                // The first member gets no hint, and the other two do not know each other's address.
                 for moved in all {
                     let hint = moved == all[0] ? [] : ["--peer", all[0].address]
                     try await cluster.launch(moved, arguments: ["--advertise", moved.address] + hint)
@@ -47,9 +45,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "all start at new addresses with that of a replica as the only hint: another replica knows it there by its key"
-        )
+        @Test("when all members move and the only hint is a replica, another replica recognizes it by its key")
         func replicaAsHint() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
@@ -72,7 +68,7 @@ extension ClusterTests {
                     if lines.contains(where: { $0.contains("where its key was seen") && $0.contains("member=m2") }) {
                         return true
                     }
-                    // Its link to m2 had the first turn at the hint, which is chance, and no other key was shown.
+                    // By chance, the link to m2 tried the hint first, so no link saw an unexpected key. Try again.
                     if hasFound {
                         try await cluster.kill(other)
                         try await cluster.launch(other, arguments: arguments)
@@ -90,9 +86,7 @@ extension ClusterTests {
             return status["members"]?.arrayValue?.first { $0["name"] == .string(member.name) }?["hears"]?.arrayValue
         }
 
-        @Test(
-            "a member that comes back believes a leader that joined while it was away, though no voter that it knows is left"
-        )
+        @Test("a returning member accepts a leader that joined while it was offline, though no known voter remains")
         func newLeader() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
@@ -125,7 +119,7 @@ extension ClusterTests {
             }
         }
 
-        /// The same machine with another address, which nobody has heard of.
+        /// The same member at a new address that no other member knows.
         private func elsewhere(_ member: Member, _ cluster: TestCluster) async throws -> Member {
             Member(name: member.name, port: try await cluster.newMember(member.name).port, directory: member.directory)
         }
@@ -137,7 +131,7 @@ extension ClusterTests {
             return moved
         }
 
-        /// A change asked for on each member is acknowledged, and holds on all.
+        /// Checks that each member acknowledges a change, and that the change takes effect on all members.
         private func goesOn(_ members: [Member], _ admin: String) async throws {
             for member in members {
                 let token = try await eventually("\(member.name) mints") { try? await member.mint("alice", by: admin) }

@@ -3,9 +3,10 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    @Suite("A disk without inodes", .enabled("only root can mount a small ext4") { await SmallDisk.canMount(.ext4) })
+    @Suite(
+        "A disk without free inodes", .enabled("only root can mount a small ext4") { await SmallDisk.canMount(.ext4) })
     struct NoInodesTests {
-        @Test("a member starts and verifies, again and again, and takes changes once files are removed")
+        @Test("a member restarts repeatedly and verifies tokens, and accepts changes once files are removed")
         func starts() async throws {
             try await withSmallDisks(["m1"], .ext4) { cluster, disks in
                 let (member, admin) = await (cluster[0], cluster.adminToken)

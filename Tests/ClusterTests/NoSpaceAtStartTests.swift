@@ -2,15 +2,15 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    /// A real btrfs does this too seldom for a test, so strace makes the system calls fail.
+    /// A real btrfs produces these errors too rarely for a test, so strace injects them.
     @Suite(
-        "A start that learns of a full disk elsewhere than from a write",
+        "Startup when fdatasync reports a full disk",
         .enabled("no strace, or it may not trace: see cluster/test") {
             (try? await Command.run("strace", ["-D", "-o", "/dev/null", "true"]))?.exitCode == 0
         })
     struct NoSpaceAtStartTests {
         @Test(
-            "it tries again, with a reserve and without, and has lost nothing",
+            "the member retries, with or without a disk reserve, and loses no data",
             arguments: [
                 ("fdatasync:error=ENOSPC:when=1..4", 1), ("fdatasync:error=EDQUOT:when=1..3", 0),
                 ("fdatasync:error=ENOSPC:when=1", 0),
@@ -29,7 +29,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "it gives up in the end, and tells a full disk from a broken one",
+            "the member eventually gives up, and distinguishes a full disk from a faulty one",
             arguments: [("ENOSPC", "free disk space, then restart"), ("EIO", "check the disk, then restart")])
         func givesUp(error: String, advice: String) async throws {
             try await withCluster(["m1"]) { cluster in
@@ -41,7 +41,7 @@ extension ClusterTests {
             }
         }
 
-        /// - Parameter fault: of the log's WAL, as strace's `inject` takes it.
+        /// - Parameter fault: The fault to inject on the log's WAL file, in the syntax of strace's `--inject`.
         private func restart(_ cluster: TestCluster, failing fault: String, arguments: [String] = []) async throws {
             let member = await cluster[0]
             try await cluster.kill(member)

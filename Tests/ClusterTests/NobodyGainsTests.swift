@@ -3,10 +3,12 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    /// Taking trust away, narrowing it or replacing a certificate gives nobody more, whatever else would vouch for him.
-    @Suite("Nobody gets more than he was given")
+    /// Removing trust, restricting it or replacing a certificate must never increase a client's access, even if the
+    /// client is also trusted in another way, such as through a CA.
+    @Suite("Privilege escalation")
     struct NobodyGainsTests {
-        /// One member that trusts a CA without restriction, and one client of that CA who is restricted by an entry of his own.
+        /// One member that trusts a CA without restriction, and one client of that CA with its own restricted trust
+        /// store entry.
         private struct Scene: Sendable {
             let member: Member
             let admin: String
@@ -30,7 +32,7 @@ extension ClusterTests {
                 return done.output
             }
 
-            /// What an administrator alone may do.
+            /// Tries an operation that requires the admin scope.
             func mayAdminister(_ options: [String] = [], token: String? = nil) async throws -> Bool {
                 let body: JSON = ["subject": "x", "scopes": ["admin"], "expires_in": 60]
                 return try await member.call("POST", "/1.0/tokens", body, token: token, options: options).status < 300
@@ -43,7 +45,7 @@ extension ClusterTests {
                     "PATCH", "/1.0/certificates/\(old.fingerprint)", .object(body), options: old.curlOptions)
             }
 
-            /// A token of the cluster for this client, by his certificate.
+            /// Requests a cluster token for this client, authenticated by its certificate.
             func ownToken(_ client: OpenSSLClient, _ more: [String] = []) async throws -> String {
                 let form = ["grant_type=client_credentials", "scope=admin"] + more
                 let answer = try await member.call(
@@ -54,7 +56,7 @@ extension ClusterTests {
                 return token
             }
 
-            /// Every way to ask whether a token is good and permits `admin`.
+            /// Checks through four routes whether a token is valid and grants `admin`.
             func verdicts(on token: String) async throws -> [String: Bool] {
                 let introspected = try await member.call(
                     "POST", "/oauth2/introspect", token: admin, options: ["--data-urlencode", "token=\(token)"]
@@ -70,7 +72,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a restricted client who renews his certificate leaves no administrator behind")
+        @Test("when a restricted client renews its certificate, neither certificate gains admin access")
         func renewal() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster)
@@ -85,9 +87,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "whose restricted entry an administrator removes is trusted by nobody, on all members, until he is trusted again"
-        )
+        @Test("a client whose restricted entry is removed is untrusted on all members until it is added again")
         func removal() async throws {
             try await withCluster { cluster in
                 let scene = try await Scene(cluster)
@@ -105,14 +105,15 @@ extension ClusterTests {
             }
         }
 
-        @Test("who does not hold a certificate's key cannot put it into his own entry, and so restrict its owner")
+        @Test("a client cannot restrict another by renewing to that client's certificate without its private key")
         func possession() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster)
                 let limited = scene.limited
                 let boss = try await OpenSSLClient(in: cluster.directory, name: "boss", issuedBy: scene.authority)
                 #expect(try await scene.mayAdminister(boss.curlOptions))
-                // One made with his own key, and one that the administrator made for another purpose.
+                // Tries no proof, a proof signed with the client's own key, and one that the administrator signed for
+                // another purpose.
                 for proof in [
                     nil, try await limited.proof(renewing: limited.fingerprint), try await boss.proof(renewing: "boss"),
                 ] {
@@ -123,9 +124,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "an administrator who is restricted administers no more by tokens that he got before, and every way of asking says so"
-        )
+        @Test("after an administrator is restricted, their earlier tokens fail every kind of check")
         func tokensFromBefore() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
@@ -152,14 +151,14 @@ extension ClusterTests {
                         "PATCH", "/1.0/certificates/\(boss.fingerprint)", ["restricted": false], token: token)
                     #expect(lifted.status == 401 || lifted.status == 403, "\(lifted.summary)")
                 }
-                // Removed, and back as a restricted one.
+                // The tokens also stay invalid if the certificate is removed and added again as restricted.
                 try await scene.operate("trust", "remove", boss.fingerprint)
                 try await scene.operate("trust", "add-certificate", boss.certificateFile, "--restricted")
                 for token in tokens { #expect(try await scene.verdicts(on: token).values.allSatisfy { !$0 }) }
             }
         }
 
-        @Test("a token that an administrator's key signed for another service does not administer this cluster")
+        @Test("a token signed with an administrator's key for another audience grants no admin access")
         func foreignAudience() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
@@ -177,7 +176,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a renewed certificate ends when the first was to end, and is revoked with it")
+        @Test("a self-renewal cannot extend the expiry, and revoking the old certificate revokes the new one")
         func renewalsBounds() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
@@ -201,7 +200,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("whom a CA revoked stays revoked when the CA is removed, also by a token that is bound to him")
+        @Test("a certificate in a CA's CRL, and a token bound to it, stay revoked after the CA is removed")
         func removedAuthority() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster)
@@ -222,7 +221,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a page of another site gets nothing by an administrator's certificate, on no route that it opens")
+        @Test("cross-site browser requests are rejected even with an administrator's certificate")
         func pageOfAnotherSite() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)
@@ -247,7 +246,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a client's assertion is good once in the whole cluster")
+        @Test("a client assertion can be used only once across the cluster")
         func assertion() async throws {
             try await withCluster { cluster in
                 let scene = try await Scene(cluster, authority: false)
@@ -277,7 +276,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("the holder of a restricted certificate may call what strangers may")
+        @Test("a client with a restricted certificate can call what an unauthenticated client can")
         func noLessThanStrangers() async throws {
             try await withCluster(["m1"]) { cluster in
                 let scene = try await Scene(cluster, authority: false)

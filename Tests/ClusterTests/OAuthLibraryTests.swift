@@ -2,16 +2,16 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    /// Clients of OAuth 2 as people make them: whole, from discovery on, with nothing that is ours.
-    @Suite("Other people's OAuth clients")
+    /// Runs complete OAuth 2 flows, starting with discovery, using only third-party client code.
+    @Suite("Third-party OAuth clients")
     struct OAuthLibraryTests {
         @Test(
-            "Authlib takes the documents, proves itself by secret, key and certificate, introspects and revokes",
+            "Authlib accepts the metadata, authenticates by secret, key and certificate, introspects and revokes",
             .enabled("no Authlib of today: see cluster/test") { await OAuthLibrary.authlib.isThere })
         func authlib() async throws { try await expectWorks(.authlib) }
 
         @Test(
-            "pyoidc takes the documents and gets a token",
+            "pyoidc accepts the metadata and gets a token",
             .enabled("no pyoidc: see cluster/test") { await OAuthLibrary.pyoidc.isThere })
         func pyoidc() async throws { try await expectWorks(.pyoidc) }
 
@@ -43,7 +43,7 @@ extension ClusterTests {
     }
 }
 
-/// Programs that read where the cluster is, and as whom to come.
+/// Scripts that read the cluster's URL and the client's credentials from standard input.
 enum OAuthLibrary: String, Sendable {
     case authlib = "oauth_with_authlib.py"
     case pyoidc = "oauth_with_pyoidc.py"

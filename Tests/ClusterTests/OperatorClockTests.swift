@@ -17,7 +17,7 @@ extension ClusterTests {
                 ])
         }
 
-        @Test("what is said of tokens counts from the cluster's time")
+        @Test("times given to token and revoke commands are relative to the cluster's time")
         func online() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -40,14 +40,14 @@ extension ClusterTests {
             }
         }
 
-        @Test("a preloaded library that sets a variable takes no argument away")
+        @Test("no argument is lost when a preloaded library sets an environment variable")
         func arguments() async throws {
             let run = try await Command.run(
                 "env", ["LD_PRELOAD=\(Files.fakeTime)", Binary.path, "token", "create", "--subject", "", "--help"])
             #expect(run.exitCode == 0 && run.output.contains("USAGE: credence token create"), "\(run.transcript)")
         }
 
-        @Test("restoring and recovering do not take its time for now")
+        @Test("restore and recover reject the wrong local clock as the value of now")
         func offline() async throws {
             try await withCluster(["m1", "m2"]) { cluster in
                 let member = await cluster[0]

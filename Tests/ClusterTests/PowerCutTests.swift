@@ -5,7 +5,7 @@ extension ClusterTests {
     @Suite("A power cut")
     struct PowerCutTests {
         @Test(
-            "every revocation that a lone member has answered holds when all is lost that had not reached its disk",
+            "every revocation that a single member acknowledged survives the loss of unflushed writes",
             .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount(.ext4) })
         func loneMember() async throws {
             try await withSmallDisks(["m1"], .ext4) { cluster, disks in

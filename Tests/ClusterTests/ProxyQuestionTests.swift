@@ -3,11 +3,12 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    /// Proxies that neither Debian, PyPI nor conda-forge has, asked for by what they send as their documents and sources say.
-    @Suite("Questions of proxies that are not here")
+    /// These proxies are not available from Debian, PyPI or conda-forge. The tests simulate their auth subrequests,
+    /// based on their documentation and source code.
+    @Suite("Auth subrequests of simulated proxies")
     struct ProxyQuestionTests {
         @Test(
-            "the examples for Envoy and ingress-nginx let in whom a member vouches for, by any method, and nobody else",
+            "the Envoy and ingress-nginx examples allow only authorized tokens, with any HTTP method",
             .enabled("no Python with Envoy's schema: see cluster/test") { await PythonTool.hasSchemas },
             arguments: ["envoy", "ingress"])
         func questions(proxy: String) async throws {
@@ -29,7 +30,7 @@ extension ClusterTests {
                     for (method, target) in [
                         ("GET", "/"), ("DELETE", "/a//../b?scope=admin&audience=x&x=%zz"), ("PUT", "/1.0/keys?token=1"),
                     ] {
-                        // Nobody asks for less than the proxy does.
+                        // A client must not be able to lower the scope that the proxy requires.
                         var fields: JSONObject = ["X-Auth-Subject": "mallory", "Credence-Scope": "read"]
                         fields["Authorization"] = token.map { .string("Bearer \($0)") }
                         cases.append(
@@ -60,7 +61,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manifests are what Kubernetes publishes as right",
+            "the manifests match the published Kubernetes schemas",
             .enabled("no Python with Kubernetes' schemas: see cluster/test") { await PythonTool.hasSchemas })
         func manifests() async throws {
             let folder = "\(PythonTool.repository)/cluster/kubernetes"

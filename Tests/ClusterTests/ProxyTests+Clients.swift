@@ -1,10 +1,10 @@
 import JOSE
 import Testing
 
-/// What a client with a good token, or with none, may try to get more than he was given.
+/// Attempts by a client, with or without a valid token, to get more access than it was granted.
 extension ClusterTests.ProxyTests {
     @Test(
-        "whatever fields a client sends, the application is told whose request it is, and by nobody but the proxy",
+        "the application receives the proxy's identity headers, whatever Connection header the client sends",
         .enabled("no proxy: see cluster/test") { !Guard.installed.isEmpty }, arguments: Guard.installed)
     func alwaysTold(_ kind: Guard) async throws {
         try await withGuardedPages(kind) { pages in
@@ -23,7 +23,7 @@ extension ClusterTests.ProxyTests {
                     seen["x-auth-subject"] == ["alice"] && seen["x-auth-scopes"] == ["reports"],
                     "\(connection): \(answer.body)")
                 #expect(seen["x-auth-token-id"].count == 1, "\(connection): \(answer.body)")
-                // Or the next proxy on the way would take them out.
+                // Otherwise the next proxy would strip the identity headers as hop-by-hop headers.
                 #expect(
                     !seen["connection"].contains { $0.lowercased().contains("x-auth") }, "\(connection): \(answer.body)"
                 )
@@ -32,7 +32,7 @@ extension ClusterTests.ProxyTests {
     }
 
     @Test(
-        "a page is guarded whatever host a client names, and at no address but the one in the configuration",
+        "a page is protected for every Host value, and is served only on the configured address",
         .enabled("no proxy: see cluster/test") { !Guard.installed.isEmpty }, arguments: Guard.installed)
     func everyHost(_ kind: Guard) async throws {
         try await withGuardedPages(kind) { pages in
@@ -45,7 +45,7 @@ extension ClusterTests.ProxyTests {
                     answer.status == 200 && SeenRequest(answer)["x-auth-subject"] == ["alice"],
                     "\(options): \(answer.summary)")
             }
-            // HAProxy refuses a host in the request line that is not the one in Host.
+            // HAProxy rejects a request line whose host differs from the Host header.
             let absolute = try await pages.ask(nil, options: ["--request-target", "http://other.example/page"])
             #expect([400, 401].contains(absolute.status), "\(absolute.summary)")
 
@@ -55,7 +55,7 @@ extension ClusterTests.ProxyTests {
     }
 
     @Test(
-        "no client gets a connection of his own to the application, on which he could be anybody",
+        "a client cannot tunnel to the application and bypass authentication",
         .enabled("no proxy: see cluster/test") { !Guard.installed.isEmpty }, arguments: Guard.installed)
     func noWayAround(_ kind: Guard) async throws {
         try await withGuardedPages(kind) { pages in
@@ -81,7 +81,7 @@ extension ClusterTests.ProxyTests {
     }
 
     @Test(
-        "a WebSocket opens for whom a member vouches, under his name, where the proxy passes WebSockets",
+        "a proxy that supports WebSockets opens one only for a valid token, and passes on its subject",
         .enabled("no proxy: see cluster/test") { !Guard.installed.isEmpty }, arguments: Guard.installed)
     func webSockets(_ kind: Guard) async throws {
         try await withGuardedPages(kind) { pages in
@@ -97,7 +97,7 @@ extension ClusterTests.ProxyTests {
             ] {
                 let answer = try await RawClient.webSocket(
                     port: pages.port, fields: fields + [authorization], message: "hello")
-                // Traefik opens none for a client that asks for h2c as well.
+                // Traefik opens no WebSocket if the client also requests h2c.
                 guard kind.passesWebSockets, kind != .traefik || !fields.contains("Upgrade: h2c") else {
                     #expect(answer == .null, "\(fields): \(answer.encodedString)")
                     continue

@@ -3,7 +3,7 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    /// A client of few lines, since Debian has none of Lotus.
+    /// Uses a minimal client, because Debian does not package a Lotus client.
     @Suite("JSON-RPC on a WebSocket")
     struct RPCSocketTests {
         private static let client = """
@@ -36,7 +36,7 @@ extension ClusterTests {
                 print(opcode, stream.read(length).decode())
             """
 
-        @Test("a client over TLS is answered, also when a call comes in pieces with a ping between them")
+        @Test("calls over TLS get responses, even if a call is fragmented with a ping between the frames")
         func talk() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]

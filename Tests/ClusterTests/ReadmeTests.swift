@@ -3,10 +3,10 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    @Suite("What the documentation does with cluster/up")
+    @Suite("Documentation examples that use cluster/up")
     struct ReadmeTests {
-        /// `cluster/up` itself takes minutes: three members in the places where it leaves them stand for it.
-        @Test("every line in its boxes works when they are pasted into one shell, in their order")
+        /// `cluster/up` takes minutes, so the test links three members into the directories that it would create.
+        @Test("all code blocks succeed when run in order in one shell")
         func boxes() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members

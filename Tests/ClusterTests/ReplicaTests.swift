@@ -2,7 +2,7 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    @Suite("Members that do not vote")
+    @Suite("Replicas")
     struct ReplicaTests {
         private func awaitSparse(accordingTo member: Member) async throws {
             _ = try await eventually("replicas keep to the voters") {
@@ -11,7 +11,7 @@ extension ClusterTests {
             }
         }
 
-        /// Which of five vote is up to the leader, unless somebody says it.
+        /// Pins these members to the replica role. Otherwise the leader chooses which of the five members vote.
         private func keepFromVoting(_ replicas: some Sequence<Member>, saidTo member: Member) async throws {
             for replica in replicas {
                 let set = try await member.operate("cluster", "role", replica.name, "replica")
@@ -24,9 +24,7 @@ extension ClusterTests {
             return Dictionary(list.map { ($0["name"]?.stringValue ?? "", $0) }, uniquingKeysWith: { first, _ in first })
         }
 
-        @Test(
-            "a replica hears the voters alone and yet knows of all; everywhere, asked there, names a replica that stands still, which wakes refusing"
-        )
+        @Test("a replica connects only to voters but knows all members, and wait=everywhere reports a paused replica")
         func sight() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in
                 let members = await cluster.members
@@ -66,7 +64,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("no replica refuses anything while a killed leader is replaced")
+        @Test("replicas keep accepting a valid token while a killed leader is replaced")
         func leaderKilled() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in
                 let members = await cluster.members
@@ -86,7 +84,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("two machines join with one token, and the one that vanishes is forgotten")
+        @Test("two replicas join with one token, and the one that goes offline is removed automatically")
         func comeAndGo() async throws {
             try await withCluster(["m1"]) { cluster in
                 let first = await cluster[0]
@@ -102,11 +100,11 @@ extension ClusterTests {
             }
         }
 
-        @Test("a machine joins a cluster whose long log begins with members that are all gone")
+        @Test("a member joins a cluster whose long log starts with members that have all been removed")
         func founderGone() async throws {
             try await withCluster(["m1"]) { cluster in
                 let founder = await cluster[0]
-                // More entries than the appends hold that are under way to a joiner at once.
+                // Writes more entries than fit in the appends that can be in flight to a joining member.
                 let filled = try await Command.run(
                     "curl",
                     [
@@ -124,7 +122,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a replica that was away while all voters were replaced finds the new ones through another replica")
+        @Test("a replica that was offline while all voters were replaced finds them through another replica")
         func votersReplaced() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in
                 let members = await cluster.members

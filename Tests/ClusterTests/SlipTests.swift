@@ -2,7 +2,7 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    @Suite("Slips on the command line")
+    @Suite("Command-line mistakes")
     struct SlipTests {
         private func issue(_ name: String, on member: Member, _ options: String...) async throws -> Command {
             try await member.operate(
@@ -14,7 +14,7 @@ extension ClusterTests {
             try #require(try JSON(parsing: issued.output)["fingerprint"]?.stringValue, "\(issued.transcript)")
         }
 
-        @Test("an end that has passed, a mistyped --wait, or a token in place of its id revokes nothing and says so")
+        @Test("a past expiry, a mistyped --wait, or a token in place of its ID fails and revokes nothing")
         func nothingRevoked() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -39,7 +39,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("access ends by a fingerprint as openssl shows it, and a name that nobody has is warned of")
+        @Test("access revoke accepts a fingerprint in openssl's format, and warns about an unknown name")
         func holder() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -52,7 +52,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("an answer that finds no space is a failure, and a command whose reader has left ends")
+        @Test("a command fails if its output cannot be written, and exits normally if the pipe is closed")
         func output() async throws {
             try await withCluster(["m1"]) { cluster in
                 for (line, isLost) in [
@@ -69,7 +69,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("projects without a restriction are warned of")
+        @Test("setting projects on an unrestricted certificate prints a warning")
         func projects() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -85,7 +85,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a name is not taken for another one's fingerprint unsaid, nor a fingerprint for another one's name")
+        @Test("a certificate name and a fingerprint prefix are never silently confused")
         func names() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]

@@ -2,9 +2,9 @@ import JOSE
 import Testing
 
 extension ClusterTests {
-    @Suite("What a command says is so")
+    @Suite("Commands do what they report")
     struct TruthTests {
-        @Test("a token is revoked by its name or its id, and nothing that does not exist is said to be revoked")
+        @Test("a token is revoked by name or ID, and an unknown token is never reported as revoked")
         func revokedByName() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -27,12 +27,12 @@ extension ClusterTests {
                 #expect(
                     explained.exitCode == 4 && explained.errorOutput.contains("insufficient_scope"),
                     "\(explained.transcript)")
-                // Of a token without a name the cluster knows no id.
+                // The cluster does not store the IDs of unnamed tokens.
                 let id = try #require(try await member.verdict(on: unnamed.line)["token_id"]?.stringValue)
                 #expect(try await member.operate("token", "revoke", "--", id).exitCode == 1)
                 #expect(try await member.operate("token", "revoke", "--unseen", "--", id).exitCode == 0)
                 #expect(try await member.verdict(on: unnamed.line)["reason"] == "token_revoked")
-                // What is said on the command line beats what some shell exported.
+                // Command-line options take precedence over environment variables.
                 let elsewhere = try await Command.run(
                     Binary.path, ["token", "list", "--data", member.data],
                     environment: ["CREDENCE_ADDRESS": "unix:/nowhere", "CREDENCE_TOKEN": nil])
@@ -46,7 +46,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("what was made through one member is read, changed and removed through the others at once")
+        @Test("an object created through one member can immediately be read, changed and deleted through the others")
         func throughAnyMember() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members
@@ -66,7 +66,7 @@ extension ClusterTests {
                 try Files.write(
                     JSON.object(["type": "client", "name": "x", "certificate": .string(Files.text(file + ".crt"))])
                         .encodedString, to: file + ".json")
-                // One process, so that a call follows the other within a millisecond.
+                // A single curl process sends all requests, so that each follows the previous one within a millisecond.
                 var arguments: [String] = []
                 for round in 0..<30 {
                     for (turn, (method, path, body)) in [
@@ -89,7 +89,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("every scope that is asked for counts, and a certificate is revoked by a name with a dot")
+        @Test("every --scope option is checked, and a certificate can be revoked by a name that contains a dot")
         func argumentsAsTyped() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]

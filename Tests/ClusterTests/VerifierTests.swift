@@ -25,7 +25,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a verifier answers services on loopback, counts for everywhere, and accepts nothing once it is cut off")
+        @Test("a verifier serves on loopback, is included in wait=everywhere, and accepts nothing when partitioned")
         func serves() async throws {
             try await withCluster(["m1"]) { cluster in
                 let (member, admin) = (await cluster[0], await cluster.adminToken)
@@ -62,7 +62,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("what only a secret can check it refers to a member, also after a new encryption key and a restart")
+        @Test("tokens that need a secret key get secret_required, even after encryption key rotation and a restart")
         func refers() async throws {
             try await withCluster(["m1"]) { cluster in
                 let (member, admin) = (await cluster[0], await cluster.adminToken)
@@ -84,7 +84,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("root on a verifier changes nothing, and makes neither a voter, a cluster, a server nor a client of it")
+        @Test("root on a verifier cannot make changes, or turn it into a voter, cluster, TLS server or TLS client")
         func staysVerifier() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
@@ -125,7 +125,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "neither its memory nor its files hold a secret of the cluster; a replica's do",
+            "a verifier has no cluster secrets in its memory or files, unlike a replica",
             .enabled("no python3-cryptography: see cluster/test") { await Python.hasPyJWT },
             .enabled("only root reads another process's memory") { try await Command.run("id", ["-u"]).line == "0" })
         func holdsNoSecret() async throws {
@@ -152,7 +152,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "over the link between members its key makes no change, deposes nobody and shuts nobody out; a replica's does",
+            "on the peer link, a verifier's key cannot make changes, depose or fence a member, unlike a replica's",
             .enabled("no python3-cryptography: see cluster/test") { await Python.hasPyJWT },
             arguments: ["change", "term", "fence", "old-copy"])
         func link(_ what: String) async throws {
@@ -165,7 +165,7 @@ extension ClusterTests {
                 let id = try #require(
                     try JSON(parsing: Files.text("\(member.data)/member.json"))["member_id"]?.stringValue)
                 func isUntouched() async throws -> Bool {
-                    // Behind whatever was proposed before.
+                    // This change is ordered after any earlier proposal.
                     let changed = try await member.callLocally("POST", "/1.0/revocations", ["token_id": "own"])
                     let revoked = try await member.callLocally("GET", "/1.0/revocations").metadata.arrayValue
                     let term = try await member.callLocally("GET", "/1.0/cluster/status").metadata["term"]?.integerValue

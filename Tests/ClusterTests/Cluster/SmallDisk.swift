@@ -1,5 +1,6 @@
-/// A small file system that a test may fill to the last byte: in memory, or in a file of its own. That file is in memory
-/// too: while half a gibibyte is synced to the machine's disk, the leaders of other tests' clusters wait so long that they step down.
+/// A small file system that a test can fill completely. It is either a tmpfs or an image file. The image file is also
+/// kept in memory, because syncing 512 MiB to the real disk stalls the leaders of other tests' clusters until they step
+/// down.
 struct SmallDisk: Sendable {
     enum Kind: String, Sendable, CaseIterable { case memory, ext4, ext4WithReservedBlocks, btrfs }
 
@@ -16,14 +17,15 @@ struct SmallDisk: Sendable {
             // Members in tests run as root, so the blocks are reserved for another user.
             case .ext4WithReservedBlocks:
                 "truncate -s 24M \"$1\" && mkfs.ext4 -q -m 25 \"$1\" && mount -o loop,resuid=65534,resgid=65534 \"$1\" \"$0\" && rm -r \"$0/lost+found\""
-            // With compression, as many have it.
+            // Compression is enabled, as it is on many installations.
             case .btrfs:
                 "truncate -s 512M \"$1\" && mkfs.btrfs -q --mixed \"$1\" && mount -o loop,compress-force=zstd \"$1\" \"$0\""
             }
         try await mount(by: command)
     }
 
-    /// - Parameter command: mounts at `$0`, and may make a file `$1`. A loop device keeps that for as long as it is mounted.
+    /// - Parameter command: Mounts at `$0`, and may create the image file `$1`. The loop device keeps that file alive
+    ///   while it is mounted.
     private func mount(by command: String) async throws {
         let script = """
             mkdir "${1%/*}" && mount -t tmpfs -o size=600m tmpfs "${1%/*}" && \(command)
@@ -36,7 +38,7 @@ struct SmallDisk: Sendable {
         guard mounted.exitCode == 0 else { throw TestFailure("no small disk: \(mounted.transcript)") }
     }
 
-    /// What the device holds takes the file system's place, without all that the kernel had not written yet.
+    /// Replaces the file system with a copy of its block device, which discards writes that the kernel has not flushed.
     func cutPower() async throws {
         let copy = #"dd if="$(findmnt --noheadings --output SOURCE "$0")" of="$1" bs=64M iflag=direct status=none"#
         try await mount(by: copy + #" && umount --lazy "$0" && mount -o loop "$1" "$0""#)
@@ -51,7 +53,7 @@ struct SmallDisk: Sendable {
         return (try? await disk.unmount()) != nil
     }
 
-    /// With what no file system makes smaller, and in ever smaller pieces until nothing fits.
+    /// Writes incompressible data in progressively smaller blocks until the disk is full.
     func fill() async throws {
         let filling = """
             dd if=/dev/urandom of="$0/filler.most" bs=1M conv=fsync status=none
@@ -70,7 +72,7 @@ struct SmallDisk: Sendable {
         _ = try await Command.run("sh", ["-c", script, path, filling])
     }
 
-    /// With empty files, so that space is left. Only ext4 has few enough.
+    /// Creates empty files, so that free space remains. Only ext4 has few enough inodes for this.
     func useUpInodes() async throws {
         let filling = #"n=0; while true >"$0/filler.$n"; do n=$((n + 1)); done; stat --file-system --printf %d "$0""#
         let left = try await Command.run("sh", ["-c", filling, path])
@@ -86,7 +88,7 @@ struct SmallDisk: Sendable {
     }
 }
 
-/// As `withCluster`, with each member's directory on a disk of its own.
+/// Like `withCluster`, but each member's directory is on its own small disk.
 func withSmallDisks(
     _ names: [String], _ kind: SmallDisk.Kind, arguments: [String] = [],
     _ body: (TestCluster, [SmallDisk]) async throws -> Void
@@ -109,7 +111,7 @@ func withSmallDisks(
     let unmounting = disks
     await cluster.endAll()
     for disk in unmounting { try await disk.unmount() }
-    // Again, for what a mounted disk kept it from removing.
+    // The first call could not remove the directories while the disks were mounted.
     await cluster.endAll()
     if let failure { throw failure }
 }

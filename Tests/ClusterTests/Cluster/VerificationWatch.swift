@@ -1,13 +1,13 @@
 import Synchronization
 
-/// Verifies one good token on some members, again and again, as a proxy would, and remembers every answer but yes.
+/// Repeatedly verifies one valid token on the given members, as a proxy would, and records every rejection.
 ///
-/// Each member has answered once when the watch is made, and answers once more after it is told to stop: so it spans
-/// what happens in between, however few questions a busy machine gets through.
+/// Each member is queried once during `init` and once more after `stop` is called. The watch therefore spans everything
+/// in between, even if a busy machine completes few requests.
 struct VerificationWatch {
     private final class Ending: Sendable { let isDue = Atomic(false) }
 
-    /// Ends the watch of a test that failed before it could stop it.
+    /// Limits the watch if a test fails before it calls `stop`.
     private static let refusalsMax = 3
 
     private let ending: Ending
@@ -29,7 +29,7 @@ struct VerificationWatch {
         }
     }
 
-    /// - Returns: the first refusals.
+    /// - Returns: The first rejections that were recorded.
     func stop() async throws -> [String] {
         ending.isDue.store(true, ordering: .relaxed)
         return try await task.value

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import JOSE
 
-/// A program under `Tests/InteropTools`, run by the Python that `cluster/test` made for those that PyPI has what they need for.
+/// Runs a script in `Tests/InteropTools` with the Python environment in which `cluster/test` installs PyPI packages.
 enum PythonTool {
     static let repository = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined()
     static let python =
@@ -11,12 +11,12 @@ enum PythonTool {
         (try? await Command.run(python, ["-c", "import \(modules)"]))?.exitCode == 0
     }
 
-    /// Those of Envoy's and of Kubernetes' configuration.
+    /// Whether the configuration schemas of Envoy and Kubernetes are installed.
     static var hasSchemas: Bool {
         get async { await has("yaml, kubernetes_validate, envoy.config.bootstrap.v3.bootstrap_pb2") }
     }
 
-    /// One that came with a package, in a folder that it may leave things in.
+    /// Runs an executable that a Python package installed. It may leave files in its working directory, `folder`.
     static func runProgram(_ name: String, _ arguments: [String], in folder: String, secondsMax: Int) async throws
         -> Command
     {

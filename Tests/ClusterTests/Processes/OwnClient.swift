@@ -4,8 +4,8 @@ import HTTPTypes
 import JOSE
 import TLS
 
-/// Requests from the test's own process, over real sockets. A start of curl costs many times what a member spends on
-/// its answer, and tests ask thousands of times; curl is for the tests of what clients send and see.
+/// Sends requests from the test process, over real sockets. Starting curl costs far more than handling a request, and
+/// the tests send thousands. Use curl only to test what real clients send and receive.
 enum OwnClient {
     private static let client = Result { HTTPClient(loop: try EventLoop(name: "tests")) }
     private static let anyServer = Result {
@@ -16,13 +16,13 @@ enum OwnClient {
         .tls(host: "127.0.0.1", port: UInt16(port), try anyServer.get(), serverName: nil)
     }
 
-    /// What a helper of the tests answers on loopback; nil unless that is a success.
+    /// Returns the response body from a test server on loopback, or nil if the status is not 2xx.
     static func get(_ path: String, _ body: JSON? = nil, fromPort port: Int) async throws -> String? {
         let answer = try await send("GET", path, body, fields: [:], to: .clear(host: "127.0.0.1", port: UInt16(port)))
         return (200..<300).contains(answer.status) ? answer.body : nil
     }
 
-    /// The fields that these options of curl name; nil when they ask for anything else.
+    /// The headers that these curl options set, or nil if there is any other kind of option.
     static func fields(in options: [String]) -> HTTPFields? {
         var (fields, rest) = (HTTPFields(), options[...])
         while let option = rest.popFirst() {

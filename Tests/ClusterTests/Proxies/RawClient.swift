@@ -1,9 +1,9 @@
 import JOSE
 
-/// What curl cannot do: several requests over one connection, whatever the answers are, and WebSockets.
+/// Covers what curl cannot do: WebSockets, and several requests on one connection regardless of the responses.
 enum RawClient {
-    /// The status and the body of each answer. Fewer than requests when the connection ended. Each request is sent once the one before
-    /// it was answered; its lines are given without their ends.
+    /// Returns the status and body of each response. There are fewer responses than requests if the connection closes.
+    /// Each request is a list of lines without line endings, and is sent after the previous response.
     static func converse(port: Int, _ requests: [[String]]) async throws -> [(status: Int, body: String)] {
         let script = """
             import http.client, json, socket, sys
@@ -24,7 +24,7 @@ enum RawClient {
         } ?? []
     }
 
-    /// Opens a WebSocket and sends `message`. The result is what came back as a message; null when no WebSocket was to be had.
+    /// Opens a WebSocket and sends `message`. Returns the reply, or null if the upgrade was rejected.
     static func webSocket(port: Int, fields: [String], message: String) async throws -> JSON {
         let script = """
             import base64, hashlib, http.client, json, os, socket, sys

@@ -1,11 +1,11 @@
 import JOSE
 
-/// What a program that reads the old answer would miss in the new one. More than there was is no loss.
+/// Finds differences that would break a client of the old response. Additions are allowed.
 enum AnswerComparison {
-    /// Fields with text for people. They must remain, but their wording may change.
+    /// Fields with human-readable text. They must remain, but their wording may change.
     private static let prose: Set<String> = ["message", "detail", "advice"]
 
-    /// The places where `new` lacks what `old` has, or says something else.
+    /// The JSON paths at which `new` lacks a value of `old` or has a different value.
     static func lost(_ old: JSON, in new: JSON, at place: String = "") -> [String] {
         switch (old, new) {
         case (.object(let old), .object(let new)):
@@ -26,7 +26,8 @@ enum AnswerComparison {
         }
     }
 
-    /// The same, for answers that may say other things in the same form: numbers that grow, names of who answers.
+    /// Like `lost`, but compares only structure and types. Use it where values may differ, such as counters or the name
+    /// of the responding member.
     static func lostForm(_ old: JSON, in new: JSON, at place: String = "") -> [String] {
         switch (old, new) {
         case (.object(let old), .object(let new)):

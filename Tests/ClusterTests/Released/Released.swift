@@ -20,7 +20,7 @@ struct Release: Sendable, CustomTestStringConvertible {
         }
     }()
 
-    /// This file is four levels below it.
+    /// The repository root, four levels above this file.
     private static let repository = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
         .joined(separator: "/")
     private static let namedBinaries = ProcessInfo.processInfo.environment["CREDENCE_RELEASED"]

@@ -2,15 +2,16 @@ import FoundationEssentials
 import JOSE
 import Subprocess
 
-/// The members that the released program left behind, served again by any build: at the addresses that they had, and at about
-/// the time when they were stopped. Made by `withReleasedCluster`, which also ends it.
+/// A cluster whose data was written by a released binary, and which any build can run. Members use their original
+/// addresses, and their clocks are set to about the time when they were stopped. `withReleasedCluster` creates and
+/// stops it.
 actor ReleasedCluster {
     nonisolated let directory: String
     nonisolated let release: Release
     /// The voters.
     nonisolated let members: [Member]
     nonisolated let verifiers: [Member]
-    /// The clock of everything that runs here.
+    /// Environment variables that set the clock of every process in this cluster.
     nonisolated let time: [String: String?]
     private nonisolated let network: Network
     private var servers: [String: Server] = [:]
@@ -62,19 +63,19 @@ actor ReleasedCluster {
         }
     }
 
-    /// What the released program answered when it was asked for a list.
+    /// The response that the released binary gave for the named list.
     nonisolated func expected(_ name: String) throws -> JSON { try Self.expected(name, in: directory) }
 
     private static func expected(_ name: String, in directory: String) throws -> JSON {
         try JSON(parsing: String(decoding: Files.bytes("\(directory)/expected.\(name).json"), as: UTF8.self))
     }
 
-    /// By name: the tokens that were made, each in a file of its own.
+    /// Reads a fixture token. Each token is stored in its own file.
     nonisolated func token(_ name: String) -> String {
         Files.text("\(directory)/\(name)").trimmingSuffix(while: \.isNewline).description
     }
 
-    /// A minute after the last change.
+    /// Environment variables that set the clock to one minute after the last audit log entry.
     private static func time(in directory: String) async throws -> [String: String?] {
         let last = try expected("audit", in: directory).arrayValue?.last?["time"]?.stringValue ?? ""
         let seconds = try await Command.run("sh", ["-c", #"echo $(($(date -d "$0" +%s) + 60 - $(date +%s)))"#, last])
@@ -82,7 +83,7 @@ actor ReleasedCluster {
         return ["LD_PRELOAD": Files.fakeTime, "FAKETIME": seconds.line, "FAKETIME_DONT_FAKE_MONOTONIC": "1"]
     }
 
-    // MARK: - Its processes
+    // MARK: - Processes
 
     nonisolated var keystoreArguments: [String] { ["--keystore-passphrase-file", "\(directory)/passphrase"] }
 
@@ -137,7 +138,7 @@ actor ReleasedCluster {
         return try await server.end(by: .terminate)
     }
 
-    /// A command at this cluster's time, in its network.
+    /// Runs a command with this cluster's clock and network.
     nonisolated func run(
         _ arguments: [String], binary: String = Binary.path, environment: [String: String?] = [:], input: String = ""
     ) async throws -> Command {
@@ -146,7 +147,7 @@ actor ReleasedCluster {
             command[0], Array(command.dropFirst()), environment: time.merging(environment) { $1 }, input: input)
     }
 
-    /// The operator's command, towards a member's Unix socket.
+    /// Runs a CLI command against a member's Unix socket.
     nonisolated func operate(_ member: Member, _ arguments: [String], binary: String = Binary.path) async throws
         -> Command
     {
@@ -166,8 +167,8 @@ actor ReleasedCluster {
 }
 
 extension ReleasedCluster {
-    /// Loopback of its own, because the members' addresses are given and others may use them. Only root can make one; without it they are
-    /// this machine's.
+    /// A separate network namespace, because the members' addresses are fixed and may already be in use. Only root can
+    /// create one. Other users share the machine's loopback interface.
     private struct Network: Sendable {
         private let keeper: Server?
 

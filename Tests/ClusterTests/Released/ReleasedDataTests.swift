@@ -6,7 +6,7 @@ extension ClusterTests {
     /// Serialized, because the clusters of all releases use the same ports.
     @Suite("The current binary with the data of each release", .serialized, .needsFakeTime)
     struct ReleasedDataTests {
-        @Test("all data opens, and every credential has the same effect", arguments: Release.all)
+        @Test("all data loads, and every credential has the same effect", arguments: Release.all)
         func data(of release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
                 try await cluster.startAll()

@@ -6,19 +6,19 @@ import Testing
 extension ClusterTests {
     @Suite("Rolling upgrade from each release", .needsFakeTime, .needsReleasedBinaries)
     struct RollingUpgradeTests {
-        /// The member that holds the level at first.
         private static let roleCreation = ["role", "create", "collector", "--allow", "audit"]
+        /// Arguments for the member that holds the feature level during the first upgrade.
         private static let holding = ["--hold-feature-level", "true"]
 
         @Test(
-            "nobody is refused and nothing is lost, on the way there, on the way back while the level is held, and there again",
+            "no valid token is rejected and no data is lost during upgrade, rollback at a held level, and re-upgrade",
             arguments: Release.all
         )
         func upgrade(from release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
                 try await underLoad(cluster) { try await upgrade(cluster, under: $0) }
 
-                // What is in the log now must be understood.
+                // The log contains entries of the new feature level, so the released binary must not start.
                 let member = cluster.members[0]
                 try await cluster.end(member)
                 let refused = try await cluster.run(
@@ -29,7 +29,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "both programs serve one cluster for a minute, each leading for half of it; then all are today's",
+            "a mixed-version cluster runs for a minute, each version leading for half of it, then fully upgrades",
             arguments: Release.all)
         func aMinute(with release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
@@ -54,11 +54,12 @@ extension ClusterTests {
             }
         }
 
-        /// Starts the released program on all members. Nobody may have been refused by the end of `body`, and nothing lost.
+        /// Starts the released binary on all members and runs `body` under load. Then checks that no valid request was
+        /// rejected and no acknowledged change was lost.
         private func underLoad(_ cluster: ReleasedCluster, _ body: (UpgradeLoad) async throws -> Void) async throws {
             let members = cluster.members
             try await cluster.startAll(binary: cluster.releasedBinary())
-            // A busy machine may be late, and that is another test's matter.
+            // A busy machine can make members stale, which is not what this test checks.
             let patient = try await members[0].callLocally(
                 "PATCH", "/1.0/cluster/settings", ["max_staleness_milliseconds": 600_000])
             #expect(patient.status == 200, "\(patient.summary)")
@@ -148,7 +149,7 @@ extension ClusterTests {
             }
         }
 
-        /// A change of feature level 2.
+        /// Creates an OAuth client, which needs feature level 2.
         private func makeClient(on member: Member) async throws -> Answer {
             try await member.callLocally(
                 "POST", "/1.0/clients", ["name": .string("on-\(member.name)"), "scopes": ["read"]])
@@ -171,7 +172,7 @@ extension ClusterTests {
             }
         }
 
-        /// The leader's whole state, as its program writes it.
+        /// Makes the member install a snapshot of the full state, written by the leader's binary.
         private func takeSnapshot(_ member: Member, under load: UpgradeLoad) async throws {
             await load.leaves(member)
             // Installing a snapshot replaces the file.
@@ -202,14 +203,15 @@ extension ClusterTests {
             }
         }
 
-        // MARK: - What both programs say
+        // MARK: - Comparing responses
 
-        /// Every route that only reads, asked of both; and what it trusts is the same to the letter.
+        /// Sends the GET requests to both versions and compares the response structure. Keys, certificates, CAs and
+        /// settings must also have the same values.
         private func expectSameAnswers(from new: Member, as old: Member, of cluster: ReleasedCluster) async throws {
             let paths = try #require(try cluster.release.document("openapi.json")["paths"]?.objectValue).members
             var asked = 0
             for path in paths where path.value["get"] != nil {
-                // Streams do not end, a backup is no JSON, and of the description counts what can be done by it (`InterfaceComparison`).
+                // Event streams never end, and a backup is not JSON. `InterfaceComparison` checks the OpenAPI document.
                 if ["/1.0/events", "/1.0/snapshot", "/openapi.json"].contains(path.name) { continue }
                 guard let place = try await place(path.name, on: old) else { continue }
                 let (before, now) = try await (old.callLocally("GET", place), new.callLocally("GET", place))
@@ -233,7 +235,8 @@ extension ClusterTests {
             }
         }
 
-        /// The path with the first thing that its list has in place of the parameter; nil where there is no such list.
+        /// Replaces the path's parameter with the first item of the corresponding list. Returns nil if there is no such
+        /// item.
         private func place(_ path: String, on member: Member) async throws -> String? {
             guard let brace = path.firstIndex(of: "{") else { return path }
             guard path.hasSuffix("}") else { return nil }
@@ -246,9 +249,10 @@ extension ClusterTests {
             return id.map { "\(path[..<brace])\($0)" }
         }
 
-        // MARK: - What both programs do
+        // MARK: - Making changes
 
-        /// Every kind of change, asked of each; some of them leave more behind at a later level, and none may wait for it.
+        /// Requests each kind of change from each member. Some changes store more at a higher feature level, but all
+        /// must succeed at the current one.
         private func expectChanges(by members: [Member], in cluster: ReleasedCluster) async throws {
             for member in members {
                 let client = try await CompanyClient.make(in: cluster)
@@ -265,7 +269,8 @@ extension ClusterTests {
                     "POST", "/1.0/certificates",
                     ["type": "client", "name": "x", "restricted": true, "certificate": .string(client.certificate)])
                 _ = try await change("PATCH", entry, ["name": "y"])
-                // Today's program wants a proof and no later end; the released one looks at neither.
+                // The current binary requires proof of key possession and no later expiry. A released binary may check
+                // neither.
                 let renewed = try await CompanyClient.make(in: cluster, days: 20)
                 let renewal: JSON = [
                     "certificate": .string(renewed.certificate),
@@ -307,7 +312,7 @@ extension ClusterTests {
     }
 }
 
-/// A client whose certificate the company's CA has signed, which the cluster trusts.
+/// A client whose certificate was issued by the company CA, which the cluster trusts.
 private struct CompanyClient {
     let certificate: String
     let fingerprint: String

@@ -1,21 +1,22 @@
 import JOSE
 
-/// What users do while members are restarted one after the other: they ask whoever serves, and change things. It remembers what was
-/// acknowledged, and whatever no user should have seen.
+/// Simulates users during a rolling restart by sending verifications and changes to the running members. Records the
+/// acknowledged changes and any unexpected responses.
 actor UpgradeLoad {
     private let members: [Member]
-    /// In the order in which they were given out, by id.
+    /// The IDs of the issued tokens that were not revoked, in order of issuance.
     private(set) var named: [String] = []
     private(set) var revoked: [String] = []
     private(set) var questions = 0
     private(set) var complaints: [String] = []
     private var good: [String]
-    /// Who is being restarted, and how often each was: a question that was under way then proves nothing.
+    /// The members that are restarting, and each member's restart count. A request that overlaps a restart is allowed
+    /// to fail.
     private var away: Set<String> = []
     private var restarts: [String: Int] = [:]
     private var isOver = false
 
-    /// - Parameter good: tokens that every member accepts, all the time.
+    /// - Parameter good: Tokens that every member must accept at all times.
     init(members: [Member], good: [String]) {
         self.members = members
         self.good = good
@@ -30,7 +31,7 @@ actor UpgradeLoad {
 
     func end() { isOver = true }
 
-    /// Verifications and changes until `end`.
+    /// Sends verifications and changes until `end` is called.
     func run() async throws {
         async let asking: Void = ask()
         async let changing: Void = change()
@@ -39,7 +40,7 @@ actor UpgradeLoad {
 
     private func ask() async throws {
         while !isOver {
-            try await Task.sleep(for: .milliseconds(200))  // so as not to starve those who are asked
+            try await Task.sleep(for: .milliseconds(200))  // Avoids starving the members of CPU.
             for member in members where !away.contains(member.name) {
                 let restart = restarts[member.name]
                 let token = good[questions % good.count]
@@ -83,7 +84,7 @@ actor UpgradeLoad {
     }
 }
 
-/// As a careful client does: the same change, under the same key, until it is made or refused.
+/// Retries a change with the same idempotency key until it succeeds or is rejected, as a careful client would.
 func untilAnswered(_ what: String, _ change: ([String]) async throws -> Answer) async throws -> Answer {
     let key = ["--header", "Idempotency-Key: \(UInt64.random(in: .min ... .max))"]
     return try await eventually("\(what) is answered") {

@@ -2,14 +2,14 @@ import FoundationEssentials
 import JOSE
 import Subprocess
 
-/// Where people sign in, run as a process of its own until the test ends.
+/// An OpenID Connect provider that runs as a separate process until the test ends.
 struct IdentityProvider: Sendable {
     let issuer: String
-    /// A program in the place of a browser: it opens the address it is given as somebody who is known there.
+    /// An executable that stands in for a browser. It opens the given URL as a user known to the provider.
     let browser: String
     private let server: Server
 
-    /// `identity_provider.py`, which does wrong what it is told to.
+    /// Starts `identity_provider.py`, which a test can tell to misbehave.
     static func steered(in folder: String, secret: String? = nil) async throws -> IdentityProvider {
         let port = try await FreePorts.take()
         let program = "\(PythonTool.repository)/Tests/InteropTools/identity_provider.py"
@@ -23,7 +23,7 @@ struct IdentityProvider: Sendable {
         return provider
     }
 
-    /// PyPI's oidc-provider-mock, whose clients have a secret, whichever they like.
+    /// Starts oidc-provider-mock from PyPI. It requires a client secret, but accepts any value.
     static func mock(in folder: String) async throws -> IdentityProvider {
         let port = try await FreePorts.take()
         let server = try await Server.start(
@@ -40,7 +40,7 @@ struct IdentityProvider: Sendable {
         return provider
     }
 
-    /// Debian's glewlwyd, whose browsers return to `returnPort`.
+    /// Starts Debian's glewlwyd, which redirects browsers to `returnPort`.
     static func glewlwyd(in folder: String, returnPort: Int) async throws -> IdentityProvider {
         let port = try await FreePorts.take()
         let own = "\(folder)/glewlwyd"
@@ -69,12 +69,12 @@ struct IdentityProvider: Sendable {
         }
     }
 
-    /// As identity_provider.py says.
+    /// Changes the provider's behavior. See `identity_provider.py` for the options.
     func steer(_ changes: String) async throws {
         _ = try await Command.run("curl", ["--silent", "--fail", "\(issuer)/steer?\(changes)"])
     }
 
-    /// How often it was asked for this.
+    /// How many times the provider received the named request.
     func count(_ what: String) async throws -> Int64 {
         try JSON(parsing: try await Command.run("curl", ["--silent", "--fail", "\(issuer)/counts"]).output)[what]?
             .integerValue ?? 0

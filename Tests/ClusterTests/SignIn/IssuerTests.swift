@@ -4,8 +4,8 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    /// With an issuer of their own, whose keys and faults they steer, over TLS.
-    @Suite("Tokens of other issuers", .enabled("no PyJWT: see cluster/test") { await Python.hasPyJWT })
+    /// Each test runs its own issuer over TLS, and controls its keys and faults.
+    @Suite("Tokens of external issuers", .enabled("no PyJWT: see cluster/test") { await Python.hasPyJWT })
     struct IssuerTests {
         private static func withIssuer(
             _ names: [String] = ["m1"], refresh: String = "5m", options: [String] = [],
@@ -58,13 +58,13 @@ extension ClusterTests {
             return try await member.call("POST", "/oauth2/token", options: form.flatMap { ["--data", $0] })
         }
 
-        /// What the doctor says of the issuer.
+        /// The doctor's finding for the issuer.
         private static func finding(_ member: Member) async throws -> JSON {
             let findings = try await member.callLocally("GET", "/1.0/doctor").metadata.arrayValue ?? []
             return findings.first { $0["check"]?.stringValue == "issuer github" } ?? .null
         }
 
-        @Test("admin for a project administers nothing of the cluster, nor does what is exchanged for it")
+        @Test("a project-scoped admin token cannot administer the cluster, even after a token exchange")
         func projects() async throws {
             try await Self.withIssuer { cluster, issuer in
                 let member = await cluster[0]
@@ -84,7 +84,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a member without a majority tells a job and a provider to come again, and blames neither")
+        @Test("without a quorum, token exchange and back-channel logout return 503, not a client error")
         func withoutMajority() async throws {
             try await Self.withIssuer(["m1", "m2"], options: ["--client-id", "credence"]) { cluster, issuer in
                 let member = await cluster[1]
@@ -100,7 +100,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a token that is revoked before its key is known here stays revoked")
+        @Test("a token revoked before its signing key is fetched stays revoked")
         func revokedBeforeKey() async throws {
             try await Self.withIssuer(refresh: "1h") { cluster, issuer in
                 let member = await cluster[0]
@@ -117,7 +117,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a client id that is replaced or taken away is no audience any more, and an empty project makes no rule")
+        @Test("a replaced or removed client ID is no longer an audience, and a rule with an empty project is rejected")
         func narrowing() async throws {
             try await Self.withIssuer(options: ["--client-id", "old"]) { cluster, issuer in
                 let member = await cluster[0]
@@ -134,7 +134,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a new key that only a verifier has met is fetched")
+        @Test("a new key is fetched even if only a verifier has seen its key ID")
         func metByVerifier() async throws {
             try await Self.withIssuer(refresh: "1h") { cluster, issuer in
                 let verifier = try await cluster.joinVerifier("web7")
@@ -147,9 +147,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(
-            "what is added on one member holds on all; without the issuer, and after a restart of everything, it goes on"
-        )
+        @Test("an issuer applies on all members, and its tokens verify after a full restart while it is offline")
         func everywhere() async throws {
             try await Self.withIssuer(["m1", "m2", "m3"]) { cluster, issuer in
                 let members = await cluster.members
@@ -174,7 +172,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a new key is found by the first who needs it, and one that was withdrawn is refused on all members")
+        @Test("a new key is fetched on first use, and a removed key is rejected on all members")
         func rotation() async throws {
             try await Self.withIssuer(["m1", "m2", "m3"], refresh: "10s") { cluster, issuer in
                 let members = await cluster.members
@@ -201,7 +199,7 @@ extension ClusterTests {
             }
         }
 
-        /// 10,000 tokens on one connection, each with a key id of its own; every hundredth is a good one.
+        /// Sends 10,000 tokens on one connection. Every hundredth is valid, and each other one has a unique key ID.
         private static let flood = """
             import base64, http.client, json, ssl, sys
             port, good = int(sys.argv[1]), sys.stdin.read().strip()
@@ -221,7 +219,7 @@ extension ClusterTests {
             print(json.dumps(seen))
             """
 
-        @Test("10,000 tokens with made-up key ids cost the issuer one question, and good ones pass meanwhile")
+        @Test("10,000 tokens with unknown key IDs cause at most one JWKS fetch per 30 s, and valid tokens still pass")
         func flood() async throws {
             try await Self.withIssuer { cluster, issuer in
                 let member = await cluster[0]
@@ -230,7 +228,7 @@ extension ClusterTests {
                 let began = ContinuousClock.now
                 let flood = try await Command.run(Python.program, ["-c", Self.flood, "\(member.port)"], input: token)
                 #expect(flood.line == #"{"good 200": 100, "bad 401": 9900}"#, "\(flood.transcript)")
-                // The cluster counts whole seconds.
+                // The cluster measures time in whole seconds.
                 let periods = Int64((ContinuousClock.now - began + .seconds(1)) / .seconds(30)) + 1
                 let asked = try await eventually("the issuer was asked") {
                     try await issuer.count > before ? try await issuer.count - before : nil
@@ -239,7 +237,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("an issuer with a fault changes nothing but the doctor's line")
+        @Test("a failed JWKS fetch causes a doctor warning, and tokens still verify")
         func faults() async throws {
             try await Self.withIssuer(refresh: "10s") { cluster, issuer in
                 let member = await cluster[0]
@@ -262,7 +260,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("whoever mistypes an issuer is told the right one, and a server of another name is none")
+        @Test("a mistyped issuer URL is rejected with the correct one, and a host name mismatch is rejected")
         func mistyped() async throws {
             try await Self.withIssuer { cluster, issuer in
                 let member = await cluster[0]
@@ -292,7 +290,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "each token that is not good enough has its own reason in token explain; revocations reach all the others")
+            "token explain gives the reason for each invalid token, and valid tokens can be revoked")
         func refused() async throws {
             try await Self.withIssuer { cluster, issuer in
                 let member = await cluster[0]

@@ -3,9 +3,9 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    @Suite("People who sign in", .enabled("no PyJWT: see cluster/test") { await Python.hasPyJWT })
+    @Suite("CLI sign-in", .enabled("no PyJWT: see cluster/test") { await Python.hasPyJWT })
     struct LoginTests {
-        @Test("whoever signs in by a browser acts as himself, until he signs out, and shows his token nowhere")
+        @Test("browser sign-in authenticates the user until sign-out, and never prints or logs the token")
         func browser() async throws {
             try await withPerson { person, provider, member in
                 let login = try await person.run("login", "corp")
@@ -32,7 +32,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "an answer or a token that belongs to another sign-in is not used, and nobody is signed in",
+            "sign-in fails if the provider denies it, or if the response or token belongs to another sign-in",
             arguments: [
                 ("state=other", "belongs to a different sign-in"), ("nonce=other", "(nonce)"), ("aud=other", "(aud)"),
                 ("iss=https://evil.example", "(iss)"),
@@ -47,14 +47,14 @@ extension ClusterTests {
             }
         }
 
-        @Test("without a browser it asks as often as it is told to, and stops when the answer is no")
+        @Test("the device flow polls at the provider's interval, and stops on denial or expiry")
         func device() async throws {
             try await withPerson { person, provider, _ in
                 try await provider.steer("device=authorization_pending+slow_down")
                 let began = ContinuousClock.now
                 let login = try await person.run("login", "--device")
                 #expect(login.exitCode == 0 && login.errorOutput.contains("WDJB-MJHT"), "\(login.transcript)")
-                // Intervals of one second, and after slow_down of five more (RFC 8628 §3.5).
+                // Two intervals of one second, then one of six, because slow_down adds five seconds (RFC 8628 §3.5).
                 #expect(ContinuousClock.now - began >= .seconds(1 + 1 + 6))
                 for (answer, words) in [("access_denied", "denied"), ("expired_token", "in time")] {
                     try await provider.steer("device=\(answer)")
@@ -64,10 +64,10 @@ extension ClusterTests {
             }
         }
 
-        @Test("a sign-in renews itself once for all commands at once; a provider that is away ends none that is good")
+        @Test("concurrent commands renew a session only once, and a valid session survives a provider outage")
         func renewal() async throws {
             try await withPerson { person, provider, _ in
-                // Too short to be sent without a look for a new one.
+                // This lifetime is below the renewal margin, so the next command tries to renew first.
                 try await provider.steer("seconds=25")
                 #expect(try await person.run("login").exitCode == 0)
                 try await provider.steer("seconds=300")
@@ -84,7 +84,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("whoever is revoked learns it, also at the next sign-in")
+        @Test("a revoked user is told about the revocation, including at the next sign-in")
         func revoked() async throws {
             try await withPerson { person, provider, member in
                 #expect(try await person.run("login").exitCode == 0)
@@ -147,7 +147,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("one that the provider does not renew any more says how to go on")
+        @Test("when the provider stops renewing a session, the error says to sign in again")
         func ended() async throws {
             try await withPerson { person, provider, _ in
                 try await provider.steer("seconds=5&refresh=invalid_grant")
@@ -160,7 +160,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a client's secret comes from a file or the environment")
+        @Test("the client secret is read from a file or the environment")
         func secret() async throws {
             try await withPerson(secret: "hush hush") { person, _, _ in
                 let without = try await person.run("login")
@@ -174,10 +174,10 @@ extension ClusterTests {
             }
         }
 
-        // MARK: - Other people's providers
+        // MARK: - Third-party providers
 
         @Test(
-            "oidc-provider-mock",
+            "sign-in works with oidc-provider-mock",
             .enabled("no oidc-provider-mock: see cluster/test") { await PythonTool.has("oidc_provider_mock") })
         func mock() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -187,7 +187,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "glewlwyd",
+            "sign-in works with glewlwyd",
             .enabled("no glewlwyd: see cluster/test") {
                 try await Command.run("which", ["glewlwyd", "sqlite3"]).exitCode == 0
             })
@@ -213,7 +213,7 @@ extension ClusterTests {
     }
 }
 
-/// Somebody at a desk with a browser, whose cluster trusts the provider.
+/// A CLI user with a browser, in a cluster that trusts the provider.
 private struct Person {
     let home: String
     let member: Member
@@ -232,7 +232,7 @@ private struct Person {
         }
     }
 
-    /// Over TLS: the Unix socket would take everybody here for root.
+    /// Connects over TLS, because the Unix socket would authenticate every test user as an administrator.
     func run(_ arguments: [String], environment: [String: String?] = [:]) async throws -> Command {
         let fingerprint = try await member.callLocally("GET", "/1.0").metadata["environment"]?[
             "certificate_fingerprint"]?.stringValue
@@ -246,7 +246,7 @@ private struct Person {
 
     func run(_ arguments: String...) async throws -> Command { try await run(arguments) }
 
-    /// As it is kept; null when nobody is signed in.
+    /// The stored session, or null if the user is not signed in.
     var login: JSON {
         get throws {
             let text = Files.text("\(home)/logins.json")
@@ -255,7 +255,7 @@ private struct Person {
     }
 }
 
-/// One member, and a provider that does what it is told.
+/// Runs `body` with one member and a provider that the test controls.
 private func withPerson(secret: String? = nil, _ body: (Person, IdentityProvider, Member) async throws -> Void)
     async throws
 {

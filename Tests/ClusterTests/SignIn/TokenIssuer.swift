@@ -2,16 +2,16 @@ import FoundationEssentials
 import JOSE
 import Subprocess
 
-/// `token_issuer.py` over TLS, run as a process of its own until the test ends.
+/// Runs `token_issuer.py` over TLS as a separate process until the test ends.
 struct TokenIssuer: Sendable {
-    /// Its `iss`.
+    /// The `iss` claim of its tokens.
     let issuer: String
-    /// The file of the certificate that its server is known by.
+    /// The path of its server certificate.
     let certificate: String
     private let steeringPort: Int
     private let server: Server
 
-    /// - Parameter name: that its certificate is for.
+    /// - Parameter name: The host name in the server certificate.
     static func start(in folder: String, certificateFor name: String = "localhost") async throws -> TokenIssuer {
         let (port, steering) = (try await FreePorts.take(), try await FreePorts.take())
         let (certificate, key) = ("\(folder)/issuer.pem", "\(folder)/issuer.key")
@@ -45,18 +45,18 @@ struct TokenIssuer: Sendable {
         return answer
     }
 
-    /// From now on it publishes these.
+    /// Replaces the published JWKS with these keys.
     func publish(_ keyIDs: String...) async throws {
         _ = try await ask("keys?" + keyIDs.map { "kid=\($0)" }.joined(separator: "&"))
     }
 
-    /// Nil for none.
+    /// Pass nil to clear the fault.
     func setFault(_ name: String?) async throws { _ = try await ask("fault" + (name.map { "?name=\($0)" } ?? "")) }
 
-    /// How often it was asked for its keys.
+    /// How many times the JWKS was fetched.
     var count: Int64 { get async throws { try JSON(parsing: try await ask("count"))["count"]?.integerValue ?? 0 } }
 
-    /// As a job of GitHub Actions has it. A claim of null is left out.
+    /// Signs a token like that of a GitHub Actions job. A claim set to null is omitted.
     func token(_ changes: JSONObject = [:], kid: String = "one", algorithm: String = "ES256") async throws -> String {
         let now = Int64(Date().timeIntervalSince1970)
         var claims: JSONObject = [
