@@ -26,7 +26,7 @@ leader_of() { cluster_status "$1" '.members[] | select(.leader) | .name'; } # cl
 
 # ---------------------------------------------------------------- changes
 
-# Hundreds of handshakes can take seconds, which neither side counts.
+# Hundreds of handshakes can take seconds. The warm-up keeps them out of the measurement for every side.
 warm_up_seconds() { say "$((1 + connections / 64))"; }
 
 revoke_for_a_round() { # cluster

@@ -1,8 +1,9 @@
-"""How much of a core each of some processes uses.
+"""Measures the CPU use of the given processes.
 
     processor_shares.py SECONDS PID...
 
-Prints a line for each, in hundredths. Each is divided by the time between its own two readings, however long the others' take.
+Prints one line per process, in percent of a core. Each process's CPU time is divided by the time between its own two readings,
+so the time spent reading the others does not affect it.
 """
 
 import ctypes

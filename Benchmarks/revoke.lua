@@ -6,7 +6,7 @@ local seed, count = tonumber(os.getenv("SEED")), 0
 function request()
   count = count + 1
   meter.sent()
-  -- The cluster's own IDs have 22 base64url digits.
+  -- Token IDs that the cluster generates have 22 base64url characters.
   return wrk.format("POST", nil, nil, string.format('{"token_id":"%011.0f%010dA"}', seed, count))
 end
 

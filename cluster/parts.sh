@@ -1,10 +1,10 @@
 # shellcheck shell=bash
-# How cluster/test runs its parts, some beside each other, and counts what came of them. Sourced, never run.
+# Functions with which cluster/test runs its parts, some concurrently, and counts their results. This file is sourced.
 
 scratch="$(mktemp -d)"
-# A line for each part that has ended: tests passed, tests failed, seconds, name. Parts that run at once all add to it.
+# One line per finished part: tests passed, tests failed, seconds, name. Concurrent parts all append to it.
 results="$scratch/results"
-# A line for each test that failed, with the first thing that it found wrong; and the last lines of each check that did.
+# One line per failed test with its first issue, and the last lines of output of each failed check.
 broken_tests="$scratch/broken"
 : >"$results"
 : >"$broken_tests"
@@ -23,7 +23,7 @@ record() { # passed failed since name
     printf '%s %s %s %s\n' "$1" "$2" "$((SECONDS - $3))" "$4" >>"$results"
 }
 
-# What later parts need: its failure ends them all.
+# Runs a step that later parts depend on. If it fails, they do not run.
 prepare() { # name command...
     local since=$SECONDS
     step "$1"
@@ -44,8 +44,8 @@ check() { # name command...
     fi
 }
 
-# Most tests wait most of the time, for an election or a bound to pass, and others can compute meanwhile. A lane is a
-# group of processes of its own; what it prints is shown when it is awaited.
+# Runs a function in the background as a lane. Most tests mainly wait for elections or timeouts, so others can use the CPU meanwhile. Each
+# lane is a separate process group. Its output is shown when it is awaited.
 beside() { # function
     set -m
     "$1" </dev/null >"$scratch/$1" 2>&1 &
@@ -64,21 +64,21 @@ await_lanes() { # function...
     done
 }
 
-# One run of the test program, started without `swift test`, which locks the folder of the build. Swift Testing closes with
+# Runs the test binary directly, because `swift test` locks the build directory. Swift Testing ends its output with
 #   Test run with 12 tests in 3 suites passed after 1.2 seconds.
-# and names each test that failed in a line of its own; a run without that closing line has crashed.
+# and prints one line for each failed test. A run without that summary line has crashed.
 swift_tests() { # name program tests-at-once swift-test-option...
     local name="$1" program="$2" width="$3" since=$SECONDS status=0 output ran broken left_out
     shift 3
     output="$(mktemp -p "$scratch")"
     step "$name"
     say "\$ swift test $*"
-    # It takes a pipe for a terminal.
+    # Swift Testing prints color codes even to a pipe, so sed removes them.
     "$program" --testing-library swift-testing --experimental-maximum-parallelization-width "$width" "$@" 2>&1 |
         sed --unbuffered 's/\x1b\[[0-9;]*m//g' | tee "$output" || status=$?
     ran="$(sed -n -E 's/.*Test run with ([0-9]+) tests?( in [0-9]+ suites?)? (passed|failed) after.*/\1/p' "$output" | tail -n 1)"
     broken="$(grep -a '^✘ Test .* failed after ' "$output" | grep -a -c -v '^✘ Test run with ' || true)"
-    left_out="$(grep -a -c '^➜ Test .* skipped' "$output" || true)" # the closing line counts these too
+    left_out="$(grep -a -c '^➜ Test .* skipped' "$output" || true)" # The summary line counts skipped tests too.
     if [ -z "$ran" ]; then
         say "The test program exited with code $status before it reported its results."
         ran=$((broken + left_out + 1)) broken=$((broken + 1))
@@ -91,7 +91,7 @@ swift_tests() { # name program tests-at-once swift-test-option...
     record "$((ran - broken - left_out))" "$broken" "$since" "$name"
 }
 
-# Whoever sees only the end of the output learns there what to look for. Answers 1 when anything failed.
+# Prints the results and repeats the failures, so that the end of the output shows what went wrong. Returns 1 if anything failed.
 summarise() {
     local good bad seconds name passed=0 failed=0 failures=''
     step "Summary"

@@ -1,5 +1,5 @@
-// SQLite for Swift, which imports neither a macro with a cast nor a function with a variable number of arguments.
-// No decisions here.
+// Wrappers for the parts of SQLite that Swift cannot import: macros with casts, and variadic functions. This file must
+// contain no logic.
 #ifndef CREDENCE_CSQLITE_SHIM_H
 #define CREDENCE_CSQLITE_SHIM_H
 

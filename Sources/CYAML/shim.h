@@ -1,4 +1,4 @@
-// libyaml for Swift. No decisions here.
+// Exposes libyaml to Swift. This file must contain no logic.
 #ifndef CREDENCE_CYAML_SHIM_H
 #define CREDENCE_CYAML_SHIM_H
 

@@ -1,13 +1,13 @@
 import Foundation
 
-/// A file system of its own for one member, small enough to be filled. They differ in what they do when they are full.
+/// A file system for one member, small enough to fill. The types behave differently when they are full.
 enum SmallDisk: String, CaseIterable {
     case ext4, btrfs, tmpfs
 
-    /// As btrfs wants it, and the reserve and the log of a run fit.
+    /// Large enough for btrfs, and for the reserve and the log of one run.
     private static let mebibytes = 256
 
-    /// - Returns: the one that is mounted; tmpfs where this machine cannot make the other.
+    /// - Returns: The type that was mounted. This is tmpfs if this machine cannot create the requested type.
     static func mount(at path: String, _ wanted: SmallDisk) throws -> SmallDisk {
         try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
         if wanted != .tmpfs {
@@ -24,11 +24,12 @@ enum SmallDisk: String, CaseIterable {
         return .tmpfs
     }
 
-    /// Free bytes after each pass over all disks.
+    /// The bytes left free after each pass over all disks.
     private static let margins = [32 << 20, 1 << 20]
 
-    /// So that all run full at about the same time. Filled one by one, the first of twenty is full for a minute while
-    /// the others take changes, and rightly goes stale when half of its reserve is used.
+    /// Fills the disks in passes, so that all become full at about the same time. If twenty were filled one by one, the
+    /// first would be full for a minute while the others accept changes. Its member would then correctly become stale
+    /// once half of its reserve is used.
     static func fill(_ paths: [String]) throws {
         for margin in margins {
             for path in paths {

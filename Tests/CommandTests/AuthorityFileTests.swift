@@ -7,7 +7,7 @@ import Testing
 
 @testable import credence
 
-@Suite("Whom the CA of --ca vouches for")
+@Suite("Server verification with --ca")
 struct AuthorityFileTests {
     private let now: Int64 = WallClock.nowSeconds()
     private let key: PrivateKey
@@ -20,7 +20,7 @@ struct AuthorityFileTests {
         authority = try .issue(template, publicKey: key.publicKey, issuer: nil, key: key)
     }
 
-    @Test("for a server of the name that was asked for, while its certificate holds")
+    @Test("accepts only an unexpired server certificate for the requested name")
     func servers() throws {
         #expect(try accepts(server(), by: authority))
         #expect(try !accepts(server(named: "other.test"), by: authority))
@@ -28,11 +28,11 @@ struct AuthorityFileTests {
         #expect(try !accepts(server(through: now - 60), by: authority))
     }
 
-    @Test("for nobody, if anybody can sign for its key")
+    @Test("accepts no server if anyone can forge the CA's signatures")
     func anybodysKey() throws {
         let neutral: [UInt8] = [1] + [UInt8](repeating: 0, count: 31)
         let broken = try Certificate(der: authority.der.replacing(key.publicKey.spki.suffix(32), with: neutral))
-        // For the neutral point this is a signature of everything.
+        // If the public key is the neutral point, this signature is valid for every message.
         let forged = try Certificate(der: server().der.dropLast(64) + neutral + [UInt8](repeating: 0, count: 32))
         try #require(forged.isIssued(by: broken))
         #expect(try !accepts(forged, by: broken))

@@ -6,9 +6,9 @@ import Testing
 @testable import API
 @testable import credence
 
-@Suite("What serve --console takes")
+@Suite("The values of serve --console")
 struct ConsoleOptionTests {
-    @Test("on, off, or a folder that has a page")
+    @Test("accepts on, off, or a directory that contains index.html")
     func values() throws {
         #expect(try ConsoleOption("On") == .on && ConsoleOption("off") == .off)
         let folder = "/tmp/credence-api-test-\(Hex.encode(SecureRandom.bytes(8)))"

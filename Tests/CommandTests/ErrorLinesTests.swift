@@ -3,22 +3,22 @@ import Testing
 
 @testable import credence
 
-@Suite("The lines that a member writes to standard error", .timeLimit(.minutes(5)))
+@Suite("A member's log lines on standard error", .timeLimit(.minutes(5)))
 struct ErrorLinesTests {
-    /// With a pipe in place of standard error.
+    /// Runs `body` with a pipe in place of standard error.
     private func withPipe(_ body: (_ lines: ErrorLines, _ reader: Int32) async throws -> Void) async throws {
         var ends: [Int32] = [-1, -1]
         let status = unsafe pipe(&ends)
         try #require(status == 0)
         let (reader, writer) = (ends[0], ends[1])
-        // Not the writer: the log's thread may still be at it.
+        // The write end stays open, because the logging thread may still be using it.
         defer { _ = close(reader) }
         let lines = try ErrorLines(
             bytesMax: 100_000, write: { Terminal.write($0, to: writer) }, notice: { "missing: \($0)" })
         try await body(lines, reader)
     }
 
-    /// Without its end.
+    /// Reads one line and returns it without the newline.
     private func line(_ reader: Int32) -> String {
         var bytes: [UInt8] = []
         var byte: [UInt8] = [0]
@@ -26,14 +26,12 @@ struct ErrorLinesTests {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    @Test(
-        "whoever logs does not wait for a reader; what comes is whole and in order, and where lines are missing stands how many"
-    )
+    @Test("logging never blocks on the reader, lines arrive intact and in order, and each gap reports its size")
     func unread() async throws {
         try await withPipe { lines, reader in
             let count = 40_000
             for number in 0..<count { lines.add("line \(number)") }
-            // Returns although most is not written.
+            // This returns although most lines have not been written.
             await lines.finish(within: .milliseconds(1))
             var (next, missing) = (0, 0)
             while next < count {
@@ -57,7 +55,7 @@ struct ErrorLinesTests {
         let place: Int
     }
 
-    @Test("nothing is missing for a reader who keeps up, and the end waits for the last line")
+    @Test("no line is dropped if the reader keeps up, and finish waits for the last line")
     func readAll() async throws {
         try await withPipe { lines, reader in
             for round in 0..<50 {
@@ -72,7 +70,7 @@ struct ErrorLinesTests {
         }
     }
 
-    @Test("a line that is too long is missing, and those after it are not")
+    @Test("a line that is too long is dropped, and later lines are written")
     func tooLong() async throws {
         try await withPipe { lines, reader in
             lines.add(String(repeating: "x", count: 100_001))

@@ -8,7 +8,7 @@ import Testing
 @testable import API
 @testable import credence
 
-/// What signing in at an identity provider decides, without one.
+/// Tests the logic of signing in at an identity provider, without running a provider.
 @Suite struct SignInTests {
     private let provider = SignInProvider(
         name: "corp", issuer: "https://sso.example/realms/corp", clientID: "credence", scopes: ["openid", "email"])
@@ -24,14 +24,14 @@ import Testing
         return try ProviderDocument(JSON.object(document).encoded(), of: issuer)
     }
 
-    // MARK: - By a browser
+    // MARK: - Authorization code flow
 
     /// RFC 7636, appendix B.
     private let grant = CodeGrant(
         state: "s t", nonce: "n", verifier: "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk",
         redirect: "http://127.0.0.1:8/")
 
-    @Test("the browser is sent with the challenge of the standard's example, and without the verifier")
+    @Test("the authorization URL contains the RFC 7636 example challenge and not the verifier")
     func location() throws {
         let location = try grant.location(at: document(), for: provider)
         #expect(
@@ -51,7 +51,7 @@ import Testing
         }
     }
 
-    @Test("two sign-ins have nothing secret in common")
+    @Test("two sign-ins share no secret values")
     func fresh() {
         let (first, second) = (CodeGrant.begin(redirect: "r"), CodeGrant.begin(redirect: "r"))
         #expect(
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test(
-        "an answer to another sign-in is not used, whatever it says",
+        "a response that belongs to another sign-in is rejected, whatever it contains",
         arguments: [
             "code=c", "code=c&state=other", "code=c&state=s+t&state=s+t", "code=c&state=", "error=access_denied",
             "code=c&state=s+t&iss=https://evil.example",
@@ -71,7 +71,7 @@ import Testing
         }
     }
 
-    @Test("an answer to this one gives its code, or the provider's refusal")
+    @Test("a response to this sign-in yields its code or the provider's error")
     func answer() throws {
         func code(_ query: String) throws -> String {
             try grant.code(in: QueryItems(form: Array(query.utf8)), from: provider)
@@ -90,7 +90,7 @@ import Testing
         return "e30.\(Base64URL.encode(JSON.object(claims).encoded())).c2ln"
     }
 
-    @Test("a token with another nonce, for another client or of another provider is not used")
+    @Test("a token with the wrong nonce, audience or issuer is rejected")
     func tokens() throws {
         try grant.check(token(), from: provider)
         try grant.check(token(["aud": ["other", "credence"]]), from: provider)
@@ -107,9 +107,9 @@ import Testing
         #expect(throws: SignInError.unusableAnswer(lacking: "id_token")) { try grant.check("opaque", from: provider) }
     }
 
-    // MARK: - Where it is
+    // MARK: - Discovery
 
-    @Test("a document of another provider, or one that leads out of TLS, is not used")
+    @Test("a discovery document with another issuer or a non-TLS endpoint is rejected")
     func documents() throws {
         #expect(try document().takesBasic)
         #expect(try !document(["token_endpoint_auth_methods_supported": ["client_secret_post"]]).takesBasic)
@@ -131,7 +131,7 @@ import Testing
                 == "https://sso.example/.well-known/openid-configuration")
     }
 
-    // MARK: - By a device
+    // MARK: - Device flow
 
     private func poll(interval: JSON = 5) throws -> DevicePoll {
         DevicePoll(
@@ -140,7 +140,7 @@ import Testing
             ]), now: 1_000)
     }
 
-    @Test("a device goes on asking, less often when it is told to or hears nothing")
+    @Test("polling continues, and slows down after slow_down or a timeout")
     func polling() throws {
         var poll = try poll()
         #expect(poll.intervalSeconds == 5)
@@ -158,7 +158,7 @@ import Testing
     }
 
     @Test(
-        "a device stops when the person has said no, or its code has ended",
+        "polling stops when the user denies access, the code expires or another fatal error occurs",
         arguments: [
             (
                 SignInError.refused(code: "access_denied", words: nil),
@@ -173,9 +173,9 @@ import Testing
         #expect(throws: end) { try poll.notYet(because: answer, now: 1_001) }
     }
 
-    // MARK: - Where it counts
+    // MARK: - Stored sign-ins
 
-    @Test("a sign-in is for members with the same address or certificate, and for no other cluster")
+    @Test("a sign-in applies to members with the same address or certificate, and not to another cluster")
     func places() {
         let place = ClusterPlace(addresses: ["a:1"], fingerprints: ["f", "ca", "other"], ownFingerprints: ["f", "ca"])
         func covers(_ addresses: [String], trusting fingerprints: [String]) -> Bool {
@@ -191,7 +191,7 @@ import Testing
                 as: ClusterPlace(addresses: ["b:1"], fingerprints: place.fingerprints, ownFingerprints: ["other"])))
     }
 
-    @Test("a sign-in is read back as it was written")
+    @Test("a stored sign-in survives a JSON round trip")
     func stored() throws {
         let place = ClusterPlace(addresses: ["a:1"], fingerprints: ["f"], ownFingerprints: ["f"])
         for secret in [nil, "s"] {

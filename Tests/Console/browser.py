@@ -1,4 +1,4 @@
-"""Chromium without a screen, driven over its debugging pipe: JSON messages, each ended by a NUL."""
+"""Drives headless Chromium over its debugging pipe, which carries NUL-terminated JSON messages."""
 
 import base64
 import fcntl
@@ -19,7 +19,7 @@ class BrowserError(AssertionError):
 
 
 def high_pipe():
-    """Both ends on descriptors that are not 3 and 4, which the browser wants."""
+    """Returns a pipe whose ends avoid descriptors 3 and 4, which the browser needs."""
     ends = []
     for end in os.pipe():
         ends.append(fcntl.fcntl(end, fcntl.F_DUPFD_CLOEXEC, 20))
@@ -27,7 +27,7 @@ def high_pipe():
     return ends
 
 
-# Pictures look the same on every machine that has Debian's fonts-inter.
+# Makes screenshots look the same on every machine that has Debian's fonts-inter.
 FONTS = '<?xml version="1.0"?><!DOCTYPE fontconfig SYSTEM "fonts.dtd"><fontconfig><include>/etc/fonts/fonts.conf</include>' + "".join(
     f'<match target="pattern"><test name="family"><string>{family}</string></test>'
     '<edit name="family" mode="prepend" binding="strong"><string>Inter</string></edit></match>'
@@ -36,7 +36,7 @@ FONTS = '<?xml version="1.0"?><!DOCTYPE fontconfig SYSTEM "fonts.dtd"><fontconfi
 
 class Browser:
     def __init__(self, pin=None, certificate=None, options=()):
-        """`certificate` is a name without .key and .crt: the browser shows it to whoever asks, which takes root."""
+        """`certificate` is a path without .key or .crt. The browser presents it as its client certificate, which requires root."""
         program = shutil.which("chromium") or shutil.which("chromium-browser")
         if not program:
             raise BrowserError("Chromium is not installed: apt-get install chromium")
@@ -54,7 +54,7 @@ class Browser:
         (self.folder / "fonts.conf").write_text(FONTS)
         if certificate:
             arguments = ["unshare", "--mount", "bash", "-c", self.with_certificate(certificate), "bash", *arguments]
-        # The pipe is on descriptors 3 and 4, as the browser wants it.
+        # The browser expects the pipe on descriptors 3 and 4.
         self.process = subprocess.Popen(
             ["bash", "-c", f'exec 3<&{to_browser} 4>&{from_browser} "$@" {to_browser}<&- {from_browser}>&-', "bash", *arguments],
             pass_fds=(to_browser, from_browser), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
@@ -68,7 +68,7 @@ class Browser:
         threading.Thread(target=self._read, daemon=True).start()
 
     def with_certificate(self, name):
-        """Puts it where the browser looks, and its policy where only this browser sees it."""
+        """Imports the certificate, and returns a shell command that installs the selection policy for this browser only."""
         store = self.folder / ".pki/nssdb"
         store.mkdir(parents=True)
         bundle = self.folder / "client.p12"
@@ -140,7 +140,7 @@ class Browser:
         return answer["result"]
 
     def page(self, width=1280, height=900, dark=False, context=None):
-        """A tab; with `context` one that shares no cookies with others."""
+        """Opens a tab. With `context`, it shares cookies only with tabs in that context."""
         options = {"browserContextId": context} if context else {}
         target = self.send("Target.createTarget", url="about:blank", **options)["targetId"]
         session = self.send("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
@@ -180,7 +180,7 @@ class Page:
             raise BrowserError(f"{url}: {answer['errorText']}")
 
     def run(self, script):
-        """The value of an expression, awaited if it is a promise."""
+        """Returns the value of a JavaScript expression, awaiting it if it is a promise."""
         answer = self.send("Runtime.evaluate", expression=script, awaitPromise=True, returnByValue=True, userGesture=True)
         if "exceptionDetails" in answer:
             details = answer["exceptionDetails"]
@@ -188,12 +188,12 @@ class Page:
         return answer["result"].get("value")
 
     def until(self, what, script, seconds=60):
-        """Asks until the expression is true, and returns its value."""
+        """Polls until the expression is truthy, and returns its value."""
         deadline = time.monotonic() + seconds
         while True:
             try:
                 value = self.run(script)
-            except BrowserError as error:  # the page is changing under it
+            except BrowserError as error:  # The page may be navigating.
                 value, problem = None, error
             else:
                 problem = None
@@ -210,7 +210,7 @@ class Page:
         return self.until(f"the page says {text!r}", f"document.body.innerText.includes({json.dumps(text)})", seconds)
 
     def press(self, name, within="document", seconds=60):
-        """Presses what has this name, as a mouse does: in its middle, and only if nothing lies over it."""
+        """Clicks the center of the element with this name, once no other element covers it."""
         place = self.until(f"{name!r} can be pressed", f"""(() => {{
             const words = e => (e.getAttribute('aria-label') ?? e.innerText).replace(/\\s+/g, ' ').trim();
             const root = [...document.querySelectorAll('dialog[open]')].pop() ?? {within};
@@ -229,7 +229,7 @@ class Page:
         self.until(f"{name!r} opens a dialog", "Boolean(document.querySelector('dialog[open] form'))")
 
     def fill(self, label, value, seconds=60):
-        """Pastes into the field with this label, in place of what it holds."""
+        """Replaces the contents of the field with this label, as pasting does."""
         self.until(f"there is a field {label!r}", f"""(() => {{
             const root = [...document.querySelectorAll('dialog[open]')].pop() ?? document;
             const label = [...root.querySelectorAll('label')].find(l => l.innerText.replace(/\\s+/g, ' ').trim().startsWith({json.dumps(label)}) && l.control?.getClientRects().length);

@@ -1,4 +1,4 @@
-"""Many client certificates, each one byte string different from the others."""
+"""Adds many distinct client certificates to the trust store."""
 
 import base64
 import subprocess
@@ -11,7 +11,7 @@ THREADS = 32
 
 
 def template():
-    """A certificate, and where its serial number stands, which makes each copy another one."""
+    """Returns a certificate and the offset of its serial number, which is changed to make each copy unique."""
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", f"{folder}/key", "-outform", "der", "-out", f"{folder}/cert",
                         "-days", "400", "-subj", "/CN=crowd", "-set_serial", "0x7fa5a5a5a5a5a5a5", "-addext", "basicConstraints=critical,CA:FALSE"], check=True, capture_output=True)

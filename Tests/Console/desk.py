@@ -4,7 +4,7 @@ import base64
 import json
 import urllib.parse
 
-# What Chromium says of itself, or advises.
+# Log sources and levels that carry only Chromium's own diagnostics and advice.
 HARMLESS = ("recommendation", "verbose")
 SIGN_IN_PAGE = "Need a token?"
 
@@ -15,11 +15,11 @@ class Desk:
         self.cluster = cluster
         self.base = base or f"https://127.0.0.1:{cluster.members[0].port}/ui/"
         self.pages = []
-        # Where else a browser may be sent.
+        # The identity provider URLs that the browser may also request.
         self.providers = []
 
     def page(self, path="", token=None, context=None, **look):
-        """A tab, signed in if there is a token; without a context it shares no cookie with others."""
+        """Opens a tab, and signs in if a token is given. Without a context, the tab shares no cookies with other tabs."""
         page = self.browser.page(context=context or self.browser.context(), **look)
         self.pages.append(page)
         page.open(f"{self.base}#/{path}")
@@ -47,7 +47,7 @@ class Desk:
         page.until(f"{path or 'the overview'} is shown", "!document.querySelector('main').ariaBusy")
 
     def complaints(self, may_fail=False):
-        """Everything that none of these pages may do, whatever was tried with them."""
+        """Returns the violations of the rules that apply to every page in every flow."""
         found = []
         for page in self.pages:
             for event in page.events:

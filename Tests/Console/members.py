@@ -1,4 +1,4 @@
-"""Three real members on loopback, as processes of this test."""
+"""Runs a cluster of real members on loopback, as child processes of the test."""
 
 import base64
 import contextlib
@@ -17,14 +17,14 @@ import tempfile
 import time
 
 READY_SECONDS = 60
-# What other tests write beside these can hold up a disk for seconds, and with it members and the browser.
+# Concurrent tests can stall the disk for seconds, which would stall the members and the browser. Use memory if possible.
 UNDISTURBED = "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2**30 else None
-# Below those that the system hands out, which any connection may take before a member listens.
+# These are below the ephemeral port range, where any connection could take a port before a member listens on it.
 UNUSED_PORTS = random.sample(range(30_000, 32_000), 2_000)
 
 
 def free_ports(count):
-    """Ports that nobody has now, and that were not given out before."""
+    """Returns ports that are currently free and were not returned before."""
     found = []
     while len(found) < count:
         port = UNUSED_PORTS.pop()
@@ -35,7 +35,7 @@ def free_ports(count):
 
 
 def until(what, ask, seconds=READY_SECONDS):
-    """Asks until the answer is true, and returns it; fails by name when it never comes."""
+    """Polls `ask` until its result is truthy, and returns the result. On timeout, fails with the description `what`."""
     deadline = time.monotonic() + seconds
     while True:
         answer = ask()
@@ -87,7 +87,7 @@ class Member:
             return False
 
     def ask(self, method, path, body=None, timeout=30):
-        """As root through the socket, who is an administrator: the status, and the metadata or the error."""
+        """Sends a request over the Unix socket, with admin access. Returns the status, and the metadata or the error."""
         connection = UnixConnection(self.socket_path, timeout)
         try:
             text = None if body is None else json.dumps(body)
@@ -115,7 +115,7 @@ class Member:
         return value
 
     def command(self, *words):
-        """The operator's command against this member."""
+        """Runs the credence command against this member, and returns its output."""
         done = subprocess.run(
             [self.cluster.binary, *words], env={**self.cluster.environment, "CREDENCE_ADDRESS": f"unix:{self.socket_path}"},
             stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
@@ -138,7 +138,7 @@ class Member:
 
 
 class Cluster:
-    """Members m1, m2, ... that all vote, in a folder of their own that is deleted in the end."""
+    """Voters m1, m2, ... in a temporary directory that is deleted on exit."""
 
     def __init__(self, binary, count=3, environment=None, options=()):
         self.binary = str(binary)
@@ -195,7 +195,7 @@ class Cluster:
 
 
 def pin_of(port):
-    """SHA-256 of the key that a server shows, in base64, as Chromium wants it to trust this one certificate."""
+    """Returns the base64 SHA-256 hash of the server's public key, which Chromium needs to trust that certificate."""
     pem = ssl.get_server_certificate(("127.0.0.1", port))
     public = subprocess.run(["openssl", "x509", "-noout", "-pubkey"], input=pem, capture_output=True, text=True, check=True).stdout
     der = subprocess.run(["openssl", "pkey", "-pubin", "-outform", "der"], input=public.encode(), capture_output=True, check=True).stdout

@@ -1,4 +1,4 @@
-"""A proxy between the browser and a member that spoils the answers which it is told to. The member has done what was asked by then."""
+"""A proxy between the browser and a member that corrupts selected responses after the member has handled the request."""
 
 import http.client
 import http.server
@@ -10,7 +10,7 @@ BREAKS_OFF, SOMEBODY_ELSE, GATEWAY_TIMEOUT = "half of the body", "a page of its 
 
 
 def certificate(folder):
-    """Files of a key and its certificate, for a proxy on loopback."""
+    """Generates a key and a certificate for a proxy on loopback, and returns their paths."""
     folder.mkdir(exist_ok=True)
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", folder / "key.pem", "-out", folder / "cert.pem",
                     "-days", "2", "-subj", "/CN=127.0.0.1"], check=True, capture_output=True)
@@ -21,7 +21,7 @@ class Relay(http.server.ThreadingHTTPServer):
     def __init__(self, member, folder):
         super().__init__(("127.0.0.1", 0), Passing)
         self.member = member
-        # How, by method and path.
+        # Maps "METHOD PATH" to the way in which its response is corrupted.
         self.spoils = {}
         key, shown = certificate(folder)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -34,7 +34,7 @@ class Relay(http.server.ThreadingHTTPServer):
         self.server_close()
 
     def handle_error(self, *_):
-        """Browsers leave in the middle of things."""
+        """Ignores errors, because browsers disconnect in the middle of requests."""
 
 
 class Passing(http.server.BaseHTTPRequestHandler):

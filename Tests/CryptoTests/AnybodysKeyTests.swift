@@ -3,14 +3,14 @@ import Testing
 
 @testable import Crypto
 
-@Suite("A key for which anybody can sign")
+@Suite("Keys whose signatures anyone can forge")
 struct AnybodysKeyTests {
     private typealias DER = SubjectPublicKeyInfo
     private static let now = TestAuthority.madeAt
     private static let neutral: [UInt8] = [1] + zeros(31)
     private let root = TestAuthority()
 
-    @Test("vouches for no client and no server, as an authority or between")
+    @Test("a chain is rejected for clients and servers if its root or intermediate CA has such a key")
     func issuer() throws {
         let key = try PrivateKey.generate(.ed25519)
         let template = CertificateTemplate(
@@ -22,10 +22,10 @@ struct AnybodysKeyTests {
                 commonName: "leaf", notBeforeAt: Self.now, notAfterAt: Self.now + 60, dnsNames: ["leaf.test"],
                 usages: [.clientAuth, .serverAuth]),
             publicKey: PrivateKey.generate(.p256).publicKey, issuer: sound, key: key)
-        // For the neutral point this is a signature of everything.
+        // If the public key is the neutral point, this signature is valid for every message.
         let forged = try Certificate(der: leaf.der.dropLast(64) + Self.neutral + Self.zeros(32))
 
-        // basicConstraints: a CA, below which may be one more.
+        // Raises the path length in basicConstraints to 1, which allows one intermediate CA.
         let top = try reissued(root.certificate, replacing: [1, 1, 0xFF, 2, 1, 0], by: [1, 1, 0xFF, 2, 1, 1])
         let above = try TrustAnchors(anchors: [top])
         #expect(try above.path(from: leaf, sent: [sound], at: Self.now).count == 3)
@@ -39,7 +39,7 @@ struct AnybodysKeyTests {
         }
     }
 
-    @Test("is told from sound keys of its kind, also of kinds that only OpenSSL knows")
+    @Test("such keys are distinguished from secure keys, including key types that only OpenSSL supports")
     func kinds() throws {
         let half: [UInt8] = [0xFE] + [UInt8](repeating: 0xFF, count: 27)
         let point = try #require(root.key.publicKey.coordinates)
@@ -54,7 +54,8 @@ struct AnybodysKeyTests {
             ("P-256, at infinity", Self.p256([0]), true),
             ("RSA, exponent 3", Self.rsa(exponent: 3), false),
             ("RSA, exponent 1", Self.rsa(exponent: 1), true),
-            // 1 is a power of 65537, and this is 1 modulo every prime up to 167.
+            // This modulus is 1 modulo every prime up to 167, and 1 is a power of 65537, so it has the ROCA
+            // fingerprint.
             ("RSA, as from the cards of ROCA", Self.rsa(exponent: 3, modulus: Self.factorialPlusOne(of: 167)), true),
         ]
         for key in keys {
@@ -62,14 +63,14 @@ struct AnybodysKeyTests {
         }
     }
 
-    /// With the key's bytes as they are, which OpenSSL would encode anew.
+    /// Inserts the key's bytes unchanged. OpenSSL would re-encode them.
     private func reissued(_ certificate: Certificate, for spki: [UInt8]) throws -> Certificate {
         try reissued(certificate, replacing: certificate.subjectPublicKeyInfo, by: spki)
     }
 
     private func reissued(_ certificate: Certificate, replacing old: [UInt8], by new: [UInt8]) throws -> Certificate {
         let der = certificate.der
-        // Both lengths take two bytes: the certificate's, and that of what is signed.
+        // The certificate and its signed part (TBSCertificate) both have a two-byte length.
         let end = 8 + (Int(der[6]) << 8 | Int(der[7]))
         try #require(der[1] == 0x82 && der[5] == 0x82)
         let signed = DER.tagged(0x30, Array(der[8..<end]).replacing(old, with: new))

@@ -1,11 +1,11 @@
 import Crypto
 import Testing
 
-@Suite("When a certificate ends")
+@Suite("Certificate expiry time")
 struct CertificateEndTests {
-    /// The form of the time changes with the year 2050.
+    /// The time encoding changes from UTCTime to GeneralizedTime in 2050.
     @Test(
-        "is read from the bytes as OpenSSL reads it",
+        "the time parsed from the DER bytes matches OpenSSL's",
         arguments: [
             0, 951_782_399, 951_782_400, 1_709_164_800, 1_798_761_599, 2_524_607_999, 2_524_608_000, 4_107_542_400,
             32_503_679_999,
@@ -18,7 +18,7 @@ struct CertificateEndTests {
         #expect(certificate.notAfterAt == end && CertificateEnd.seconds(ofDER: certificate.der) == end)
     }
 
-    @Test("is not told of anything else, however it is cut")
+    @Test("a truncated certificate has no expiry time")
     func malformed() throws {
         let key = try PrivateKey.generate(.p256)
         let der = try Certificate.issue(

@@ -2,12 +2,12 @@ import Crypto
 import Notation
 import Testing
 
-@Suite("The edges of Ed25519")
+@Suite("Ed25519 edge cases")
 struct Ed25519Tests {
     private static let neutral = "01" + String(repeating: "00", count: 31)
 
     @Test(
-        "a point of small order, for which anybody can sign, is no key",
+        "a small-order point is rejected as a public key, because anyone can sign for it",
         arguments: [
             neutral, String(repeating: "00", count: 32), "ec" + String(repeating: "ff", count: 30) + "7f",
             "ee" + String(repeating: "ff", count: 30) + "7f",
@@ -18,9 +18,9 @@ struct Ed25519Tests {
         #expect(throws: CryptoError.malformed(.publicKey)) { try PublicKey(ed25519: bytes) }
     }
 
-    @Test("a signature whose R is the neutral point is judged as by members of earlier versions")
+    @Test("a signature whose R is the neutral point gets the same result as in earlier versions")
     func neutralCommitment() throws {
-        // The key of the seed 00 01 … 1f, which signs the byte 01 with the nonce zero.
+        // The key comes from the seed 00 01 … 1f. It signed the byte 01 with a nonce of zero.
         let point = "03a107bff3ce10be1d70dd18e74bc09967e4d6309ba50d5f1ddc8664125531b8"
         let scalar = "5d693b55f74bb5055c965c9d1df9d93379539fa46abeedf686e7f4f4d9c70202"
         let key = try PublicKey(ed25519: #require(Hex.decode(point)))

@@ -3,9 +3,9 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Answers that wait for the end of a loop's reading", .timeLimit(.minutes(5)))
+@Suite("Responses held until the loop has finished reading", .timeLimit(.minutes(5)))
 struct HeldAnswerTests {
-    /// Of which the client has asked, and the server has not read yet.
+    /// Returns a connection on which the client has sent a request that the server has not read yet.
     private func asked(on loop: EventLoop, holding: Bool = true) async throws -> Connection {
         let pair = try await connection(.unix, on: loop)
         pair.server.holdsAnswers = holding
@@ -13,14 +13,14 @@ struct HeldAnswerTests {
         return pair
     }
 
-    /// Whether the kernel has anything for the client.
+    /// Returns true if the client's socket has data to read.
     private func isAnswered(_ pair: Connection) -> Bool {
         var wanted = pollfd(fd: pair.client.descriptor ?? -1, events: Int16(POLLIN), revents: 0)
         return unsafe poll(&wanted, 1, 0) == 1
     }
 
     @Test(
-        "only a short answer waits, only where that was asked for, and it arrives without anything else happening",
+        "only a short response on a stream that opted in is held, and it is sent without any further event",
         arguments: [
             (HeldAnswers.answerBytesMax, true, true), (HeldAnswers.answerBytesMax + 1, true, false), (1, false, false),
         ])
@@ -39,7 +39,7 @@ struct HeldAnswerTests {
         }
     }
 
-    @Test("what is written of a stream's own accord does not wait")
+    @Test("a write that does not respond to a read is not held")
     func unasked() async throws {
         try await onLoop { loop in
             let pair = try await asked(on: loop)
@@ -50,7 +50,7 @@ struct HeldAnswerTests {
 
     enum Sequel: CaseIterable { case write, close, closeAfterFlush, shutdownWrite, detach }
 
-    @Test("an answer comes before whatever follows it, and is not lost by it", arguments: Sequel.allCases)
+    @Test("a held response is sent before a later write, close or detach", arguments: Sequel.allCases)
     func order(sequel: Sequel) async throws {
         try await onLoop { loop in
             let pair = try await asked(on: loop)
@@ -73,7 +73,7 @@ struct HeldAnswerTests {
         }
     }
 
-    @Test("of many who ask at once each gets his own answer, and no more wait than the limit")
+    @Test("concurrent clients each get their own response, and no more than the limit are held")
     func many() async throws {
         try await onLoop { loop in
             var pairs: [Connection] = []
@@ -88,7 +88,7 @@ struct HeldAnswerTests {
         }
     }
 
-    @Test("an answer that has waited its time leaves before another request is read")
+    @Test("a response held for the maximum time is sent before the next request is read")
     func due() async throws {
         try await onLoop { loop in
             let pair = try await asked(on: loop)
@@ -101,7 +101,7 @@ struct HeldAnswerTests {
         }
     }
 
-    @Test("no answer waits for what a stream of another kind reads, a handshake say")
+    @Test("held responses are sent before reading from a stream that did not opt in, such as a handshake")
     func otherStreams() async throws {
         try await onLoop { loop in
             let first = try await asked(on: loop)
@@ -109,7 +109,7 @@ struct HeldAnswerTests {
             let answered = Events<Bool>()
             first.server.onBytes = { _ in first.server.write([1]) }
             other.server.onBytes = { _ in answered.send(isAnswered(first)) }
-            // Both are readable, and are reported in the order in which they were asked about.
+            // Both streams are readable. They are reported in the order in which reading was resumed.
             first.server.resumeReading()
             other.server.resumeReading()
             #expect(await answered.next())

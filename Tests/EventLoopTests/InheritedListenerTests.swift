@@ -3,9 +3,9 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("A listener of which a child has a copy, between fork and exec", .timeLimit(.minutes(5)))
+@Suite("A listener inherited by a child process between fork and exec", .timeLimit(.minutes(5)))
 struct InheritedListenerTests {
-    @Test("listens no more when it is closed")
+    @Test("closing the listener also stops the inherited descriptor from listening")
     func closed() async throws {
         try await onLoop { loop in
             let listener = try StreamListener.listen(on: .loopback(port: 0), loop: loop) { $0.close() }

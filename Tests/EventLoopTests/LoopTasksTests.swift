@@ -3,7 +3,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Tasks of a loop that belong to no actor", .timeLimit(.minutes(5)))
+@Suite("Nonisolated tasks on a loop", .timeLimit(.minutes(5)))
 struct LoopTasksTests {
     private final class Flag: Sendable {
         let isSet = Atomic(false)
@@ -11,7 +11,7 @@ struct LoopTasksTests {
 
     @inline(never) @concurrent private static func answer(on loop: EventLoop) async -> Bool { loop.isCurrent }
 
-    @Test("run on the loop, also after a wait, and let nothing come between a call and its return")
+    @Test("a task stays on the loop after a suspension, and no other job runs between a call and its return")
     func stay() async throws {
         try await onLoop { loop in
             let task = Task(executorPreference: LoopTasks(on: loop)) {

@@ -3,13 +3,13 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Names on their way to addresses", .timeLimit(.minutes(5)))
+@Suite("Name resolution", .timeLimit(.minutes(5)))
 struct NameLookupTests {
     private func find(_ host: String, by lookups: NameLookups) async -> NameLookups.Answer {
         await withCheckedContinuation { continuation in lookups.find(host) { continuation.resume(returning: $0) } }
     }
 
-    @Test("names that nobody answers for hold up no other name and no blocking work, and each is asked for once")
+    @Test("hanging lookups delay neither other names nor blocking work, and each name is looked up once")
     func unanswered() async throws {
         let gate = try BlockingWorkTests.Gate()
         let asked = Mutex<[String]>([])
@@ -19,7 +19,7 @@ struct NameLookupTests {
             return [.loopback(port: 0)]
         }
         let (answers, answered) = AsyncStream.makeStream(of: NameLookups.Answer.self)
-        // More names than libuv's pool has threads, and each twice.
+        // Looks up more names than libuv's pool has threads, and each name twice.
         for number in 0..<16 { lookups.find("silent\(number / 2)") { answered.yield($0) } }
         let value = try await onLoop { loop in try await loop.runBlocking { 1 } }
         #expect(value == 1)
@@ -34,7 +34,7 @@ struct NameLookupTests {
         #expect(asked.withLock { $0.filter { $0.hasPrefix("silent") }.count } == 8)
     }
 
-    @Test("a name that was found before counts as being where it was, while nobody answers for it")
+    @Test("the last known addresses are used while a lookup fails or hangs")
     func lastAddresses() async throws {
         let gate = try BlockingWorkTests.Gate()
         let answers = Mutex(0)
@@ -68,7 +68,7 @@ struct NameLookupTests {
         }
     }
 
-    @Test("one name more than may be under way is refused, and finds room later")
+    @Test("a lookup beyond the concurrency limit fails, and lookups succeed again later")
     func bound() async throws {
         let gate = try BlockingWorkTests.Gate()
         let lookups = NameLookups { (_: String) throws(EventLoopError) in

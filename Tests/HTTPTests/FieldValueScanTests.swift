@@ -2,9 +2,9 @@ import Testing
 
 @testable import HTTP
 
-@Suite("A field's value")
+@Suite("HTTP header values")
 struct FieldValueScanTests {
-    @Test("is refused for any control character but the tab, wherever it stands", arguments: [1, 7, 16, 33, 77])
+    @Test("any control character except tab is rejected at any position", arguments: [1, 7, 16, 33, 77])
     func controlCharacters(count: Int) {
         let forbidden = (UInt8(0)..<0x20).filter { $0 != 9 } + [0x7F]
         for place in 1...count {

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The port of a server with several loops", .timeLimit(.minutes(5)))
 struct PortOwnershipTests {
-    @Test("goes to one of two servers that start at the same moment")
+    @Test("only one of two servers that start concurrently gets the port")
     func race() async throws {
         try await TestServer.run { test in
             var ownersMax = 0
@@ -14,7 +14,7 @@ struct PortOwnershipTests {
                 let servers = (0..<2).map { _ in
                     HTTPServer(loops: test.loops) { EchoHandler(loop: $0, gate: test.gate) }
                 }
-                // Begun on the loop that listens first, they take their steps by turns.
+                // Both start on the loop that listens first, so their steps interleave.
                 let starts = await Task(executorPreference: test.loops[0]) {
                     servers.map { server in
                         Task(executorPreference: test.loops[0]) { try? await server.listen(.clear(address)) }
@@ -29,7 +29,7 @@ struct PortOwnershipTests {
         }
     }
 
-    @Test("brings connections to each of its loops")
+    @Test("connections are distributed to every loop")
     func spread() async throws {
         try await TestServer.run { test in
             let serving = Mutex<Set<String>>([])
@@ -39,7 +39,8 @@ struct PortOwnershipTests {
             }
             let address = try await server.listen(.clear(.loopback(port: 0)))
             #expect(serving.withLock { $0.isEmpty })
-            // The kernel chooses by a hash with the client's port: 64 on one side has odds of 2^-63.
+            // The kernel picks a loop by a hash that includes the client's port. The chance that all 64 connections go
+            // to one loop is 2^-63.
             for _ in 0..<64 where serving.withLock({ $0.count < 2 }) {
                 let client = try await RawClient.connect(to: address, on: test.loops[0])
                 client.send("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")

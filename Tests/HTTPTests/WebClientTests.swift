@@ -5,9 +5,9 @@ import HTTPTypes
 import TLS
 import Testing
 
-/// The client for servers of others, against servers over TLS that have what servers of others have.
+/// Tests the client for external servers against local servers with the certificates and faults that it may meet.
 @Suite(.timeLimit(.minutes(5))) struct WebClientTests {
-    /// A CA made for the test, and what it has issued.
+    /// A test CA that issues server certificates.
     private struct Authority {
         let certificate: Certificate
         let key: PrivateKey
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    /// What a GET of `path` at a server with this identity comes to.
+    /// Returns the result of a GET of `path` from a server with this identity.
     private func get(
         _ path: String = "/x", host: String = "localhost", of identity: TLSIdentity, trusting anchors: [Certificate]
     ) async throws -> Result<String, WebClientError> {
@@ -55,7 +55,7 @@ import Testing
         return result
     }
 
-    @Test("a server with the name that was asked for, and a certificate of a trusted CA, is believed")
+    @Test("a certificate from a trusted CA for the requested name is accepted")
     func rightName() async throws {
         let authority = try Authority()
         #expect(try await get(of: authority.server(), trusting: [authority.certificate]) == .success("GET /x tls - "))
@@ -68,7 +68,7 @@ import Testing
             "its own certificate is the one given")
     }
 
-    @Test("a certificate for another name is refused as that, whatever its common name says")
+    @Test("a certificate for another name fails with a name mismatch, whatever its common name is")
     func wrongName() async throws {
         let authority = try Authority()
         for names in [["sso.example"], ["127.0.0.1"], ["localhost.example"], []] {
@@ -81,7 +81,7 @@ import Testing
                 == .failure(.certificate(.otherName)))
     }
 
-    @Test("a certificate of an unknown CA is refused as that, also one whose CA has the name of a trusted one")
+    @Test("a certificate from an unknown CA is rejected, even if the CA has the name of a trusted one")
     func unknownAuthority() async throws {
         let (authority, other) = (try Authority(), try Authority())
         #expect(try await get(of: authority.server(), trusting: []) == .failure(.certificate(.unknownAuthority)))
@@ -94,7 +94,7 @@ import Testing
         }
     }
 
-    @Test("a certificate outside of its time, or for clients alone, is refused as that")
+    @Test("an expired, not yet valid or client-only certificate is rejected with the matching error")
     func notValid() async throws {
         let authority = try Authority()
         let anchors = [authority.certificate]
@@ -110,7 +110,7 @@ import Testing
         }
     }
 
-    @Test("the CAs of the system do not vouch for a stranger")
+    @Test("the system CAs do not accept a certificate from a private CA")
     func systemAuthorities() async throws {
         let identity = try Authority().server()
         #expect(
@@ -118,7 +118,7 @@ import Testing
                 == .unknownAuthority)
     }
 
-    @Test("an answer of 2 MiB is too large, one of half as much is not")
+    @Test("a response of 2 MiB is too large, and one of 512 KiB is accepted")
     func size() async throws {
         let authority = try Authority()
         let anchors = [authority.certificate]
@@ -129,7 +129,7 @@ import Testing
             try await get("/large?\(1 << 19)", of: authority.server(), trusting: anchors).get().utf8.count > 1 << 19)
     }
 
-    /// What a GET at a server in clear text comes to, which sends `answer` as soon as it was spoken to.
+    /// Returns the error, if any, of a GET from a plain HTTP server that sends `answer` as soon as it receives data.
     private func get(answer: String, timeout: Duration = .seconds(30)) async throws -> WebClientError? {
         let loop = try EventLoop(name: "other-server")
         defer { loop.shutdown() }
@@ -155,7 +155,7 @@ import Testing
         }
     }
 
-    @Test("redirects are not followed, other statuses and silence are told apart")
+    @Test("redirects are not followed, and error statuses, timeouts and malformed responses have distinct errors")
     func answers() async throws {
         #expect(try await get(answer: "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n") == nil)
         for status in [301, 302, 303, 307, 308] {
@@ -169,12 +169,11 @@ import Testing
         #expect(try await get(answer: "SSH-2.0-x\r\n") == .malformedResponse(.malformedStatusLine))
     }
 
-    @Test("a port where nobody listens is unreachable")
+    @Test("a closed port is reported as unreachable")
     func refused() async throws {
         let loop = try EventLoop(name: "client")
         defer { loop.shutdown() }
         let client = WebClient(loop: loop, anchors: try TrustAnchors(anchors: []), now: WallClock.nowSeconds)
-        // Of a listener that is gone.
         let address = try await TestServer.portThatWasClosed()
         await #expect(throws: WebClientError.unreachable(.connectionRefused("\(address)"))) {
             try await client.get(try WebURL("https://\(address)/"))
@@ -182,7 +181,7 @@ import Testing
     }
 
     @Test(
-        "a URL is read as the request will be sent",
+        "a URL is parsed into the host, port and target of the request",
         arguments: [
             ("https://SSO.Example/realms/corp?x=1", "sso.example", 443, "/realms/corp?x=1"),
             ("https://sso.example", "sso.example", 443, "/"),
@@ -197,7 +196,7 @@ import Testing
     }
 
     @Test(
-        "a URL that is none, or asks another machine in clear text, is refused with the reason",
+        "a malformed URL, or a plain HTTP URL for a remote host, is rejected with the reason",
         arguments: [
             ("", WebURLFlaw.noScheme), ("ftp://a/", .noScheme), ("sso.example", .noScheme), ("https://", .noHost),
             ("https://a:b@sso.example/", .noHost),

@@ -6,7 +6,8 @@ import Notation
 import Subprocess
 import Testing
 
-/// A root, a CA below it and a client of that one; files of them are made by the `openssl` command.
+/// A root CA, an intermediate CA and a client certificate issued by the intermediate. The `openssl` command converts
+/// them to other file formats.
 private struct Workshop {
     let folder = FileManager.default.temporaryDirectory.appending(
         path: "credence-intake-\(Hex.encode(SecureRandom.bytes(8)))")
@@ -52,9 +53,9 @@ private struct Workshop {
     func end() { try? FileManager.default.removeItem(at: folder) }
 }
 
-@Suite("Certificates and keys as they lie in files")
+@Suite("Certificate and key files")
 struct CertificateFileTests {
-    @Test("the client's certificate is taken from a chain in any order, with its key, and with words around")
+    @Test("the client certificate is found in a chain in any order, next to its key or surrounded by text")
     func chains() throws {
         let shop = try Workshop()
         defer { shop.end() }
@@ -80,7 +81,7 @@ struct CertificateFileTests {
             ])
     }
 
-    @Test("files of Windows, Java and openssl hold the same certificate")
+    @Test("Windows, Java and openssl file formats yield the same certificate")
     func containers() async throws {
         let shop = try Workshop()
         defer { shop.end() }
@@ -97,7 +98,7 @@ struct CertificateFileTests {
         for name in ["der", "trusted", "p7b", "p7b.der", "open.p12"] {
             #expect(try CertificateFile(try shop.read(name)).client() == shop.client, "\(name)")
         }
-        // As Windows 7, macOS and OpenSSL 1 encrypt, and as OpenSSL 3 does.
+        // Covers the legacy encryption of Windows 7, macOS and OpenSSL 1, and the default of OpenSSL 3.
         for options in [["-legacy"], []] {
             try await shop.openssl(
                 "pkcs12", "-export", "-in", chain, "-inkey", key, "-passout", "pass:gehéim", "-out", shop.path("p12"),
@@ -114,7 +115,7 @@ struct CertificateFileTests {
         }
     }
 
-    @Test("of what others send no key is read, and nothing is opened")
+    @Test("a certificate file sent by a client has no private key parsed and no PKCS #12 archive decrypted")
     func sent() async throws {
         let shop = try Workshop()
         defer { shop.end() }
@@ -140,7 +141,7 @@ struct CertificateFileTests {
         #expect(try CertificateFile(sent: many.dropFirst().joined()).certificates.count == CertificateFile.sentCountMax)
     }
 
-    @Test("where two could be meant both are named, and what is none says what it is")
+    @Test("an ambiguous file is rejected with both candidates, and other content is rejected with its type")
     func refusals() throws {
         let shop = try Workshop()
         defer { shop.end() }
@@ -179,7 +180,7 @@ struct CertificateFileTests {
         }
     }
 
-    @Test("a private key is the same in all its forms, encrypted or not")
+    @Test("a private key is read from every format, encrypted or not")
     func keys() async throws {
         let shop = try Workshop()
         defer { shop.end() }
@@ -212,7 +213,7 @@ struct CertificateFileTests {
         }
     }
 
-    @Test("a request comes alone out of a file that has its key too")
+    @Test("only the certificate request is extracted from a file that also contains its key")
     func requests() throws {
         let shop = try Workshop()
         defer { shop.end() }
@@ -229,7 +230,7 @@ struct CertificateFileTests {
         #expect(throws: RequestFile.Flaw.holdsOther("a private key")) { try RequestFile.pem(Array(shop.keyText.utf8)) }
     }
 
-    @Test("a set of one private key is that key, and of several the one that is named")
+    @Test("a JWKS yields its only private key, or the one with the given key ID")
     func keySets() throws {
         let one: JSON = ["kty": "oct", "k": "AAAA", "kid": "a"]
         let two: JSON = ["kty": "OKP", "crv": "Ed25519", "d": "x", "kid": "b"]

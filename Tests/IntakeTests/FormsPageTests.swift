@@ -2,10 +2,10 @@ import FoundationEssentials
 import Intake
 import Testing
 
-/// docs/reference/limits.md says what is read, and how.
-@Suite("The page of accepted forms")
+/// Checks the examples in docs/reference/limits.md against the parsers.
+@Suite("Documented input formats")
 struct FormsPageTests {
-    /// Of the tables below a heading: what stands in backquotes in the first column, and the second column.
+    /// Returns the table rows under a heading: the backquoted examples in the first column, and the second column.
     private static func rows(_ heading: String) throws -> [(examples: [String], meaning: String)] {
         let path = URL(filePath: #filePath).deletingLastPathComponent().appending(
             path: "../../docs/reference/limits.md"
@@ -24,7 +24,7 @@ struct FormsPageTests {
         }
     }
 
-    @Test("each duration on it has as many seconds as it says")
+    @Test("each documented duration parses to the documented number of seconds")
     func durations() throws {
         let rows = try Self.rows("Durations")
         #expect(rows.count >= 8)
@@ -33,7 +33,7 @@ struct FormsPageTests {
         }
     }
 
-    @Test("each time on it is one, those in a row that name a moment the same")
+    @Test("each documented time parses, and the examples of one instant are equal")
     func times() throws {
         let rows = try Self.rows("Times")
         #expect(rows.count == 5)

@@ -4,7 +4,7 @@ import JOSE
 import Notation
 import Testing
 
-@Suite("Tokens as they are pasted")
+@Suite("Pasted tokens")
 struct PastedTokenTests {
     private static let jws = token("HS256", byteCount: 32), other = token("ES256", byteCount: 64)
     private static let object = Base64.encode(
@@ -28,7 +28,7 @@ struct PastedTokenTests {
         return lines.joined(separator: between)
     }
 
-    /// Around and inside of any token.
+    /// Returns the token with typical text around it and line breaks inside it.
     private static func pasted(_ token: String) -> [String] {
         [
             token, " \(token)\r\n", "\"\(token)\"", "'\(token)'", "“\(token)”", "Bearer \(token)", "\(token).",
@@ -45,13 +45,13 @@ struct PastedTokenTests {
         ]
     }
 
-    @Test("a signed token is found in whatever came along with it")
+    @Test("a signed token is extracted from the surrounding text")
     func jws() throws {
         for text in Self.pasted(Self.jws) { #expect(try PastedToken.jws(in: text) == Self.jws, "\(text)") }
         for text in Self.pasted(Self.other) { #expect(try PastedToken.jws(in: text) == Self.other, "\(text)") }
     }
 
-    @Test("a join or add token is found likewise, and is again what was made")
+    @Test("a join or add token is extracted and restored to its original form")
     func objects() throws {
         #expect(Self.object.hasSuffix("="))
         for text in Self.pasted(Self.object) + [
@@ -63,7 +63,7 @@ struct PastedTokenTests {
         }
     }
 
-    @Test("a name, an id and a broken token stay as they are, but for the white space around them")
+    @Test("a name, an ID or a damaged token is only trimmed of white space")
     func others() throws {
         for text in ["backup job", "eyJ-is-a-name", "a.b.c", Self.jws + "x", String(Self.jws.dropLast(3)), ""] {
             #expect(try PastedToken.jws(in: " \(text)\n") == text)
@@ -71,20 +71,20 @@ struct PastedTokenTests {
         }
     }
 
-    @Test("of two different tokens none is guessed")
+    @Test("text with two different tokens is rejected")
     func several() {
         #expect(throws: PastedToken.Flaw.several(2)) {
             try PastedToken.jws(in: "old: \(Self.jws)\nnew: \(Self.other)\n")
         }
     }
 
-    @Test("a token cut anywhere is no whole one")
+    @Test("a truncated token is never considered complete")
     func cut() {
         for count in 1..<Self.jws.count { #expect(!PastedToken.isWhole(in: String(Self.jws.prefix(count)))) }
         #expect(PastedToken.isWhole(in: Self.jws) && PastedToken.isWhole(in: Self.object))
     }
 
-    @Test("a text of nothing but beginnings is given up, and of what anybody sends only the whole is looked at")
+    @Test("the search stops after too many false starts, and untrusted input is only parsed as a whole")
     func bounded() throws {
         let token = Base64.encode(Array(#"{"client_name":"a","secret":"s"}"#.utf8))
         let beginnings = String(repeating: "eyJ ", count: PastedToken.triesMax)

@@ -3,7 +3,7 @@ import Intake
 import JOSE
 import Testing
 
-@Suite("Public keys of other issuers, as they are published and saved")
+@Suite("Public key files of external issuers")
 struct PublicKeyFileTests {
     private static func jwk(_ key: PublicKey, _ changes: JSONObject = [:], algorithm: JWSAlgorithm? = nil) throws
         -> JSON
@@ -15,9 +15,7 @@ struct PublicKeyFileTests {
 
     private static func set(_ keys: JSON...) -> [UInt8] { JSON.object(["keys": .array(keys)]).encoded() }
 
-    @Test(
-        "a set as identity providers publish it: what is for encryption, or useless, is left out, and an RSA key may say no algorithm"
-    )
+    @Test("a provider's JWKS is read without its encryption and unusable keys, and an RSA key may omit alg")
     func published() throws {
         let (curve, rsa) = (
             try PrivateKey.generate(.p256).publicKey, try PrivateKey.generate(.rsa(bits: 2_048)).publicKey
@@ -37,7 +35,7 @@ struct PublicKeyFileTests {
         #expect(try PublicKeyFile(file.json).keys == file.keys)
     }
 
-    @Test("keys and certificates in PEM, and a single JWK")
+    @Test("PEM keys, PEM certificates, DER keys and a single JWK are read")
     func saved() throws {
         let (key, rsa) = (try PrivateKey.generate(.ed25519), try PrivateKey.generate(.rsa(bits: 2_048)))
         let template = CertificateTemplate(
@@ -48,7 +46,7 @@ struct PublicKeyFileTests {
         #expect(
             file.keys.map(\.publicKey) == [rsa.publicKey, key.publicKey] && file.keys.map(\.algorithm) == [nil, .edDSA]
                 && file.keys.allSatisfy { $0.keyID == nil })
-        // As Kubernetes' tools write it: all that follows the algorithm and the count of unused bits.
+        // Kubernetes tools write PKCS #1, which is the SPKI after the algorithm and the count of unused bits.
         let bare = Array(rsa.publicKey.spki.dropFirst(24))
         #expect(
             try PublicKeyFile(Array(PEM.encode(label: "RSA PUBLIC KEY", bare).utf8)).keys.map(\.publicKey) == [
@@ -58,7 +56,7 @@ struct PublicKeyFileTests {
         #expect(try PublicKeyFile(rsa.publicKey.spki).keys.map(\.publicKey) == [rsa.publicKey])
     }
 
-    @Test("what holds no key says why")
+    @Test("a file without a usable key is rejected with the reason")
     func flaws() throws {
         func flaw(_ bytes: [UInt8]) -> PublicKeyFile.Flaw? {
             do throws(PublicKeyFile.Flaw) {

@@ -1,7 +1,7 @@
 import Intake
 import Testing
 
-@Suite("Text as editors save it")
+@Suite("Text file encodings")
 struct PlainTextTests {
     private static let text = "name: m1\r\nüber: 1\r\n"
 
@@ -11,7 +11,7 @@ struct PlainTextTests {
         }
     }
 
-    @Test("a text is the same with and without a byte order mark, in UTF-8 and UTF-16")
+    @Test("UTF-8 and UTF-16 decode to the same string, with or without a byte order mark")
     func encodings() {
         let plain = Array(Self.text.utf8)
         for bytes in [
@@ -24,7 +24,7 @@ struct PlainTextTests {
         #expect(PlainText.of([]) == "" && PlainText.of([0x61]) == "a")
     }
 
-    @Test("a passphrase in a file is the one that was typed; bytes of an older encoding stay")
+    @Test("a passphrase file yields the typed passphrase, and bytes in a legacy encoding are preserved")
     func line() {
         for bytes in [
             Array("geheim".utf8), Array("geheim\r\n".utf8), [0xEF, 0xBB, 0xBF] + Array("geheim\n".utf8),
@@ -36,7 +36,7 @@ struct PlainTextTests {
         #expect(PlainText.line(Array(" two words \n".utf8)) == Array(" two words ".utf8))
     }
 
-    @Test("blanks that are none become blanks, and what takes no room goes")
+    @Test("Unicode spaces become plain spaces, and zero-width characters are removed")
     func visible() {
         #expect(PlainText.visible("\u{200E}a\u{A0}b\u{2009}c\u{200B}\u{FEFF}\u{AD}d") == "a b cd")
     }
@@ -48,7 +48,7 @@ struct FingerprintTextTests {
     private static let pairs = Array(repeating: "3F:9A", count: 16).joined(separator: ":")
 
     @Test(
-        "each way in which programs show one is the same fingerprint",
+        "every common display format parses to the same fingerprint",
         arguments: [
             digits, digits.uppercased(), pairs, pairs.lowercased(), pairs.replacing(":", with: " "),
             pairs.replacing(":", with: "-"), "sha256:" + digits,
@@ -58,7 +58,7 @@ struct FingerprintTextTests {
         ])
     func whole(text: String) { #expect(FingerprintText.whole(text) == Self.digits) }
 
-    @Test("the beginning of one is read likewise, and is not a whole one")
+    @Test("a prefix is parsed the same way, but is not a complete fingerprint")
     func beginnings() {
         #expect(FingerprintText.digits("3F:9A") == "3f9a" && FingerprintText.whole("3F:9A") == nil)
         for text in ["", " ", ":", "3g", "ca.pem", Self.digits + "0", "3f9a%", "é"] {
@@ -66,7 +66,7 @@ struct FingerprintTextTests {
         }
     }
 
-    @Test("a SHA-1 fingerprint is named, a shorter or longer one is not")
+    @Test("a SHA-1 fingerprint gets a hint, and a shorter or longer one does not")
     func sha1() {
         let sha1 = Array(repeating: "AB", count: 20).joined(separator: ":")
         #expect(FingerprintText.hint(for: sha1) != nil && FingerprintText.hint(for: "SHA1 Fingerprint=" + sha1) != nil)
@@ -79,7 +79,7 @@ struct DurationTextTests {
     private static let month: Int64 = 2_592_000
 
     @Test(
-        "durations of people, Go, humantime, systemd and ISO 8601",
+        "plain English, Go, humantime, systemd and ISO 8601 durations are parsed",
         arguments: [
             ("90", 90), ("90s", 90), ("30m", 1_800), ("12h", 43_200), ("7d", 604_800), ("1w", 604_800),
             ("1y", 31_536_000), ("720h", 2_592_000),
@@ -94,7 +94,7 @@ struct DurationTextTests {
     func usual(text: String, seconds: Int64) throws { #expect(try DurationText.seconds(text) == seconds) }
 
     @Test(
-        "spans mean to Incus what they mean there",
+        "in Incus mode, units have the meaning that Incus gives them",
         arguments: [
             ("3H", 10_800), ("1d 12H", 129_600), ("1m", month), ("30M", 1_800),
             ("1y 2m 3w 4d 5H 6M 7S", 31_536_000 + 2 * month + 2_178_367),
@@ -102,7 +102,7 @@ struct DurationTextTests {
         ] as [(String, Int64)])
     func incus(text: String, seconds: Int64) throws { #expect(try DurationText.seconds(text, .incus) == seconds) }
 
-    @Test("what may mean two things is refused with both")
+    @Test("an ambiguous duration is rejected with an explanation")
     func ambiguous() {
         for (text, habit) in [("1M", .usual), ("1h 30m", .incus), ("90", .incus)] as [(String, DurationText.Habit)] {
             let error = #expect(throws: DurationText.Flaw.self, "\(text)") { try DurationText.seconds(text, habit) }
@@ -111,7 +111,7 @@ struct DurationTextTests {
     }
 
     @Test(
-        "what is none is refused, also when it overflows",
+        "a malformed or overflowing duration is rejected",
         arguments: [
             "", "h", "-1", "+1", "1,5h", "1h 1h", "1x", "P", "PT", "P1H", "1.", ".5h", "1.0001s",
             "9223372036854775807y", "99999999999999999999", "12:30",
@@ -125,7 +125,7 @@ struct TimeTextTests {
     private static let now: Int64 = 1_800_100_000, today: Int64 = 1_800_057_600, day: Int64 = 86_400
 
     @Test(
-        "one moment",
+        "absolute and relative times parse to a single instant",
         arguments: [
             ("1800000000", 1_800_000_000), ("now", now), ("2027-01-15T08:00:00Z", 1_800_000_000),
             ("2027-01-15T09:00:00+01:00", 1_800_000_000),
@@ -141,21 +141,21 @@ struct TimeTextTests {
     }
 
     @Test(
-        "days are whole, and of UTC",
+        "a day parses to the whole day in UTC",
         arguments: [("today", today), ("Yesterday", today - day), ("tomorrow", today + day), ("2027-01-16", today)]
             as [(String, Int64)])
     func days(text: String, start: Int64) throws {
         #expect(try TimeText.seconds(text, now: Self.now, .past) == start...(start + Self.day - 1))
     }
 
-    @Test("a duration alone looks to where the option looks")
+    @Test("a bare duration counts into the past or the future, depending on the option")
     func directions() throws {
         #expect(try TimeText.seconds("12h", now: Self.now, .past).lowerBound == Self.now - 43_200)
         #expect(try TimeText.seconds("30d", now: Self.now, .future).lowerBound == Self.now + 30 * Self.day)
     }
 
     @Test(
-        "what may be two times is refused with the reason",
+        "an ambiguous time is rejected with the reason",
         arguments: [
             ("1800000000000", "milliseconds"), ("20270115", "2027-01-15"), ("31.1.2027", "year first"),
             ("1/2/2027", "year first"),
@@ -167,7 +167,7 @@ struct TimeTextTests {
     }
 
     @Test(
-        "what is no time is refused",
+        "a malformed time is rejected",
         arguments: ["", "soon", "2027-02-30", "2027-01-15T25:00Z", "2027-01-15T08:00+99:00", "-", "in ", "１"])
     func refused(text: String) {
         #expect(throws: TimeText.Flaw.self) { try TimeText.seconds(text, now: Self.now, .past) }

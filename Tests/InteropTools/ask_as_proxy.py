@@ -1,7 +1,9 @@
-"""Asks a member as Envoy and ingress-nginx do, by our own examples for them: each function reads the example and says what
-such a proxy sends for a request of its client, and which fields of the answer it passes on.
+"""Sends auth subrequests to a member as Envoy and ingress-nginx do when configured with the project's examples.
 
-Reads {"proxy", "file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields", "certificate"}]}; prints the answers."""
+Each proxy function reads its example. It returns a function that builds the subrequest for a client's request, and the response
+headers that the proxy forwards.
+
+Reads {"proxy", "file", "replace": {TEXT: TEXT}, "requests": [{"method", "target", "fields", "certificate"}]} and prints the responses."""
 import http.client
 import json
 import re
@@ -13,7 +15,7 @@ import yaml
 
 
 def envoy(text):
-    """By its own schema. ext_authz keeps the method, puts path_prefix before path and query, and sends Authorization."""
+    """Parses with Envoy's schema. ext_authz keeps the method, prepends path_prefix to the path and query, and sends Authorization."""
     from envoy.config.bootstrap.v3 import bootstrap_pb2
     from envoy.extensions.filters.http.ext_authz.v3 import ext_authz_pb2
     from envoy.extensions.filters.http.header_mutation.v3 import header_mutation_pb2
@@ -44,7 +46,7 @@ def envoy(text):
 
 
 def ingress(text):
-    """auth_request of nginx, with all fields of the client."""
+    """Models nginx's auth_request, which sends all of the client's headers."""
     manifest = yaml.safe_load(text)
     notes = {name.removeprefix("nginx.ingress.kubernetes.io/"): value for name, value in manifest["metadata"]["annotations"].items()}
 
@@ -68,7 +70,7 @@ for request in given["requests"]:
     fields = {name: value.replace("%DOWNSTREAM_PEER_CERT%", quote(request.get("certificate", ""))) for name, value in fields.items()}
     place = urlsplit(url)
     kind = http.client.HTTPSConnection if place.scheme == "https" else http.client.HTTPConnection
-    # ingress-nginx does not look at the certificate either.
+    # ingress-nginx does not verify the server certificate either.
     context = {"context": ssl._create_unverified_context()} if place.scheme == "https" else {}
     member = kind(place.netloc, timeout=10, **context)
     member.request(method, url[len(f"{place.scheme}://{place.netloc}"):], headers=fields)

@@ -1,4 +1,4 @@
-"""Checks manifests by the schemas that Kubernetes publishes, unknown fields too; prints the version and how many there were."""
+"""Validates manifests against the Kubernetes schemas, rejecting unknown fields. Prints the version and the number of manifests."""
 import sys
 
 import kubernetes_validate

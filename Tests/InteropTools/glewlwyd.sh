@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Debian's glewlwyd as an identity provider on loopback, until it is ended: glewlwyd.sh FOLDER PORT RETURN_PORT
+# Runs Debian's glewlwyd as an identity provider on loopback until it is terminated: glewlwyd.sh DIRECTORY PORT RETURN_PORT
 #
-# At http://localhost:PORT/api/oidc is the client `credence`, whose browsers return to 127.0.0.1:RETURN_PORT. FOLDER/browser opens an address
-# there as alice, who has signed in and agreed; FOLDER/ready appears once all of it works.
+# The issuer is http://localhost:PORT/api/oidc. Its client `credence` redirects to 127.0.0.1:RETURN_PORT. DIRECTORY/browser opens a URL as
+# alice, who has already signed in and given consent. DIRECTORY/ready is created when the setup is complete.
 set -euo pipefail
 folder=$1 port=$2 return_port=$3
 api="http://localhost:$port/api"
@@ -18,7 +18,7 @@ sed -e '/^@include/c database = { type = "sqlite3"; path = "'"$folder"'/glewlwyd
 glewlwyd --config-file="$folder/glewlwyd.conf" &
 trap 'kill %1' EXIT
 
-# As whom, how and where; what is on standard input goes along.
+# The arguments are the user, the method and the path. The request body is read from standard input.
 call() { curl --silent --fail --cookie "$folder/$1" --cookie-jar "$folder/$1" --request "$2" --header 'Content-Type: application/json' --data-binary @- "$api$3"; }
 
 until call admin POST /auth/ <<<'{"username":"admin","password":"password"}'; do sleep 0.2; done

@@ -1,15 +1,16 @@
-"""An identity provider on loopback that signs everybody in at once, and does wrong what it is told to.
+"""A test identity provider on loopback that signs in every user without a prompt, and misbehaves on request.
 
     identity_provider.py PORT CLIENT_ID [SECRET]
 
-GET /tokens gives some without a sign-in.
-GET /steer?NAME=VALUE changes how it behaves from then on, GET /counts tells how often it was asked for what:
+GET /tokens returns tokens without a sign-in.
+GET /counts returns the number of requests per path and per grant type.
+GET /steer?NAME=VALUE changes the behavior for later requests:
 
-state, nonce, aud, iss      in the place of the right one
-error                       instead of a code
-device                      what it answers to a device that asks, one after the other, and then a token
-seconds                     for how long its tokens are good
-refresh                     "none": gives no refresh token; "empty": no id_token for one; else an error
+state, nonce, aud, iss      the value to return instead of the correct one
+error                       the error to return instead of an authorization code
+device                      space-separated errors to return to successive device polls, before a token is issued
+seconds                     the lifetime of tokens
+refresh                     "none": issue no refresh token; "empty": omit id_token on refresh; otherwise the error for a refresh
 """
 
 import base64
@@ -50,7 +51,7 @@ document = {
 
 
 class Refusal(Exception):
-    """A code of RFC 6749 §5.2 or RFC 8628 §3.5."""
+    """An error code from RFC 6749 §5.2 or RFC 8628 §3.5."""
 
 
 def tokens(nonce=None, signed_in_at=None):
@@ -71,9 +72,9 @@ def tokens(nonce=None, signed_in_at=None):
 
 
 def granted(form, authorization):
-    """What RFC 6749 §4.1.3 and §6, RFC 7636 §4.6 and RFC 8628 §3.4 ask for."""
+    """Handles a token request according to RFC 6749 §4.1.3 and §6, RFC 7636 §4.6 and RFC 8628 §3.4."""
     if secret:
-        # Each of the two is encoded before they are joined (RFC 6749 §2.3.1).
+        # The client ID and the secret are each URL-encoded before they are joined (RFC 6749 §2.3.1).
         basic = base64.b64decode((authorization or "").removeprefix("Basic ")).decode()
         if [unquote_plus(part) for part in basic.split(":")] != [client_id, secret]:
             raise Refusal("invalid_client")
@@ -90,7 +91,7 @@ def granted(form, authorization):
     if grant == "refresh_token":
         if form.get("refresh_token") not in refreshing:
             raise Refusal("invalid_grant")
-        # Good for one use.
+        # A refresh token can be used only once.
         signed_in_at = refreshing.pop(form["refresh_token"])
         if steered.get("refresh", "empty") != "empty":
             raise Refusal(steered["refresh"])

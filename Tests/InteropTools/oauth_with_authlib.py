@@ -1,4 +1,4 @@
-"""Authlib as a client of OAuth 2: discovery, every way to prove who one is, introspection, revocation."""
+"""Tests Authlib as an OAuth 2 client: discovery, every client authentication method, introspection and revocation."""
 import json
 import sys
 

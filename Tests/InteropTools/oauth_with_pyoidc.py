@@ -1,4 +1,4 @@
-"""pyoidc as a client of OAuth 2: discovery, and a token by client_credentials."""
+"""Tests pyoidc as an OAuth 2 client: discovery and the client_credentials grant."""
 import json
 import sys
 from importlib.metadata import version

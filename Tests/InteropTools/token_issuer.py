@@ -1,15 +1,15 @@
-"""An issuer on loopback whose keys and faults are steered, and that signs whatever it is asked to.
+"""A test token issuer on loopback that signs any claims. Tests control its keys and faults.
 
     token_issuer.py PORT STEERING_PORT [CERTIFICATE KEY]
 
-On PORT, over TLS where a certificate is given: the discovery document and the keys. On STEERING_PORT, always in clear text:
+PORT serves the discovery document and the JWKS, over TLS if a certificate is given. STEERING_PORT always uses plain HTTP:
 
-GET /keys?kid=KID&kid=KID    publishes these keys from then on; each is made when it is first named
-GET /fault?name=NAME         answers for keys with status 500 (error), no keys (empty), 2 MiB (long), elsewhere (redirect) or no JSON
-                             (broken); without a name as it should
-GET /sign?kid=KID&alg=ALG    a token with the claims of the body, which may have any header but the two; alg none and HS256, by the
-                             public key as the secret, too
-GET /count                   how often it was asked for its keys
+GET /keys?kid=KID&kid=KID    Publishes these keys from now on. Each key is generated on first use.
+GET /fault?name=NAME         Makes JWKS requests return status 500 (error), no keys (empty), 2 MiB (long), a redirect (redirect)
+                             or invalid JSON (broken). Without a name, clears the fault.
+GET /sign?kid=KID&alg=ALG    Returns a token with the claims in the request body. ALG is ES256 (the default), none, or HS256 with
+                             the public key as the secret.
+GET /count                   Returns the number of JWKS requests.
 """
 
 import base64
@@ -41,7 +41,7 @@ def key(kid):
 
 
 def public(kid):
-    # Not by PyJWT, whose older versions drop a coordinate's leading zeros.
+    # Built by hand, because older versions of PyJWT drop a coordinate's leading zeros.
     point = key(kid).public_key().public_numbers()
     return {"kty": "EC", "crv": "P-256", "x": part(point.x.to_bytes(32, "big")), "y": part(point.y.to_bytes(32, "big")), "kid": kid, "use": "sig", "alg": "ES256"}
 
@@ -53,7 +53,7 @@ def part(value):
 def signed(kid, algorithm, claims):
     if algorithm == "ES256":
         return jwt.encode(claims, key(kid), algorithm=algorithm, headers={"kid": kid})
-    # What no library signs: without a signature, or with the public key as a secret.
+    # Libraries do not create these tokens, which are unsigned or use the public key as an HMAC secret.
     text = part(json.dumps({"alg": algorithm, "kid": kid, "typ": "JWT"}).encode()) + "." + part(json.dumps(claims).encode())
     secret = key(kid).public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
     return text + "." + (part(hmac.new(secret, text.encode(), hashlib.sha256).digest()) if algorithm == "HS256" else "")

@@ -1,8 +1,8 @@
-"""Does what somebody can who has a test member's data directory (one without a passphrase).
+"""Simulates an attacker who has the data directory of a test member without a passphrase.
 
-secrets DIRECTORY            prints the cluster's secrets that it opens, a line of NAME HEX each
-search PID DIRECTORY         reads such lines, and prints the names of those in that process's memory or files
-speak DIRECTORY PORT ID WHAT says one thing to the member ID on 127.0.0.1:PORT, over the link between members
+secrets DIRECTORY            Prints the cluster secrets that it can decrypt, one NAME HEX line each.
+search PID DIRECTORY         Reads such lines, and prints the names of the secrets found in the process's memory or in DIRECTORY.
+speak DIRECTORY PORT ID WHAT Sends one message to the member ID on 127.0.0.1:PORT over the peer protocol.
 """
 
 import base64
@@ -71,7 +71,7 @@ def search(process, directory):
     forms = {}
     for name, digits in (line.split() for line in sys.stdin):
         secret = bytes.fromhex(digits)
-        # OpenSSL keeps numbers with their low end first.
+        # OpenSSL stores big numbers in little-endian order.
         forms[name] = [secret, secret[::-1], base64.urlsafe_b64encode(secret).rstrip(b"=")]
     found = {name for part in contents(process, directory) for name in forms if any(form in part for form in forms[name])}
     print("\n".join(sorted(found)))
@@ -113,7 +113,7 @@ def speak(directory, port, listener, what):
     }
     said = {
         "change": frame(PROPOSAL, json.dumps(revocation).encode()),
-        # The answer to a heartbeat, from term 1,000.
+        # A heartbeat response from term 1,000.
         "term": frame(RAFT, bytes([2, 8]) + own + bytes.fromhex(listener) + struct.pack(">QQ", 1000, 0)),
         "fence": frame(FENCED, text("go away")),
         "old-copy": b"",
@@ -123,7 +123,7 @@ def speak(directory, port, listener, what):
     with context(directory, member).wrap_socket(socket.create_connection(("127.0.0.1", int(port)), 60)) as link:
         link.sendall(hello + said + frame(ROSTER_ASKED))
         answers = link.makefile("rb")
-        # Frames are taken in order: who answers the last one has read all.
+        # Frames are processed in order, so a response to the last frame shows that the member has read all of them.
         while length := answers.read(4):
             if answers.read(int.from_bytes(length, "big"))[0] == ROSTER:
                 return print("answered")

@@ -1,9 +1,9 @@
 import JOSE
 import Testing
 
-@Suite("The names of a JSON object")
+@Suite("JSON object member names")
 struct JSONNameTests {
-    @Test("of one length, and with the same ends, are not taken for each other")
+    @Test("names with the same length and the same first and last bytes are distinguished")
     func alike() throws {
         let object = try JWTClaims(parsing: Array(#"{"sab":"a","s\u0075b":"u","":"none"}"#.utf8)).object
         #expect(["sab", "sub", "sob", ""].map { object[$0]?.stringValue } == ["a", "u", nil, "none"])

@@ -2,9 +2,9 @@ import JOSE
 import Notation
 import Testing
 
-@Suite("A header that was read before")
+@Suite("A cached JWS header")
 struct KnownHeaderTests {
-    @Test("it changes nothing of how a token is read that differs in one byte, or has one more or less")
+    @Test("the cached header does not affect parsing of a token with one byte changed, added or removed")
     func sameResult() throws {
         let token = Array((Base64URL.encode(Array(#"{"alg":"ES256","kid":"one"}"#.utf8)) + ".e30.AAAA").utf8)
         let known = KnownHeader(of: try JWSCompact(parsing: token.span), token.span)

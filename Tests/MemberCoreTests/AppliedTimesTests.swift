@@ -4,13 +4,13 @@ import Testing
 
 @testable import MemberCore
 
-@Suite("When members had applied an entry")
+@Suite("The times at which members applied entries")
 struct AppliedTimesTests {
     private func member(_ number: UInt64) -> MemberID { MemberID(high: 0, low: number) }
     private func second(_ number: UInt64) -> MonotonicInstant { MonotonicInstant(nanoseconds: 0) + .seconds(number) }
 
-    /// Or members that are silent would be said to refuse before the bound has passed.
-    @Test("no entry is taken for older than it is: not the first after a start, nor one that is no longer kept")
+    /// Otherwise, unreachable members would be reported as rejecting a token before the staleness bound has passed.
+    @Test("an entry's age is never overestimated, even after a start or after its time was discarded")
     func neverTooEarly() {
         var times = AppliedTimes(of: member(0), applied: LogIndex(10), at: second(1))
         #expect(times.latestApplying(of: LogIndex(7)) == second(1))
@@ -23,7 +23,7 @@ struct AppliedTimesTests {
         #expect(times.latestApplying(of: LogIndex(11)) == second(101))
     }
 
-    @Test("three hundred members take no more room than the limit for all, and each keeps its newest")
+    @Test("300 members stay within the total limit, and each keeps its newest times")
     func bounded() {
         var times = AppliedTimes(of: member(0), applied: .zero, at: second(0))
         for index: UInt64 in 1...500 {

@@ -2,9 +2,9 @@ import Testing
 
 @testable import MemberCore
 
-@Suite("How often a member asks whether it is current")
+@Suite("How often a member confirms that it is up to date")
 struct FreshnessPaceTests {
-    @Test("twice as often as the promise needs, at any bound; a replica that gets no answer asks at every turn")
+    @Test("the period scales with the staleness bound, and an unconfirmed replica retries five times as often")
     func pace() {
         for bound in [Int64(1_000), 5_000, 600_000] {
             let voter = Reads.freshnessPeriod(bound: bound, age: bound, isReplica: false)

@@ -4,10 +4,9 @@ import Testing
 
 @testable import MemberCore
 
-@Suite("The pace of long lists")
+@Suite("Pacing of large imports")
 struct ImportPaceTests {
-    @Test(
-        "replicas stay within two seconds of a leader that is far quicker, and are kept busy", arguments: [2, 20, 200])
+    @Test("replicas stay busy and within two seconds of a much faster leader", arguments: [2, 20, 200])
     func follows(partsPerSecond: UInt64) {
         var pace = ImportPace()
         var (committed, applied, told, behindMax): (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)
@@ -25,7 +24,7 @@ struct ImportPaceTests {
     }
 
     @Test(
-        "nobody waits without replicas, nor for the slowest tenth",
+        "an import does not wait if there are no replicas, or for the slowest tenth of them",
         arguments: [(0, 0, true), (1, 9, true), (2, 8, false)])
     func slowest(behind: Int, current: Int, hasRoom: Bool) {
         var pace = ImportPace()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import MemberCore
 
-@Suite("Members that a member does not know are introduced to it")
+@Suite("Introducing unknown members")
 struct IntroductionTests {
     private static let own = peer(1), known = peer(2), other = peer(3), new = peer(9)
     private static let listener = Introductions.Listener(
@@ -28,14 +28,12 @@ struct IntroductionTests {
         return introductions.newcomers(to: Self.listener).map(\.id)
     }
 
-    @Test("one member that is known and current is enough")
+    @Test("one known, up-to-date member can introduce a new member")
     func believed() {
         #expect(newcomers([(Self.known, Self.roster([Self.own, Self.known, Self.new]))]) == [Self.new.id])
     }
 
-    @Test(
-        "nobody is introduced by a stranger, by a member that is none by its own word, or by one that knows less or another listener"
-    )
+    @Test("a roster is ignored if its sender is unknown, unlisted or behind, or lacks the listener's key")
     func refused() {
         let stranger = Self.peer(7)
         let impostor = Peer(id: Self.own.id, name: "m1", addresses: [], publicKey: [6])
@@ -48,7 +46,7 @@ struct IntroductionTests {
         for told in refused { #expect(newcomers([told]).isEmpty, "\(told)") }
     }
 
-    @Test("a removed member, which can prove nothing, passes nobody off; a majority of the voters that are known may")
+    @Test("a removed member cannot introduce anyone, but a majority of the known voters can")
     func notCurrent() {
         let roster = Self.roster([Self.own, Self.known, Self.other, Self.new], isCurrent: false)
         #expect(newcomers([(Self.known, roster)]).isEmpty)
@@ -59,7 +57,7 @@ struct IntroductionTests {
             "who is current is believed, and nobody else then")
     }
 
-    @Test("whom only one of two names is not believed, nor one under a key or an id that is known")
+    @Test("a new member is ignored if only one of two rosters lists it, or if its key or ID is already known")
     func contradiction() {
         let whole = [Self.own, Self.known, Self.other]
         #expect(newcomers([(Self.known, Self.roster(whole + [Self.new])), (Self.other, Self.roster(whole))]).isEmpty)
@@ -68,7 +66,7 @@ struct IntroductionTests {
         #expect(newcomers([(Self.known, Self.roster([Self.own, Self.known, sameKey, sameID]))]).isEmpty)
     }
 
-    @Test("unasked nobody is listened to, and an answer counts for its own round only")
+    @Test("an unrequested roster is ignored, and a roster counts only in its own round")
     func unasked() {
         var introductions = Introductions()
         introductions.heard(Self.roster([Self.own, Self.known, Self.new]), from: Self.known.id)
@@ -79,7 +77,7 @@ struct IntroductionTests {
         #expect(introductions.newcomers(to: Self.listener).isEmpty)
     }
 
-    @Test("a roster and addresses survive the wire; as many members as have room, and no address that is none")
+    @Test("rosters and addresses round-trip, a roster is cut to its size limit, and bad addresses are rejected")
     func wire() throws {
         for frame in [
             PeerFrame.roster(Self.roster([Self.own, Self.new])), .rosterAsked, .reached(at: ["a:1", "[::1]:65535"]),
@@ -110,7 +108,7 @@ struct IntroductionTests {
         #expect(!roster.members.isEmpty && whole.count <= PeerRoster.membersBytesMax + 64)
     }
 
-    @Test("places of a peer: a new one is tried next, each has its turn, and a wrong one hides none")
+    @Test("a new peer address is tried next, all addresses take turns, and a wrong one displaces none")
     func places() {
         var places = PeerAddresses(["a:1", "b:1"], hints: ["h:1"])
         #expect((0..<4).map { _ in places.next() } == ["a:1", "b:1", "h:1", "a:1"])

@@ -8,7 +8,9 @@ import Testing
 struct SearchPaceTests {
     private let start = MonotonicInstant(nanoseconds: 0)
 
-    @Test("ask twice a second, and less often where they are hundreds", arguments: [(3, 60), (99, 60), (300, 10)])
+    @Test(
+        "replicas query twice a second, and less often in a cluster of hundreds",
+        arguments: [(3, 60), (99, 60), (300, 10)])
     func rounds(members: Int, inHalfAMinute: Int) {
         var pace = SearchPace()
         let asked = (0...300).count {
@@ -17,19 +19,19 @@ struct SearchPaceTests {
         #expect(asked == inHalfAMinute)
     }
 
-    @Test("a few choose guides at once, and others every five seconds")
+    @Test("in a small cluster, a replica chooses guides immediately and again every five seconds")
     func few() {
         #expect(secondsOfChoices(by: 7, among: 23, within: 12) == [0, 5, 10])
     }
 
-    @Test("of many all get their turn, a hundred at most in five seconds", arguments: [100, 300, 1_000])
+    @Test("in a large cluster, every replica gets a turn, at most 100 in five seconds", arguments: [100, 300, 1_000])
     func many(members: Int) {
         let choices = (0..<members).map { secondsOfChoices(by: $0, among: members, within: 200) }
         #expect(choices.allSatisfy { $0.count >= 2 })
         #expect(Dictionary(grouping: choices.joined()) { $0 / 5 }.values.allSatisfy { $0.count <= 100 })
     }
 
-    @Test("who has heard somebody waits for his turn anew")
+    @Test("a replica that has had contact with a member waits for its turn again")
     func anew() {
         var pace = SearchPace()
         let (member, patience) = (MemberID(high: 0, low: 0), BackoffFactor(amongMembers: 300))

@@ -1,10 +1,10 @@
 import Cluster
 import Testing
 
-@Suite("How long things take")
+@Suite("Duration histograms")
 struct DurationTests {
     @Test(
-        "a quantile is right to a quarter of itself, and never too short",
+        "a quantile is at most 25% too high and never too low",
         arguments: [0, 1, 3, 4, 7, 8, 100, 1_023, 1_024, 999_999, 40_000_000] as [UInt64])
     func quantiles(microseconds: UInt64) throws {
         let counts = DurationCounts()
@@ -13,7 +13,7 @@ struct DurationTests {
         #expect(told > microseconds && told <= max(microseconds + 1, microseconds * 5 / 4 + 1))
     }
 
-    @Test("what came between two looks is their difference, and both ways of adding count the same")
+    @Test("subtracting two samples gives what was added between them, and add and addAlone agree")
     func difference() {
         let counts = DurationCounts()
         let alone = DurationCounts()
@@ -28,7 +28,7 @@ struct DurationTests {
         #expect(DurationSample.zero.quantile(0.5) == nil)
     }
 
-    @Test("the buckets of a histogram grow, and hold all that is shorter")
+    @Test("histogram buckets are ascending and cumulative")
     func doublings() {
         let counts = DurationCounts()
         for length in [7, 8, 100, 9_000_000] as [Int64] { counts.add(.microseconds(length)) }

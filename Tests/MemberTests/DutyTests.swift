@@ -10,7 +10,7 @@ import TrustStore
 @testable import Cluster
 @testable import MemberCore
 
-/// A leader whose duties are asked at chosen times; what they propose is applied.
+/// A leader whose duties run at times that the test chooses.
 private struct Leader {
     private static let start: Int64 = 1_800_000_000
 
@@ -43,7 +43,7 @@ private struct Leader {
         duties.changed.formUnion(transition.changes.map(\.collection))
     }
 
-    /// What the duties propose after so long.
+    /// Advances time by `duration` and returns the changes that the duties propose.
     mutating func round(after duration: Duration) -> [any Change] {
         now = now + duration
         time += duration.components.seconds
@@ -58,7 +58,7 @@ private struct Leader {
         return round.changes
     }
 
-    /// The names of what they propose, which is applied.
+    /// Runs a round, applies the proposed changes and returns their names.
     mutating func names(after duration: Duration) throws -> [String] {
         let changes = round(after: duration)
         for change in changes { try apply(change) }
@@ -66,11 +66,11 @@ private struct Leader {
     }
 }
 
-@Suite("What the leader does by itself")
+@Suite("The leader's background duties")
 struct DutyTests {
     private static let day: Duration = .seconds(86_400)
 
-    @Test("the revocation of a session is removed when none of its tokens can be valid")
+    @Test("a session revocation is removed once none of the session's tokens can be valid")
     func endedSessions() throws {
         var leader = try Leader()
         let key = IssuerKey(keyID: "k", algorithm: .es256, publicKey: [1])
@@ -82,14 +82,14 @@ struct DutyTests {
         #expect(leader.state.broadRevocations.isEmpty)
     }
 
-    @Test("a leader of a cluster that needs nothing proposes nothing")
+    @Test("the leader of an idle cluster proposes nothing")
     func nothing() throws {
         var leader = try Leader()
         for _ in 1...100 { #expect(try leader.names(after: .milliseconds(200)) == []) }
         #expect(leader.errands == [])
     }
 
-    @Test("only a member that never votes is forgotten, only by the setting, and counted from its last word")
+    @Test("only a replica is removed automatically, only if configured, and timed from its last contact")
     func replicasForgotten() throws {
         let other = MemberID(high: 1, low: 2)
         var leader = try Leader()
@@ -111,7 +111,7 @@ struct DutyTests {
         #expect(leader.state.members[other]?.isLeaving == true)
     }
 
-    @Test("a new key signs once every member has applied it, or once those that have not accept nothing any more")
+    @Test("a new key is activated once every member has applied it or has become stale")
     func activation() throws {
         let other = MemberID(high: 1, low: 2)
         var leader = try Leader()
@@ -132,14 +132,14 @@ struct DutyTests {
         #expect(try silent.names(after: .seconds(6)) == [])
         #expect(try silent.names(after: .seconds(1)) == ["activate_signing_key"])
 
-        // Who has not told that it applied a new bound may go by the longest there is.
+        // A member that has not reported applying a new staleness bound may still use the largest possible bound.
         try leader.apply(ChangeSettings(SettingsChange([.maxStalenessMilliseconds: 2_000])))
         #expect(try leader.names(after: .milliseconds(200)) == [])
         #expect(try leader.names(after: .milliseconds(ClusterSettings.maxStalenessRange.upperBound)) == [])
         #expect(try leader.names(after: .seconds(2)) == ["activate_signing_key"])
     }
 
-    @Test("certificates are renewed when a third of their time is left, once; and at once when the CA is another one")
+    @Test("a certificate is renewed once with a third of its lifetime left, and immediately after a CA rotation")
     func renewal() throws {
         var leader = try Leader()
         #expect(try leader.names(after: Self.day * (Founding.memberCertificateDays * 2 / 3 - 1)) == [])
@@ -152,7 +152,7 @@ struct DutyTests {
         #expect(try leader.names(after: Self.day + .seconds(1)).contains("end_authority_overlap"))
     }
 
-    @Test("the certificates of many members are renewed a few in each round, until all are")
+    @Test("the certificates of many members are renewed in batches, one batch per round")
     func manyRenewals() throws {
         var leader = try Leader()
         let most = RenewCertificates.readAtOnceMax
@@ -163,7 +163,7 @@ struct DutyTests {
         #expect(counts == [most, most, 1, 0])
     }
 
-    @Test("a member's revoked certificate is in the CRL under the serial number that OpenSSL reads")
+    @Test("a revoked member certificate appears in the CRL with the serial number that OpenSSL reads")
     func memberSerial() throws {
         var leader = try Leader()
         let certificate = leader.founding.identity.certificate
@@ -171,7 +171,7 @@ struct DutyTests {
         #expect(ClusterList.entries(of: leader.state).map(\.serial) == [certificate.serial])
     }
 
-    @Test("what was proposed and did not take effect is proposed again after two seconds, and not before")
+    @Test("a proposal that had no effect is repeated after two seconds, and not earlier")
     func patience() throws {
         var leader = try Leader()
         try leader.apply(
@@ -183,7 +183,7 @@ struct DutyTests {
         #expect(leader.round(after: .seconds(1)).map(\.kind.name) == ["remove_join_token"])
     }
 
-    @Test("the feature level follows what every member knows, and no further")
+    @Test("the feature level is raised only to a level that every member supports")
     func featureLevel() throws {
         var leader = try Leader()
         leader.commonFeatureLevel = TrustState.featureLevel + 1
@@ -192,7 +192,7 @@ struct DutyTests {
         #expect(leader.round(after: .seconds(3)).isEmpty)
     }
 
-    @Test("ended revocations are looked for off the loop, and forgotten an entry at a time")
+    @Test("expired revocations are searched for off the loop, and removed with one log entry per round")
     func forgetting() throws {
         var leader = try Leader()
         let count = RevokeTokens.countMax + 1

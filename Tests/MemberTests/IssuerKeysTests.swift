@@ -7,7 +7,7 @@ import Testing
 @testable import Cluster
 @testable import TrustStore
 
-@Suite("When other issuers are asked for their keys")
+@Suite("The schedule for fetching the keys of external issuers")
 struct IssuerKeysTests {
     private let start = MonotonicInstant(nanoseconds: 1_000_000_000_000)
     private static let time: Int64 = 1_800_000_000
@@ -26,9 +26,7 @@ struct IssuerKeysTests {
         return record
     }
 
-    @Test(
-        "whose keys were just fetched waits for its interval, whose never were is asked at once, and a file is no place to ask"
-    )
+    @Test("fresh keys wait for the interval, missing or old keys are fetched now, and file keys are never fetched")
     func first() {
         var schedule = IssuerKeySchedule()
         let issuers = [
@@ -40,9 +38,7 @@ struct IssuerKeysTests {
         #expect(schedule.begin(now: after(200)) == ["fresh"])
     }
 
-    @Test(
-        "after a success an issuer is asked when its interval is over, after failures sooner and then less and less often"
-    )
+    @Test("the next fetch comes one interval after a success, and with exponential backoff after failures")
     func rhythm() {
         var schedule = IssuerKeySchedule()
         let record = issuer("a")
@@ -62,7 +58,7 @@ struct IssuerKeysTests {
         #expect((0..<10).map { _ in wait(false) }.last == 300)
     }
 
-    @Test("an issuer with a key that nobody knows is asked at once; one that was changed too, whatever is under way")
+    @Test("an unknown key triggers a fetch, and so does a changed issuer, even during another fetch")
     func asked() {
         var schedule = IssuerKeySchedule()
         schedule.follow([issuer("a", fetched: 0)], time: Self.time, now: start)
@@ -75,7 +71,7 @@ struct IssuerKeysTests {
         #expect(schedule.begin(now: after(5)) == [], "what was under way before is not what is now")
     }
 
-    @Test("an issuer is not asked again because its answer was slow to get into the log")
+    @Test("a fetch is not repeated because its result was slow to reach the log")
     func answeredLate() {
         var schedule = IssuerKeySchedule()
         var record = issuer("a", fetched: 0, asked: 7)
@@ -90,7 +86,7 @@ struct IssuerKeysTests {
         #expect(schedule.begin(now: after(3)) == [])
     }
 
-    @Test("no more than a few are asked at a time")
+    @Test("the number of concurrent fetches is limited")
     func bound() {
         var schedule = IssuerKeySchedule()
         let issuers = (0..<9).map { issuer("i\($0)") }
@@ -100,9 +96,7 @@ struct IssuerKeysTests {
         #expect(schedule.begin(now: start) == ["i4"])
     }
 
-    @Test(
-        "the log learns what has changed, that a fault began or ended, and what somebody waits for; else it learns the hour"
-    )
+    @Test("a fetch is logged if keys changed, a fault began or ended, or a caller is waiting, and otherwise hourly")
     func noted() {
         let (one, other) = (
             [IssuerKey(keyID: "1", algorithm: .es256, publicKey: [1])],
@@ -130,7 +124,7 @@ struct IssuerKeysTests {
     }
 
     @Test(
-        "the discovery document lies below the issuer, and is asked for over TLS also when that was forgotten",
+        "the discovery URL is derived from the issuer, and uses HTTPS except on loopback",
         arguments: [
             ("https://a.example", "https://a.example/.well-known/openid-configuration"),
             ("https://a.example/", "https://a.example/.well-known/openid-configuration"),
@@ -147,7 +141,9 @@ struct IssuerKeysTests {
         #expect("\(try IssuerKeysFetch.discovery(of: issuer))" == url)
     }
 
-    @Test("what is no address says so", arguments: ["", "https://", "kubernetes/serviceaccount x", "https://a b"])
+    @Test(
+        "an issuer that is not a valid URL is rejected",
+        arguments: ["", "https://", "kubernetes/serviceaccount x", "https://a b"])
     func noAddress(issuer: String) {
         #expect(throws: IssuerFetchError.self) { try IssuerKeysFetch.discovery(of: issuer) }
     }

@@ -3,10 +3,10 @@ import Tokens
 
 @testable import Cluster
 
-@Suite("A token that is asked for right after a revocation")
+@Suite("Issuing a token right after a revocation")
 struct MintingPatienceTests {
     @Test(
-        "waits again when the cluster's time, slowed by a correction, has not passed it yet; but not for ever",
+        "issuing waits a limited number of times for a slowed cluster clock to pass the revocation",
         arguments: [(3, true), (Member.revocationWaitsMax + 1, false)])
     func slowTime(refusals: Int, isMade: Bool) async throws {
         let home = try TestDirectory()

@@ -22,17 +22,17 @@ struct PeerDialTests {
         other = try Self.identity(2)
     }
 
-    @Test("connects with whoever proves the pinned key")
+    @Test("connects to a peer that proves possession of the pinned key")
     func pinnedKey() async throws {
         #expect(try await dialOther(pinning: other) == [.connected])
     }
 
-    @Test("fails where another key is shown, and tells which")
+    @Test("fails if the peer presents another key, and reports that key")
     func otherKey() async throws {
         #expect(try await dialOther(pinning: Self.identity(3)) == [.shown(other.publicKey), .failed])
     }
 
-    @Test("of the links that know of nothing but the same hint one dials, and so does each that has an address")
+    @Test("only one of the links that share a seed address dials it, and every link with its own address dials")
     func hintTurns() async throws {
         let loop = try EventLoop(name: "dial-test")
         defer { loop.shutdown() }
@@ -55,7 +55,7 @@ struct PeerDialTests {
         #expect(dialled == [true, false, true, true])
     }
 
-    @Test("of many replicas a few are dialled at a time, and a voter does not wait for them")
+    @Test("replicas are dialled a few at a time, and a voter does not wait for them")
     func crowd() async throws {
         let loop = try EventLoop(name: "dial-test")
         defer { loop.shutdown() }
@@ -75,7 +75,7 @@ struct PeerDialTests {
         #expect(counts == [0, 0, 1].map { Connections.dialsAtOnceMax + $0 })
     }
 
-    @Test("a replica is not dialled while its own connection serves both ways", arguments: [true, false])
+    @Test("a replica is not dialled while its inbound connection is bidirectional", arguments: [true, false])
     func connectedAlready(bothWays: Bool) async throws {
         let loop = try EventLoop(name: "dial-test")
         defer { loop.shutdown() }
@@ -107,7 +107,7 @@ struct PeerDialTests {
     }
 
     @Test(
-        "a new connection that is silent ends at the second look, and later among hundreds",
+        "a new connection without traffic is closed at the second check, or later in a cluster of hundreds",
         arguments: [(3, [true, false, false, false]), (300, [true, true, true, false])])
     func silence(members: Int, lasts: [Bool]) async throws {
         let loop = try EventLoop(name: "dial-test")
@@ -132,7 +132,7 @@ struct PeerDialTests {
         #expect(found == lasts)
     }
 
-    /// All have the other member's key.
+    /// Every peer has the key of `other`.
     private func peer(_ number: UInt64, at address: String) -> Peer {
         Peer(
             id: MemberID(high: 0, low: number), name: "n\(number)", addresses: [address], publicKey: other.publicKey)
@@ -179,7 +179,8 @@ struct PeerDialTests {
         return await events.reduce(into: []) { $0.append($1) } + [last]
     }
 
-    /// Runs `body` on the loop, with the address at which the other member shakes hands, until it calls `finish`.
+    /// Starts a TLS listener for `other`, runs `body` on the loop with its address, and waits until `body` calls
+    /// `finish`.
     private func serving<Outcome: Sendable>(
         on loop: EventLoop, _ body: @escaping @Sendable (String, _ finish: @escaping (Outcome) -> Void) -> Void
     ) async throws -> Outcome {

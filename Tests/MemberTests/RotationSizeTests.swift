@@ -5,8 +5,8 @@ import TrustStore
 
 @testable import Cluster
 
-/// A rotation of the data key is one entry of the log, all or nothing: how much of a cluster it can hold.
-@Suite("The size of a rotation")
+/// A data key rotation is a single atomic log entry, which limits the number of members and keys.
+@Suite("The size of a data key rotation")
 struct RotationSizeTests {
     private static func fits(members: Int, rsaKeys: Int) throws -> Bool {
         let secret = SecretBytes(count: AESGCM.keyByteCount)
@@ -28,7 +28,7 @@ struct RotationSizeTests {
     }
 
     @Test(
-        "what docs/reference/limits.md promises fits, and what it excludes does not",
+        "the cluster sizes that docs/reference/limits.md allows fit in one entry, and those it excludes do not",
         arguments: [
             (700, 10, true), (100, 100, true), (1_024, 10, false), (3, 200, false),
         ])

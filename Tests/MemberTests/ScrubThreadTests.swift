@@ -7,16 +7,16 @@ import TrustStore
 
 @testable import Cluster
 
-@Suite("Looking through files for damage")
+@Suite("Scrubbing files for corruption")
 struct ScrubThreadTests {
-    @Test("a snapshot is made while a look through the archive takes its time")
+    @Test("a snapshot completes while a scrub of the archive is blocked")
     func snapshotMeanwhile() async throws {
         let home = try TestDirectory()
         let member = try await home.ready()
         let identity = StoreIdentity(clusterID: member.clusterID, memberID: member.id)
         await member.stop()
 
-        // Whoever reads it waits until somebody writes.
+        // A reader of this FIFO blocks until it is opened for writing.
         let pipe = home.path + "/pipe"
         try #require(unsafe mkfifo(pipe, 0o600) == 0)
         defer { unsafe unlink(pipe) }

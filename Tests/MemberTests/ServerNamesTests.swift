@@ -6,9 +6,7 @@ import TrustStore
 
 @Suite("Names in the cluster's certificate")
 struct ServerNamesTests {
-    @Test(
-        "as many members as a cluster can have, and all addresses that one of them can have, still make a certificate that the log takes"
-    )
+    @Test("the server certificate fits in a log entry with the maximum number of members and addresses")
     func limit() throws {
         let key = try PrivateKey.generate(.p256)
         let authority = try Founding.makeAuthority(key, clusterID: "0123456789", now: 1_800_000_000)

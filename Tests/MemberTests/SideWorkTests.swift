@@ -8,11 +8,11 @@ import TrustStore
 
 @testable import Cluster
 
-@Suite("The state's file is written beside the log", .timeLimit(.minutes(5)))
+@Suite("The state file is written concurrently with the log", .timeLimit(.minutes(5)))
 struct SideWorkTests {
     private static let admin = TrustStore.Actor(id: "test", method: "unix", address: nil)
 
-    /// Work that takes until somebody lets it end.
+    /// Work that runs until the test sets `mayEnd`.
     private final class SlowWork: Sendable {
         let mayEnd = Atomic(false)
 
@@ -39,7 +39,7 @@ struct SideWorkTests {
             worker.record(packed, through: point)
         }
 
-        /// More rows than may wait, which end with a revocation of this subject.
+        /// Returns changes for more rows than may be pending. The last one revokes the subject `name`.
         static func many(_ name: String) -> [any Change] {
             let ids = (0..<StorageWorker.stateChangesMax).map {
                 RevokeToken(tokenID: "\(name)-\($0)", expiresAt: nil, reason: nil)
@@ -48,7 +48,7 @@ struct SideWorkTests {
         }
     }
 
-    @Test("changes are answered while that file takes its time, and are in it afterwards")
+    @Test("changes commit while a write to the state file is slow, and are stored in it afterwards")
     func slowFile() async throws {
         let home = try TestDirectory()
         let member = try await home.ready()
@@ -62,7 +62,7 @@ struct SideWorkTests {
         #expect(try Self.stored(in: home, of: member.clusterID).revokedTokens.contains("one"))
     }
 
-    @Test("beyond the rows that may wait, the storage thread waits for the file")
+    @Test("the storage thread waits for the state file when too many rows are pending")
     func bounded() async throws {
         try await withWorker { worker, applier, _ in
             var hasEnded = false
@@ -78,7 +78,7 @@ struct SideWorkTests {
         case reserve, snapshot, auditSpan, auditRecords
     }
 
-    @Test("whoever needs the files, or the last space, takes them back first", arguments: Need.allCases)
+    @Test("using the files or the reserve first waits for the background write", arguments: Need.allCases)
     func takenBack(need: Need) async throws {
         try await withWorker { worker, _, statePath in
             var hasEnded = false
@@ -93,7 +93,7 @@ struct SideWorkTests {
         }
     }
 
-    @Test("rows that found no space are written later, before those that came meanwhile")
+    @Test("rows that hit a full disk are written later, before newer rows")
     func fullDisk() async throws {
         try await withWorker { worker, applier, statePath in
             guard let fault = DescriptorFault(DescriptorFault.full, under: statePath + "-wal") else { return false }
@@ -105,7 +105,8 @@ struct SideWorkTests {
         }
     }
 
-    /// Runs `body` in one turn of a worker's loop. It must say yes, and the file must then hold all that it has applied.
+    /// Runs `body` in one turn of a worker's loop. Expects that it returns true, and that the state file then contains
+    /// everything that it applied.
     private func withWorker(
         _ body: @escaping @Sendable (StorageWorker, inout Applier, _ statePath: String) -> Bool
     )

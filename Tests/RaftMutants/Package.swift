@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// The package that `plant` makes: a copy of the Raft core with the deliberate bugs in it, and the simulation.
+// The manifest of the package that `plant` creates: the simulation, and a copy of the Raft core with deliberate bugs.
 
 let settings: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),

@@ -1,10 +1,10 @@
 import Raft
 
-/// The seeds that catch those deliberate bugs which a search finds late. They are tried first: all lie within what the
-/// bug's class allows, so a search would get there too. A change of the core makes other runs of the same seeds; the
-/// search then takes over, and prints the seeds that belong here.
+/// Seeds that catch the deliberate bugs that a search is slow to find. They are tried first. Each is within the seed
+/// limit of the bug's class, so a search would also reach it. A change to the core changes the run that a seed
+/// produces. The search then takes over and prints the seeds to list here.
 enum KnownKills {
-    /// A search that ends sooner is not worth an entry.
+    /// A bug that the search finds in fewer seeds needs no entry.
     static let seedsWorthKeeping: Int = 50
 
     static let seeds: [Mutant: [UInt64]] = [

@@ -1,8 +1,9 @@
 import Raft
 
-/// Disks without space: as the storage thread does, only that is written which must be, with all that was asked for before it.
+/// Simulates full disks. As in the storage thread, only essential writes and the writes queued before them are
+/// performed.
 extension World {
-    /// True when nothing can be written now; it is tried again.
+    /// Returns true if nothing can be written now, and schedules a retry.
     func waitsForSpace(_ member: Member) throws(Violation) -> Bool {
         let disk = member.disk
         guard disk.fullUntil > now, !disk.queue.isEmpty, !disk.isStuck, disk.syncFailure == nil,
@@ -18,7 +19,7 @@ extension World {
         return true
     }
 
-    /// To be called when all that waited has been written.
+    /// Call this once all pending writes have completed.
     func noticeSpace(at member: Member) throws(Violation) {
         guard member.isUp, member.isToldOfFullDisk, member.disk.fullUntil <= now else { return }
         member.isToldOfFullDisk = false
@@ -27,13 +28,13 @@ extension World {
         try step(member, .diskFull(false))
     }
 
-    /// L5: while no disk has space and a change is asked for, everybody goes on reading, also after the leader is gone. With space
-    /// again all goes on.
+    /// Checks L5: while all disks are full and a change is pending, every member can still read, even after the leader
+    /// is lost. The cluster recovers once space is available.
     func fillAllDisks() throws(Violation) {
         for member in members { (member.disk.fullUntil, member.disk.hasSpare) = (.max, true) }
         tracer.note(now, 0, "all disks are full")
         if let leader = members.last(where: \.isLeader) { try write(at: leader) }
-        // Whoever could still write what was under way may take over.
+        // A member that could still write the in-flight entries may become leader.
         for _ in 0..<6 * electionTicks { try advance() }
         if let leader = members.last(where: \.isLeader) {
             let term = leader.term
@@ -48,7 +49,7 @@ extension World {
         try readOnFullDisks(within: 3 * electionTicks)
         reached.note(.servedOnFullDisks)
         if let leader = members.last(where: \.isLeader) {
-            // If the others are a majority, it is gone until they have elected one of theirs.
+            // If the other voters form a majority, the leader stays down until they have elected a new one.
             let others = leader.configuration.voters.filter {
                 $0 != leader.id && members[$0.slot].isUp && isBound(members[$0.slot])
             }
@@ -67,7 +68,7 @@ extension World {
 
     private func readOnFullDisks(within ticks: Int) throws(Violation) {
         let asked = now
-        // Members may have been behind; what is committed still comes.
+        // Lagging members get extra time to receive the committed entries.
         guard try !readEverywhere(until: now + ticks + backlogTicks()) else { return }
         let state = members.map { "\($0.slot): \($0.process?.core.role.rawValue ?? "down") term \($0.term)" }
         throw Violation(

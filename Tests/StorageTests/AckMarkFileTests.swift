@@ -2,9 +2,9 @@ import Testing
 
 @testable import Storage
 
-@Suite("The file of the ack mark")
+@Suite("The ack mark file")
 struct AckMarkFileTests {
-    @Test("that finds no space is said as a full disk, and is made once there is", .enabled(if: SmallDisk.isPossible))
+    @Test("creation reports a full disk, and succeeds once there is space", .enabled(if: SmallDisk.isPossible))
     func noSpace() throws {
         let disk = try #require(SmallDisk(bytes: 64 << 10))
         let path = disk.path + "/log.db.mark"

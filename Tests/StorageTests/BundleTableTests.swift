@@ -5,7 +5,7 @@ import TrustStore
 
 @testable import Storage
 
-@Suite("Revocations and answers in bundles")
+@Suite("Revocations and request outcomes stored in bundles")
 struct BundleTableTests {
     private let scratch = Scratch()
     private var path: String { scratch.file("state.db") }
@@ -17,7 +17,8 @@ struct BundleTableTests {
         RevokeTokens(numbers.map { RevokeTokens.Token(id: id($0), expiresAt: end) }, reason: "leak")
     }
 
-    /// Ten revocations of before feature level 2, and three bundles of later ones: one by one, and then many in an entry.
+    /// Ten revocations from before feature level 2, and three bundles of later ones. The later ones are made singly at
+    /// first, and then many per entry.
     private static let usual = {
         var history = History()
         history.apply(revoking(0..<10))
@@ -28,7 +29,8 @@ struct BundleTableTests {
         return history
     }()
 
-    /// Tokens are revoked, prolonged and forgotten in any order, on both sides of the feature level, and answers leave their window.
+    /// Revokes tokens, extends revocations and removes them in random order, before and after feature level 2. Old
+    /// request outcomes drop out of their retention window.
     private static func eventful(seed: UInt64) -> History {
         var (history, random) = (History(), SeededRandom(seed: seed))
         func numbers(_ countMax: Int) -> [Int] {
@@ -66,7 +68,7 @@ struct BundleTableTests {
         try store.loadState() == history.state
     }
 
-    @Test("below feature level 2 the file stays one that the released program reads")
+    @Test("below feature level 2, the file keeps the format that the released version reads")
     func firstLevel() throws {
         var history = History()
         history.apply(Self.revoking(0..<10))
@@ -75,7 +77,7 @@ struct BundleTableTests {
         #expect(try count("revoked_tokens") == .integer(10))
     }
 
-    @Test("from there on it says that it is of another format, and earlier rows stay where they are")
+    @Test("at feature level 2, the file has a new format number, and existing rows stay in their table")
     func secondLevel() throws {
         try create(Self.usual).close()
         #expect(try rows("SELECT value FROM store WHERE name = 'format'") == [[.string("5")]])
@@ -86,7 +88,7 @@ struct BundleTableTests {
     }
 
     @Test(
-        "whatever happens to them, the state comes back, and from the same bundles however it was batched",
+        "any history loads back to the same state, and yields the same bundles for any batch size",
         arguments: 0..<UInt64(3))
     func anyOrder(seed: UInt64) throws {
         let history = Self.eventful(seed: seed)
@@ -103,7 +105,7 @@ struct BundleTableTests {
         #expect(areSame && files[0].count > 3)
     }
 
-    @Test("when the last bundle goes, new rows join the one before as it is by then")
+    @Test("when the last bundle is deleted, new rows are added to the current contents of the previous one")
     func lastGoes() throws {
         var history = History()
         history.apply(RaiseFeatureLevel(2))
@@ -117,7 +119,7 @@ struct BundleTableTests {
         #expect(try isLoaded(as: history, from: store))
     }
 
-    @Test("the most tokens of an entry, with the longest ids and reason, come back")
+    @Test("an entry with the maximum number of tokens and the longest IDs and reason loads back")
     func largest() throws {
         var history = History()
         history.apply(RaiseFeatureLevel(2))
@@ -128,7 +130,7 @@ struct BundleTableTests {
         #expect(try isLoaded(as: history, from: create(history)))
     }
 
-    @Test("bundles go with their last row")
+    @Test("a bundle is deleted with its last row")
     func emptied() throws {
         var history = History()
         history.apply(RaiseFeatureLevel(2))
@@ -141,7 +143,7 @@ struct BundleTableTests {
     }
 
     @Test(
-        "the outcomes of a range are found on both sides of the feature level, and in the middle of a bundle",
+        "the outcomes in an index range are found across feature levels and inside a bundle",
         arguments: [1...9, 100...135])
     func outcomes(range: ClosedRange<Int>) throws {
         let entries = Self.usual.entries[range].map { ($0.index, $0.outcome.encodedJSON.encoded()) }
@@ -149,7 +151,7 @@ struct BundleTableTests {
         #expect(try create(Self.usual).outcomes(in: indexes) == Dictionary(uniqueKeysWithValues: entries))
     }
 
-    @Test("a backup counts their rows, and names the format")
+    @Test("a backup counts bundled rows and reports the format")
     func backup() throws {
         let store = try create(Self.usual)
         let copy = try SnapshotFiles(directory: scratch.file("snapshots"), statePath: path, clusterID: cluster)
@@ -166,7 +168,7 @@ struct BundleTableTests {
     ]
 
     @Test(
-        "damage is an error at a start and in a scrub, not a token come back to life",
+        "corruption is an error at startup and in a scrub, and never makes a revoked token valid",
         arguments: damages + ["ALTER TABLE revoked_tokens_bundles RENAME TO revoked_tokens_bundler"])
     func damaged(sql: String) throws {
         try create(Self.usual).close()
@@ -175,14 +177,14 @@ struct BundleTableTests {
         #expect(throws: StorageError.self) { try StateStore.scrub(path: path) }
     }
 
-    @Test("a bit that turns the format into the one before hides no bundle")
+    @Test("a bit flip that lowers the format number hides no bundle")
     func formatFlipped() throws {
         try create(Self.usual).close()
         try edit("UPDATE store SET value = '4' WHERE name = 'format'")
         #expect(try isLoaded(as: Self.usual, from: StateStore.open(path: path, clusterID: cluster)))
     }
 
-    @Test("writing goes on beside a damaged bundle, and gives it no new checksum", arguments: damages)
+    @Test("writes continue next to a corrupt bundle, and do not give it a new checksum", arguments: damages)
     func damageStays(sql: String) throws {
         var history = History()
         history.apply(RaiseFeatureLevel(2))
@@ -195,9 +197,9 @@ struct BundleTableTests {
         #expect(throws: StateSchema.damagedRow(of: .revokedTokens, file: path)) { try store.loadState() }
     }
 
-    @Test("a full disk at the first bundle changes nothing; the same call succeeds once there is space")
+    @Test("a full disk at the first bundle changes nothing, and the same call succeeds once there is space")
     func diskFull() throws {
-        // Opened anew, so that nothing is read from the WAL, where the fault gives zeros.
+        // Reopen the store so that nothing is read from the WAL, where the fault returns zeros.
         try create(History()).close()
         let store = try StateStore.open(path: path, clusterID: cluster)
         let fault = try #require(DescriptorFault(DescriptorFault.full, under: path + "-wal"))
@@ -208,7 +210,7 @@ struct BundleTableTests {
         #expect(try isLoaded(as: Self.usual, from: store))
     }
 
-    @Test("a state of a later format is refused")
+    @Test("a state file with a newer format is rejected")
     func laterFormat() throws {
         try create(Self.usual).close()
         try edit("UPDATE store SET value = '6' WHERE name = 'format'")

@@ -15,7 +15,7 @@ struct DatabaseTests {
 
     private func things() throws -> [Int64?] { try db.rows(Self.all).map { $0.integer(0) } }
 
-    @Test("each kind of value comes back as it was given, also empty, damaged or with a zero in it")
+    @Test("every type of value round-trips, including empty values, invalid UTF-8 and NUL bytes")
     func values() throws {
         let values: [SQLValue] = [
             .integer(.min), .real(0.5), .text([]), .text([0x61, 0, 0xFF]), .blob([]), .blob([0, 1]), .null,
@@ -23,7 +23,7 @@ struct DatabaseTests {
         #expect(try db.firstRow("SELECT ?, ?, ?, ?, ?, ?, ?", values)?.values == values)
     }
 
-    @Test("a repeated statement stores each row, empty bytes as such, and nothing after its transaction has ended")
+    @Test("a repeated statement stores each row, keeps empty values, and stores nothing after a rollback")
     func repeated() throws {
         try db.executeScript("CREATE TABLE rows (key UNIQUE ON CONFLICT ROLLBACK, value, checksum)")
         let insertion = try db.repeated("INSERT INTO rows VALUES (?, ?, ?)")
@@ -40,20 +40,20 @@ struct DatabaseTests {
         #expect(rows == [[.text([]), .text([]), .blob([])], [.text(one), .text(two), .blob(one)]])
     }
 
-    @Test("a column is nil when it is asked for as what it is not")
+    @Test("a column read as the wrong type is nil")
     func mistypedColumns() throws {
         let row = try #require(try db.firstRow("SELECT '1', -1, x'31'"))
         #expect(row.integer(0) == nil && row.blob(0) == nil && row.counter(1) == nil && row.text(2) == nil)
     }
 
-    @Test("a statement with a value too few is refused, and does not run with the one of last time")
+    @Test("a statement with a missing parameter fails instead of reusing the previous value")
     func missingValue() throws {
         let deletion = "DELETE FROM things WHERE value = ?"
         try db.execute(deletion, [.integer(3)])
         #expect(throws: SQLiteError.self) { try db.execute(deletion) }
     }
 
-    @Test("two cursors of one statement do not disturb each other, and one that has ended stays there")
+    @Test("two cursors for one statement are independent, and a finished cursor stays finished")
     func cursors() throws {
         _ = try things()
         let cursor = try db.cursor(Self.all)
@@ -62,12 +62,12 @@ struct DatabaseTests {
         #expect(try (0..<3).map { _ in try cursor.next()?.integer(0) } == [2, nil, nil])
     }
 
-    @Test("a statement that was left half read begins at its first row the next time")
+    @Test("a partly read statement restarts at its first row")
     func halfRead() throws {
         #expect(try (0..<2).map { _ in try db.firstRow(Self.all)?.integer(0) } == [1, 1])
     }
 
-    @Test("a transaction that throws leaves nothing")
+    @Test("a transaction that throws is rolled back")
     func rollback() throws {
         #expect(throws: SQLiteError.self) {
             try db.transaction(writes: true) {
@@ -78,7 +78,7 @@ struct DatabaseTests {
         #expect(try things() == [1, 2])
     }
 
-    @Test("nothing is written after an error that has ended the transaction, also when that error was ignored")
+    @Test("nothing is written after an error has rolled back the transaction, even if the error was ignored")
     func endedTransaction() throws {
         #expect(throws: SQLiteError.self) {
             try db.transaction(writes: true) {
@@ -89,13 +89,13 @@ struct DatabaseTests {
         #expect(try things() == [1, 2])
     }
 
-    @Test("a table whose name has changed its case still exists")
+    @Test("table names are matched case-insensitively")
     func tableNames() throws {
         #expect(try db.tableExists("Things"))
         #expect(try !db.tableExists("thing"))
     }
 
-    @Test("statements beyond those that are kept run all the same")
+    @Test("statements still run when the statement cache is full")
     func manyStatements() throws {
         let numbers = (0...Int64(Database.keptStatementsMax) * 2).map(Optional.some)
         #expect(try numbers.map { try db.firstRow("SELECT \($0 ?? 0)")?.integer(0) } == numbers)

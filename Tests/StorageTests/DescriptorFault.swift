@@ -1,18 +1,18 @@
 import FoundationEssentials
 import Glibc
 
-/// Makes the disk fail under an open file: its descriptor is pointed at a device with the wanted fault,
-/// and back again.
+/// Simulates a disk failure for an open file by redirecting its descriptor to a device with the required fault. `heal`
+/// restores the descriptor.
 struct DescriptorFault {
-    /// Writes give ENOSPC.
+    /// Writes fail with ENOSPC.
     static let full = "/dev/full"
-    /// Writes succeed and reach nothing; fsync gives EINVAL.
+    /// Writes succeed but are discarded. fsync fails with EINVAL.
     static let failingSync = "/dev/null"
 
     private let descriptor: Int32
     private let original: Int32
 
-    /// - Returns: nil when this process has no such file open.
+    /// - Returns: nil if this process does not have the file open.
     init?(_ device: String, under path: String) {
         guard let found = Self.descriptor(of: path) else { return nil }
         descriptor = found
@@ -28,7 +28,7 @@ struct DescriptorFault {
     }
 
     private static func descriptor(of path: String) -> Int32? {
-        // Tests that run beside this one may hold thousands.
+        // Concurrent tests may have thousands of descriptors open.
         let open = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")) ?? []
         for candidate in open.compactMap({ Int32($0) }).sorted() {
             var target = [CChar](repeating: 0, count: 4_096)

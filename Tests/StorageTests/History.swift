@@ -2,7 +2,7 @@ import Raft
 import Storage
 import TrustStore
 
-/// A founded cluster, and what became of each change since.
+/// A bootstrapped cluster, and the result of each change applied to it.
 struct History {
     static let startSeconds: Int64 = 1_700_000_000
 
@@ -19,7 +19,7 @@ struct History {
                 serverCertificate: [[7]], sealedServerKey: [8], member: founder, signingKeys: [key]))
     }
 
-    /// - Parameter skipped: entries before it that are no commands.
+    /// - Parameter skipped: The number of preceding log entries that are not commands.
     mutating func apply(_ change: any Change, skipping skipped: Int = 0) {
         let index = state.lastCommandIndex.advanced(by: 1 + skipped)
         let proposal = TrustStore.Proposal(
@@ -29,7 +29,7 @@ struct History {
         entries.append((index, applied.changes, applied.outcome))
     }
 
-    /// Those that the store lacks, so many in each transaction.
+    /// Writes the entries that the store lacks, `batch` entries per transaction.
     func write(to store: StateStore, batch: Int = .max) throws {
         var rest = entries.drop { $0.index <= store.applied.position.index }
         while let last = rest.prefix(batch).last {

@@ -3,14 +3,14 @@ import Testing
 
 @testable import Storage
 
-@Suite("Appends are acknowledged after one sync, of the journal")
+@Suite("Appends are acknowledged after a single journal sync")
 struct JournalTests {
     private let scratch = Scratch()
-    /// What a power cut leaves.
+    /// The files that survive a power failure.
     private let left = Scratch()
     private let store: LogStore
 
-    /// Entries 1 and 2 are in the log, which is synced.
+    /// Starts with entries 1 and 2 in a synced log.
     init() throws {
         store = try LogStore.create(
             path: scratch.file("log.db"), identity: Samples.identity, entries: Samples.entries(1...2),
@@ -27,7 +27,7 @@ struct JournalTests {
 
     private func logReachesDisk() { scratch.copy(["log.db", "log.db-wal"], to: left) }
 
-    /// - Parameter damaged: blocks of the journal.
+    /// - Parameter damaged: The journal blocks to corrupt.
     private func cutPower(damaged: [Int] = [], applied: AppliedPoint? = nil) throws -> LogStore {
         scratch.copy(["log.db.mark"], to: left)
         var journal = scratch.read("log.db.journal")
@@ -42,7 +42,7 @@ struct JournalTests {
         #expect(log.mark?.position == entries.last?.position, sourceLocation: place)
     }
 
-    @Test("what a power cut takes from the log is put back, however much that is", arguments: 0...3)
+    @Test("entries that the log loses in a power failure are restored from the journal", arguments: 0...3)
     func putBack(keptCount: Int) throws {
         let mark = scratch.read("log.db.mark")
         for (number, range) in [3...5, 6...6, 7...UInt64(90)].enumerated() {
@@ -55,7 +55,7 @@ struct JournalTests {
         #expect(log.lastChain == store.lastChain)
     }
 
-    @Test("nothing is left to the journal while an upgrade can be taken back")
+    @Test("the journal is not used while an upgrade can still be rolled back")
     func formerLevel() throws {
         store.featureLevel = LogJournal.featureLevel - 1
         try append(3...5)
@@ -64,7 +64,7 @@ struct JournalTests {
             try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position == Samples.entry(5).position)
     }
 
-    @Test("a state that reached the disk before its log is no sign of damage")
+    @Test("a state that reached the disk before its log is not treated as corruption")
     func stateAhead() throws {
         try append(3...5, 6...9)
         let applied = AppliedPoint(
@@ -73,19 +73,19 @@ struct JournalTests {
         try expectWhole(try cutPower(applied: applied), Samples.entries(1...9))
     }
 
-    @Test("one damaged block loses nothing, also of the newest record", arguments: 0..<6)
+    @Test("one corrupt block loses nothing, even in the newest record", arguments: 0..<6)
     func oneCopy(block: Int) throws {
         try append(3...3, 4...4, 5...5)
         try expectWhole(try cutPower(damaged: [block]), Samples.entries(1...5))
     }
 
-    @Test("a record that was being written when the power went is owed to nobody")
+    @Test("a record torn by a power failure is discarded, because it was never acknowledged")
     func torn() throws {
         try append(3...3, 4...4)
         try expectWhole(try cutPower(damaged: [2, 3]), Samples.entries(1...3))
     }
 
-    @Test("an acknowledged record of which no copy is whole makes the member recover, also after a further start")
+    @Test("losing both copies of an acknowledged record puts the member in recovery, even after another restart")
     func bothCopies() throws {
         try append(3...3, 4...4, 5...5)
         try cutPower(damaged: [2, 3]).close()
@@ -94,7 +94,7 @@ struct JournalTests {
         #expect(log.isRecovering && log.mark?.position == Samples.entry(5).position)
     }
 
-    @Test("entries are not put behind others than they followed")
+    @Test("journal entries are not appended to a log with different preceding entries")
     func otherLog() throws {
         try append(3...4)
         let other = Scratch()
@@ -106,7 +106,7 @@ struct JournalTests {
         #expect(try log.all() == entries && log.isRecovering)
     }
 
-    @Test("what was cut off stays so, though the mark is then what it was")
+    @Test("truncated entries are not restored, although the mark is back at its earlier position")
     func cutOff() throws {
         try append(3...5)
         try store.perform([StorageOperation(id: 6, truncateFrom: LogIndex(3))])
@@ -114,7 +114,7 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...2))
     }
 
-    @Test("a mark's file that was put back from an older copy hides no later record")
+    @Test("a mark file restored from an older copy hides no later record")
     func olderMark() throws {
         let older = scratch.read("log.db.mark")
         for term in UInt64(2)...6 {
@@ -134,7 +134,7 @@ struct JournalTests {
             try LogStore.open(path: again.file("log.db"), identity: Samples.identity), Samples.entries(1...6))
     }
 
-    @Test("a new log owes nothing of a journal that lies about")
+    @Test("a new log ignores a leftover journal")
     func leftOver() throws {
         try append(3...5)
         let other = Scratch()
@@ -143,7 +143,7 @@ struct JournalTests {
         try expectWhole(try .create(path: other.file("log.db"), identity: Samples.identity, entries: entries), entries)
     }
 
-    @Test("a full journal is begun anew, behind a mark")
+    @Test("a full journal starts over after a mark is written")
     func beyondTheFile() throws {
         let recordsMax = UInt64(LogJournal.fileBytes / (2 * LogJournal.blockBytes))
         var marks = [scratch.read("log.db.mark")]
@@ -157,14 +157,14 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...2 * recordsMax + 10))
     }
 
-    @Test("what is too long for a record is acknowledged by the mark")
+    @Test("an append that is too large for a journal record is acknowledged through the mark")
     func beyondARecord() throws {
         try append(3...3, payload: String(repeating: "x", count: LogJournal.recordBytesMax))
         #expect(scratch.read("log.db.journal").allSatisfy { $0 == 0 })
         #expect(try AckMarkFile.open(path: scratch.file("log.db.mark")).content?.mark.position.index == LogIndex(3))
     }
 
-    @Test("after a failed sync of the journal nothing is acknowledged any more")
+    @Test("nothing is acknowledged after a failed journal sync")
     func failedSync() throws {
         let fault = try #require(DescriptorFault(DescriptorFault.failingSync, under: scratch.file("log.db.journal")))
         let error = try #require(throws: StorageError.self) { try append(3...3) }
@@ -173,7 +173,7 @@ struct JournalTests {
         #expect(throws: error) { try append(3...3) }
     }
 
-    @Test("no space for a record is tried again, and nothing is in the log twice")
+    @Test("a record that hit a full disk can be retried without duplicating entries")
     func noSpace() throws {
         let fault = try #require(DescriptorFault(DescriptorFault.full, under: scratch.file("log.db.journal")))
         #expect(throws: StorageError.diskFull(file: scratch.file("log.db.journal"))) { try append(3...4) }
@@ -185,7 +185,7 @@ struct JournalTests {
     }
 
     @Test(
-        "what found no space together may be tried again in parts, as the reserve allows",
+        "a batch that hit a full disk can be retried in parts, as the reserve allows",
         arguments: ["log.db.journal", "log.db.mark"])
     func triedInParts(file: String) throws {
         if file == "log.db.mark" { store.featureLevel = LogJournal.featureLevel - 1 }
@@ -198,13 +198,13 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...6))
     }
 
-    @Test("a second try that finds no space for later entries leaves the earlier ones written")
+    @Test("a retry that hits a full disk on later entries keeps the earlier ones")
     func noSpaceTwice() throws {
         let operations = (UInt64(3)...4).map { StorageOperation(id: $0, entries: [Samples.entry($0)]) }
         let fault = try #require(DescriptorFault(DescriptorFault.full, under: scratch.file("log.db.journal")))
         #expect(throws: StorageError.self) { try store.perform([operations[0]]) }
         fault.heal()
-        // SQLite takes a file that may not grow for a full disk, and can still sync it.
+        // SQLite reports a full disk for a file that may not grow, but can still sync the file.
         try store.file.read { try $0.execute("PRAGMA max_page_count = 1") }
         let long = StorageOperation(id: 5, entries: Samples.entries(5...500))
         #expect(throws: StorageError.diskFull(file: scratch.file("log.db"))) { try store.perform(operations + [long]) }
@@ -214,7 +214,7 @@ struct JournalTests {
         try expectWhole(try cutPower(), Samples.entries(1...500))
     }
 
-    @Test("a log that was closed needs no journal, and does without while space is short")
+    @Test("a cleanly closed log needs no journal, and runs without one while space is low")
     func closed() throws {
         try append(3...5)
         try store.close()
@@ -228,7 +228,7 @@ struct JournalTests {
         #expect(!scratch.exists("log.db.journal"))
     }
 
-    @Test("a record is read as it was written, and not when it is cut short or has any byte changed")
+    @Test("a record round-trips, and is rejected if it is truncated or any byte is changed")
     func record() {
         let entries = [Samples.entry(7, term: 2), Samples.configuration(8, term: 3, voters: [1, 2])]
         let record = JournalRecord(markSequence: 5, term: Term(4), entries: entries, chain: LogChain.start)

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Storage
 
-@Suite("Rows as one run of bytes")
+@Suite("Row bundle encoding")
 struct RowBundleTests {
     private struct Pair: Equatable {
         let key: [UInt8]
@@ -23,7 +23,7 @@ struct RowBundleTests {
         return isWhole ? pairs : nil
     }
 
-    /// Of few letters, so that rows are alike in many places; some values contain their key.
+    /// Uses few distinct bytes, so that rows match in many places. Some values contain their key.
     private static func samples(_ random: inout SeededRandom) -> [Pair] {
         func bytes(_ countMax: Int) -> [UInt8] {
             (0..<Int.random(in: 0...countMax, using: &random)).map { _ in UInt8.random(in: 0...2, using: &random) }
@@ -34,7 +34,7 @@ struct RowBundleTests {
         }
     }
 
-    @Test("come back as they were, whatever their bytes and lengths", arguments: 0..<UInt64(10))
+    @Test("rows round-trip with any bytes and lengths", arguments: 0..<UInt64(10))
     func roundTrip(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         let pairs = Self.samples(&random)
@@ -43,7 +43,7 @@ struct RowBundleTests {
         #expect(RowBundle(decoding: bytes.span)?.encoded == bytes)
     }
 
-    @Test("are stored in this form for ever")
+    @Test("the stored format does not change")
     func form() {
         let pairs = [("abcdefgh", "<abcdefgh>1"), ("abcdefgX", "<abcdefgX>1"), ("k", "<abcde")].map {
             Pair(key: Array($0.0.utf8), value: Array($0.1.utf8))
@@ -55,7 +55,7 @@ struct RowBundleTests {
         #expect(Self.pairs(in: first + second + third) == pairs)
     }
 
-    @Test("a key that is the beginning of another is not taken for it")
+    @Test("a key does not match a longer key that starts with it")
     func wholeKey() {
         let long = Pair(key: [1, 2], value: [7])
         var bundle = Self.bundle([long, Pair(key: [1], value: [8])])
@@ -66,9 +66,10 @@ struct RowBundleTests {
     }
 
     @Test(
-        "bytes that promise what is not there are refused",
+        "an encoding that refers to missing data is rejected",
         arguments: [
-            // Cut short; as in a row before the first; more than the text has; a text of 256 MiB; a number without an end.
+            // The cases are: truncated input, a copy from a row before the first, more bytes than the row's length, a
+            // row of 256 MiB, and an unterminated number.
             [2, 0, 1, 0, 2, 9], [2, 0, 1, 1, 1, 9], [1, 0, 1, 0, 2, 9, 9], [0xFF, 0xFF, 0xFF, 0x7F, 0, 0, 0, 1, 9],
             [UInt8](repeating: 0xFF, count: 20),
         ] as [[UInt8]])
@@ -77,7 +78,7 @@ struct RowBundleTests {
         #expect(RowBundle(decoding: bytes.span) == nil)
     }
 
-    @Test("a few bytes do not unfold into more than the limit", arguments: [0, 1])
+    @Test("a small input cannot expand beyond the size limit", arguments: [0, 1])
     func unfolding(rowsBeyond: Int) {
         let rowBytes = 1 << 20
         let length: [UInt8] = [0x80, 0x80, 0x40]
@@ -90,7 +91,7 @@ struct RowBundleTests {
         #expect([isRead, isDecoded] == [rowsBeyond == 0, rowsBeyond == 0])
     }
 
-    @Test("no bytes make the reader trap, and both readers take the same", arguments: 0..<UInt64(4))
+    @Test("corrupt input never traps, and both readers agree on it", arguments: 0..<UInt64(4))
     func mutations(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         let sound = Self.bundle(Self.samples(&random)).encoded

@@ -3,9 +3,9 @@ import Testing
 
 @testable import TLS
 
-@Suite("The memory in which ciphertext waits")
+@Suite("Ciphertext buffers")
 struct CiphertextBufferTests {
-    @Test("a session keeps neither the room of its handshake nor that of a large transfer")
+    @Test("a session frees its buffers after the handshake and after a large transfer")
     func room() throws {
         let identity = try TestIdentity.selfSigned("server")
         let link = try Link(client: .pinning(identity), server: .plainServer(identity))

@@ -4,10 +4,10 @@ import Testing
 
 @testable import TLS
 
-/// No handshake is made here: OpenSSL does not sign for a key of which there is no private half.
-@Suite("The key that a peer shows")
+/// These tests perform no handshake, because OpenSSL cannot sign for a public key that has no private key.
+@Suite("The key that a peer presents")
 struct PeerKeyTests {
-    @Test("an Ed25519 key is taken, and a point of small order in its place is not")
+    @Test("an Ed25519 key is accepted, and a small-order point is rejected")
     func smallOrder() throws {
         let certificate = try TestIdentity.selfSigned("client", .ed25519).chain[0]
         #expect(try isTaken(certificate.der))
@@ -19,7 +19,7 @@ struct PeerKeyTests {
         }
     }
 
-    /// By a listener that leaves to the API whom it trusts.
+    /// Returns true if a listener that leaves trust decisions to the API accepts the certificate.
     private func isTaken(_ der: [UInt8]) throws -> Bool {
         let leaf = unsafe der.withUnsafeBufferPointer { bytes in
             var cursor = bytes.baseAddress

@@ -6,11 +6,9 @@ import TrustStore
 
 @testable import Tokens
 
-@Suite("What somebody gets in with, and what he made")
+@Suite("A principal's credentials and what it created")
 struct AccessItemTests {
-    @Test(
-        "his own certificates, tokens and invitations; and to the end of the line what was made with them, and nothing of others"
-    )
+    @Test("lists a principal's own credentials and everything created with them transitively, and nothing else")
     func lineage() throws {
         var world = AuthorityWorld(now: World.now)
         world.apply(RaiseFeatureLevel(2))
@@ -38,7 +36,7 @@ struct AccessItemTests {
         token("late", for: "x", ["read"], by: friend)
         let stranger = try enter("carol", by: "uid:0")
         token("hers", for: "ci", ["admin"], by: stranger)
-        // Whoever only reads makes nothing: this is by somebody else of that name.
+        // A read-only token cannot create anything, so this comes from another principal with the same name.
         token("other", for: "y", ["read"], by: "reader")
 
         func found(_ holder: String) -> [String] {
@@ -72,7 +70,7 @@ struct AccessItemTests {
                 == .expired)
     }
 
-    @Test("an issuer is found by whoever added it")
+    @Test("an issuer is listed under the principal that added it")
     func issuer() {
         var world = AuthorityWorld(now: World.now)
         world.apply(RaiseFeatureLevel(2))
@@ -82,7 +80,7 @@ struct AccessItemTests {
         #expect(AccessGraph(of: .holder("own"), in: world.view, at: world.now).items.isEmpty)
     }
 
-    @Test("whoever came by an invitation counts as let in by whoever wrote it")
+    @Test("a certificate enrolled with an add token is attributed to the creator of that token")
     func invited() throws {
         let founded = AuthorityWorld(now: World.now)
         let guest = try World.Client(.es256).certificate
@@ -100,7 +98,7 @@ struct AccessItemTests {
             return world.state.certificates[guest.fingerprint]?.createdBy
         }
         #expect(redeem(2) == "alice")
-        // As members of the first version have it, as long as there may be one.
+        // At feature level 1 the result must match the first version, which some members may still run.
         #expect(redeem(1) == guest.fingerprint)
     }
 }

@@ -4,9 +4,9 @@ import TrustStore
 
 @testable import Tokens
 
-@Suite("What signs a token that asks for no algorithm")
+@Suite("The default signing algorithm")
 struct DefaultAlgorithmTests {
-    @Test("a key pair, whatever was made last; then what the operator chose, and never a key that is not there")
+    @Test("the default is a key pair even if an HMAC key is newer, or a configured algorithm that has a key")
     func chosen() throws {
         var world = AuthorityWorld(now: 1_000)
         let keys = try [.es256, .rs256, .hs256].map(TestKeys.make)
@@ -33,7 +33,7 @@ struct DefaultAlgorithmTests {
         #expect(refusal.message.contains("key rotate --algorithm PS512"))
     }
 
-    @Test("a choice enters the log only where every member knows it, and is no part of the record while there is none")
+    @Test("setting the algorithm requires feature level 2, and other settings do not")
     func level() {
         #expect(ChangeSettings(SettingsChange([.tokenAlgorithm: "RS256"])).featureLevel == 2)
         #expect(ChangeSettings(SettingsChange([.votersMax: 5])).featureLevel == 1)

@@ -2,9 +2,9 @@ import Crypto
 import Testing
 import Tokens
 
-@Suite("A client of a CA for whose key anybody can sign", .timeLimit(.minutes(5)))
+@Suite("A client of a CA whose signatures anyone can forge", .timeLimit(.minutes(5)))
 struct ForgedClientTests {
-    @Test("is refused, and the explanation names the key")
+    @Test("the client is rejected, and the explanation names the CA's key")
     func explained() async throws {
         let shop = try OpenSSLWorkshop()
         try await shop.root("root", key: OpenSSLWorkshop.ed25519)
@@ -12,7 +12,7 @@ struct ForgedClientTests {
         let (root, leaf) = try (shop.certificate("root"), shop.certificate("leaf"))
         let neutral: [UInt8] = [1] + [UInt8](repeating: 0, count: 31)
         let broken = try Certificate(der: root.der.replacing(root.subjectPublicKeyInfo.suffix(32), with: neutral))
-        // For the neutral point this is a signature of everything.
+        // If the public key is the neutral point, this signature is valid for every message.
         let forged = try Certificate(der: leaf.der.dropLast(64) + neutral + [UInt8](repeating: 0, count: 32))
 
         var world = AuthorityWorld(now: leaf.notBeforeAt + 60)

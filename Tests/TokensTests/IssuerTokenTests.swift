@@ -5,7 +5,7 @@ import Testing
 import Tokens
 import TrustStore
 
-/// Each of the refusals below is a wrong "yes" if its check is left out.
+/// Each rejection below covers a check without which an invalid token would be accepted.
 @Suite("Tokens of trusted issuers")
 struct IssuerTokenTests {
     private func world(_ algorithm: JWSAlgorithm = .es256) throws -> World {
@@ -14,7 +14,8 @@ struct IssuerTokenTests {
         return world
     }
 
-    /// By the verifier, with and without what it cached in the world before, and by the explainer.
+    /// Checks the result of the explainer, and of the verifier with and without the cache. The cache is first filled in
+    /// the world `before`, if one is given.
     private func expect(
         _ token: [UInt8], _ world: World, after before: World? = nil, at now: Int64 = World.now,
         _ reason: RejectionReason?, says words: String = "",
@@ -39,7 +40,7 @@ struct IssuerTokenTests {
     }
 
     @Test(
-        "A token gets what the rules give for its claims",
+        "A token gets the scopes that the rules grant for its claims",
         arguments: [JWSAlgorithm.rs256, .es256, .es384, .edDSA, .ps256])
     func accepted(algorithm: JWSAlgorithm) throws {
         let world = try world(algorithm)
@@ -53,9 +54,7 @@ struct IssuerTokenTests {
         try expect(try world.issuers[0].token(), world, .insufficientScope, asking: Expectation(scope: "read"))
     }
 
-    @Test(
-        "A token without a kid is good where the issuer has one key that fits, and no better than a guess where it has two"
-    )
+    @Test("A token without a kid is accepted if one key of the issuer matches, and rejected if two do")
     func withoutKeyID() throws {
         var world = try world()
         let token = try world.issuers[0].token(header: ["kid": nil])
@@ -66,7 +65,7 @@ struct IssuerTokenTests {
         try expect(token, world, .unknownKey, says: "several possible keys")
     }
 
-    @Test("An RSA key that does not say its algorithm is good for each of RSA's")
+    @Test("An RSA key without an algorithm is valid for any RSA algorithm")
     func openAlgorithm() throws {
         var world = try world(.rs512)
         world.issuers[0].keys[0].algorithm = nil
@@ -75,7 +74,7 @@ struct IssuerTokenTests {
         try expect(try world.issuers[0].token(), world, .algorithmMismatch)
     }
 
-    @Test("Whose audience is not the one agreed on is meant for others")
+    @Test("A token without the configured audience is rejected")
     func audience() throws {
         let world = try world()
         let issuer = world.issuers[0]
@@ -84,7 +83,8 @@ struct IssuerTokenTests {
         try expect(try issuer.token(claims: ["aud": nil]), world, .audienceMismatch, says: "this token has none")
         try expect(try issuer.token(claims: ["aud": ["x", "credence.example"]]), world, nil)
         try expect(try issuer.token(claims: ["aud": "credence.example/"]), world, .audienceMismatch)
-        // Who asks for another one gets no yes for it, and a caller of the cluster itself is meant by the one agreed on.
+        // A check for another audience fails. For a call to the cluster's own API, the configured audience counts as
+        // the cluster's.
         try expect(try issuer.token(), world, .audienceMismatch, asking: Expectation(audience: "app"))
         var ofCaller = Expectation()
         ofCaller.audience = .namedIfAny(world.issuer)
@@ -92,7 +92,7 @@ struct IssuerTokenTests {
         try expect(try issuer.token(claims: ["aud": .string(world.issuer)]), world, .audienceMismatch, asking: ofCaller)
     }
 
-    @Test("Claims that no rule fits get nothing, and the explanation names them")
+    @Test("A token that matches no rule is rejected, and the explanation shows its claims")
     func rules() throws {
         var world = try world()
         let issuer = world.issuers[0]
@@ -108,14 +108,14 @@ struct IssuerTokenTests {
         try expect(try issuer.token(), world, .noRuleMet, says: "no rules")
     }
 
-    @Test("What is signed for others by the same keys is not taken: no signature, a secret, another's iss")
+    @Test("A token is rejected if it is unsigned, uses the public key as an HMAC secret, or has another's iss")
     func forgeries() throws {
         var world = try world(.rs256)
         world.issuers.append(try World.Issuer("corp"))
         let (github, corp) = (world.issuers[0], world.issuers[1])
         let unsigned = Array(String(decoding: try github.token(header: ["alg": "none"]), as: UTF8.self).utf8)
         try expect(unsigned, world, .unsupportedAlgorithm)
-        // HS256 keyed with the public key, which anybody can read.
+        // HS256 with the public key as the secret, which anyone can read.
         let spki = try #require(github.keys[0].signing.verificationKey.publicKey?.spki)
         for secret in [spki, Array(PEM.encode(label: "PUBLIC KEY", spki).utf8)] {
             let payload = String(
@@ -127,7 +127,7 @@ struct IssuerTokenTests {
                 .algorithmMismatch, says: "trusted issuer")
             try expect(NodeToken.make(#"{"alg":"HS256","typ":"JWT"}"#, payload, secret: secret), world, .unknownKey)
         }
-        // Keys are their own issuer's only.
+        // A key is valid only for its own issuer.
         try expect(try corp.token(claims: ["iss": .string(github.iss)]), world, .badSignature)
         try expect(try corp.token(claims: ["iss": .string(world.issuer)]), world, .unknownKey)
         try expect(try corp.token(claims: ["iss": nil]), world, .unknownKey)
@@ -136,11 +136,11 @@ struct IssuerTokenTests {
         try expect(
             try corp.token(claims: ["iss": "https://stranger.example"]), world, .unknownKey,
             says: "not a trusted issuer")
-        // The cluster's own keys sign no tokens of others.
+        // The cluster's keys are not valid for external issuers.
         try expect(try world.token(claims: ["iss": .string(github.iss)]), world, .issuerMismatch)
     }
 
-    @Test("Tokens without an end or a subject, and a provider's word that somebody has left, are refused")
+    @Test("A token without exp or sub, a token outside its lifetime and a logout token are rejected")
     func claims() throws {
         let world = try world()
         let issuer = world.issuers[0]
@@ -156,7 +156,7 @@ struct IssuerTokenTests {
         try expect(try issuer.token(claims: ["nbf": .integer(World.now + 60)]), world, .notYetValid)
     }
 
-    @Test("Its own scope and Allow count for nothing, in whatever form")
+    @Test("The token's own scope and Allow claims are ignored in any form")
     func ownScopes() throws {
         let world = try world()
         for scope: JSON in ["admin", ["openid", "admin"], 7] {
@@ -166,7 +166,7 @@ struct IssuerTokenTests {
         }
     }
 
-    @Test("A change of keys, rules or audiences, and removal, count at once, also for what was verified before")
+    @Test("Changing keys, rules or audiences, or removing the issuer, immediately affects cached tokens too")
     func changes() throws {
         let world = try world()
         let token = try world.issuers[0].token()
@@ -184,13 +184,13 @@ struct IssuerTokenTests {
         var without = world
         without.issuers = []
         try expect(token, without, after: world, .unknownKey)
-        // A key of the cluster by the same name is whose signature it must carry now.
+        // Once the cluster has a key with the same kid, the signature is checked against that key.
         var named = world
         named.keys[0].keyID = "key-1"
         try expect(token, named, after: world, .badSignature)
     }
 
-    @Test("Revoked are one token, a subject, and everything")
+    @Test("A token can be revoked by ID, by subject, by issuer or with all other tokens")
     func revocations() throws {
         let world = try world()
         for claims: [String: JSON?] in [[:], ["jti": nil], ["iat": nil]] {
@@ -214,7 +214,7 @@ struct IssuerTokenTests {
         }
     }
 
-    @Test("Whoever was revoked has to sign in again: what his provider renews without asking him comes from before")
+    @Test("A revoked user must sign in again, because a refreshed token keeps its original auth_time")
     func renewedWord() throws {
         let world = try world()
         var revoked = world
@@ -225,7 +225,7 @@ struct IssuerTokenTests {
         }
     }
 
-    @Test("The end of a session ends its tokens, and what was made from them")
+    @Test("Revoking a session revokes its tokens and the tokens exchanged for them")
     func sessions() throws {
         let world = try world()
         let token = try world.issuers[0].token(claims: ["sid": "s"])
@@ -243,9 +243,9 @@ struct IssuerTokenTests {
         try expect(try world.issuers[0].token(claims: ["exp": .integer(endless)]), world, nil)
     }
 
-    // MARK: - What is made from them
+    // MARK: - Token exchange
 
-    /// As the token endpoint makes it.
+    /// Exchanges the token as the token endpoint does.
     private func exchanged(_ token: [UInt8], in world: World) throws -> [UInt8] {
         let view = try world.view()
         let parent = try #require(verdict(token, view).accepted)
@@ -258,7 +258,7 @@ struct IssuerTokenTests {
         return Array(try TokenMinter.mint(request, in: view, now: World.now).token.utf8)
     }
 
-    @Test("What was exchanged for one ends with it, its key, its issuer, and whatever was taken from the rules")
+    @Test("An exchanged token is rejected once its parent, key or issuer is gone, or the rules are narrowed")
     func exchange() throws {
         var world = try world()
         world.issuers[0].projects = ["web"]
@@ -287,7 +287,7 @@ struct IssuerTokenTests {
             changed = world
             (changed.issuers[0].version, changed.issuers[0].narrowedVersion) = (9, 9)
             try expect(made, changed, after: world, .keyRetired, says: "grants less access")
-            // More keys and rules take nothing from it.
+            // Adding keys or rules does not invalidate it.
             changed = world
             changed.issuers[0].version = 9
             changed.issuers[0].keys.append(.init(signing: try .generate(.es256), keyID: "key-2", algorithm: .es256))
@@ -295,7 +295,7 @@ struct IssuerTokenTests {
         }
     }
 
-    @Test("An unknown key is told from an unknown issuer")
+    @Test("An unknown key is distinguished from an unknown issuer")
     func unknownKey() throws {
         let world = try world()
         func issuer(_ token: [UInt8]) throws -> String? {

@@ -7,37 +7,37 @@ import Testing
 import Tokens
 import TrustStore
 
-/// Random histories of trust given, narrowed, replaced, renewed, revoked, removed, expired and restored. Whoever takes trust away
-/// gives nobody more by it, whatever else vouches for him.
-@Suite("Nobody gains when trust is taken away")
+/// Runs random histories in which trust is granted, narrowed, replaced, renewed, revoked, removed, expired and
+/// restored. Removing trust must never give a principal more access, whatever other trust applies to that principal.
+@Suite("Removing trust never grants access")
 struct NobodyGainsTests {
-    /// What can be shown to a member.
+    /// A credential that a client can present to a member.
     fileprivate enum Credential: Hashable {
         case certificate(Int)
-        /// By its place among those made.
+        /// The token's index in creation order.
         case token(Int)
     }
 
     fileprivate struct Token {
         let bytes: [UInt8]
-        /// Of the people in the cast: whose certificates it comes from.
+        /// The people whose certificates the token derives from, as indexes into `cast.people`.
         let makers: Set<Int>
-        /// Whose rights it has: who signed the first one, or got it for himself.
+        /// The person whose permissions the token has, who signed or requested the first token of its chain.
         let owner: Int
         let boundTo: Int?
     }
 
-    /// Who may gain by a step, and no more than these had before it.
+    /// Describes who may gain access in a step, and how much.
     fileprivate struct Allowance {
         var gainers: Set<Int> = []
-        /// Nil for whatever he is given.
+        /// The most access that they may gain, or nil for no limit.
         var most: TrustHistory.Power?
-        /// Also the certificates: after a backup they are what they were.
+        /// Whether certificates are checked too. Restoring a backup returns them to their earlier permissions.
         var certificatesCount = true
-        /// The certificate that a holder gave up himself; nobody else may lose by it.
+        /// The certificate that its owner gave up in a renewal. No one else may lose access in that step.
         var renewed: Int?
 
-        /// Whose certificates were renewed from one that is revoked now.
+        /// The people whose certificates were renewed from a certificate that is now revoked.
         var heirs: Set<Int> = []
 
         var isRenewal: Bool { renewed != nil }
@@ -48,7 +48,7 @@ struct NobodyGainsTests {
         var history: TrustHistory
         var random: SeededGenerator
         var tokens: [Token] = []
-        /// By whose certificate is trusted in their place: from which ones it was renewed.
+        /// Maps each certificate to the certificates that it was renewed from.
         var formers: [Int: Set<Int>] = [:]
         var backup: (TrustHistory, [Int: Set<Int>])?
         var log: [String] = []
@@ -83,23 +83,23 @@ struct NobodyGainsTests {
         }
     }
 
-    /// Rules left out, so that the search has something to find.
+    /// Safeguards that can be disabled, to show that the search finds violations.
     enum Fault: CaseIterable, Sendable {
-        /// An entry that goes, or gets another certificate, leaves nothing behind.
+        /// Removing a trust store entry, or replacing its certificate, leaves no record of the old certificate.
         case removalLeavesNothing, replacementLeavesNothing
-        /// Whoever renews his certificate may name anybody's.
+        /// A renewal does not require proof of possession of the new key.
         case keyNotProved
-        /// A renewed certificate is not bound by the one before.
+        /// A renewed certificate is not linked to its predecessor.
         case renewalForgets
-        /// What a client got does not say whose it is.
+        /// A token issued to a client does not identify that client.
         case tokenWithoutMaker
-        /// An authority goes whoever gains.
+        /// A CA is removed even if a client gains access as a result.
         case removalForced
     }
 
     fileprivate struct Count { var steps = 0, losses = 0 }
 
-    /// - Returns: what happened, if somebody gained.
+    /// - Returns: A description of the history if it violates an invariant, otherwise nil.
     private static func gain(
         seed: UInt64, cast: TrustCast, key: JWSSigningKey, without fault: Fault? = nil, count: inout Count
     ) throws -> String? {
@@ -140,13 +140,13 @@ struct NobodyGainsTests {
         return nil
     }
 
-    @Test("in no history does a step that takes trust away give somebody more, or a holder's renewal take from others")
+    @Test("removing trust never grants access, and a renewal never takes access from others")
     func histories() async throws {
         let named = ProcessInfo.processInfo.environment["CREDENCE_TRUST_SEED"].flatMap(UInt64.init)
         try await Self.search(named.map { $0...$0 } ?? 1...15)
     }
 
-    @Test("nor in many more histories")
+    @Test("the invariants hold for many more seeds")
     func withMoreSeeds() async throws { try await Self.search(16...50) }
 
     private static func search(_ seeds: ClosedRange<UInt64>) async throws {
@@ -160,7 +160,7 @@ struct NobodyGainsTests {
             count.steps > seeds.count * 10 && count.losses > seeds.count * 5, "the histories take trust away: \(count)")
     }
 
-    @Test("the search finds who gains when a rule is left out")
+    @Test("the search finds a violation for each disabled safeguard")
     func faults() async throws {
         let cast = try await TrustCast.make()
         let key = try TestKeys.make(.es256)
@@ -199,7 +199,7 @@ extension NobodyGainsTests.Run {
         return allowance.most.map { !power.isMore(than: $0.union(former)) } ?? true
     }
 
-    /// Of a renewal.
+    /// Returns true if the credential may lose access in a renewal.
     fileprivate func mayLose(_ credential: Credential, _ allowance: Allowance) -> Bool {
         switch credential {
         case .certificate(let place): place == allowance.renewed
@@ -220,7 +220,7 @@ extension NobodyGainsTests.Run {
         return true
     }
 
-    /// - Returns: nil when nothing happened.
+    /// - Returns: nil if the step needs no check, because it failed or only created a token.
     fileprivate mutating func step() throws -> Allowance? {
         switch Int.random(in: 0..<20, using: &random) {
         case 0, 1, 2: trust()
@@ -240,7 +240,7 @@ extension NobodyGainsTests.Run {
         }
     }
 
-    // MARK: Giving
+    // MARK: Granting trust
 
     private mutating func trust() -> Allowance? {
         let place = cast.people.indices.randomElement(using: &random) ?? 0
@@ -276,7 +276,7 @@ extension NobodyGainsTests.Run {
         return isDone("withdraw \(revocation.target)", WithdrawRevocation(id: revocation.id)) ? everybody : nil
     }
 
-    // MARK: Taking
+    // MARK: Removing trust
 
     private mutating func narrow() -> Allowance? {
         guard let (place, record) = entry() else { return nil }
@@ -297,14 +297,14 @@ extension NobodyGainsTests.Run {
         return ChangeCertificate(fingerprint: record.fingerprint, replacement: replacement)
     }
 
-    /// By the holder himself, with whatever certificate he has heard of; but he has no other's key.
+    /// An owner renews their certificate with any known certificate, but does not have other people's keys.
     private mutating func renew() throws -> Allowance? {
         guard let (place, record) = entry(), let next = cast.people.indices.randomElement(using: &random) else {
             return nil
         }
         let (holder, new) = (cast.people[place], cast.people[next])
         guard history.view.power(of: holder.certificate, sent: [], at: history.now).rank > 0 else { return nil }
-        // Some people are two certificates of one; the others do not share their keys.
+        // The self-signed certificates count as one owner's. The other people do not share their keys.
         let isOwnKey = holder.certificate.isSelfSigned && new.certificate.isSelfSigned
         let proof = try CertificateRequest(
             der: CertificateRequest.make(
@@ -323,7 +323,7 @@ extension NobodyGainsTests.Run {
         return Allowance(gainers: [next], most: most, renewed: place)
     }
 
-    /// By an administrator.
+    /// An administrator replaces a certificate.
     private mutating func replace() -> Allowance? {
         guard let (place, record) = entry(), let next = cast.people.indices.randomElement(using: &random) else {
             return nil
@@ -378,7 +378,7 @@ extension NobodyGainsTests.Run {
             cast.people.map { ($0.name, $0.fingerprint) }
             + (cast.authorities + cast.chain).map { ($0.subjectCommonName ?? "", $0.fingerprint) }
         guard var (name, fingerprint) = certificates.randomElement(using: &random) else { return nil }
-        // Those that others were renewed from, rather often: there are few.
+        // Few certificates have been renewed, so pick those more often.
         let renewed = formers.values.reduce(into: Set<Int>()) { $0.formUnion($1) }.sorted().randomElement(
             using: &random
         ).map { cast.people[$0] }
@@ -395,7 +395,7 @@ extension NobodyGainsTests.Run {
         return Allowance(heirs: Set(heirs.keys))
     }
 
-    /// The first list of a CA only takes. A newer one may be in time where the one before was not.
+    /// A CA's first CRL can only remove access. A newer CRL may restore access if the previous one was overdue.
     private mutating func importList() throws -> Allowance? {
         guard let authority = cast.authorities.randomElement(using: &random),
             history.state.authorities[authority.fingerprint] != nil,
@@ -428,9 +428,9 @@ extension NobodyGainsTests.Run {
 
     // MARK: Tokens
 
-    /// Signed by a client, got by him with his certificate, or made from one that there is.
+    /// Creates a token that a client signs itself, requests with its certificate, or derives from an existing token.
     private mutating func makeToken() throws -> Allowance? {
-        // Whose tokens would be refused gets none.
+        // No token is issued to a client whose tokens would be rejected.
         do { return try makeGoodToken() } catch MintError.dead { return nil }
     }
 

@@ -1,7 +1,8 @@
 import Crypto
 import JOSE
 
-/// CAs, one of them renewed and re-keyed, and people below them, with their keys: made once, by `openssl`, for many histories.
+/// CAs and people with their certificates and keys. One CA is renewed and re-keyed. `openssl` generates them once for
+/// many histories.
 struct TrustCast: Sendable {
     struct Person: Sendable {
         let name: String
@@ -13,13 +14,13 @@ struct TrustCast: Sendable {
     }
 
     let authorities: [Certificate]
-    /// What everybody sends along with his certificate.
+    /// The intermediate certificates that every client sends with its own.
     let chain: [Certificate]
     let people: [Person]
-    /// Of some authorities, the second naming more than the first; by fingerprint.
+    /// Two CRLs per CA, keyed by the CA's fingerprint. The second revokes more than the first.
     let lists: [String: [[UInt8]]]
 
-    /// Unix seconds: from then on all of them are valid.
+    /// The time from which all certificates are valid, in Unix seconds.
     var beginsAt: Int64 { (authorities + chain + people.map(\.certificate)).map(\.notBeforeAt).max() ?? 0 }
 
     static func make() async throws -> TrustCast {

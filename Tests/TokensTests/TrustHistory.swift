@@ -5,11 +5,11 @@ import Raft
 import Tokens
 import TrustStore
 
-/// A cluster whose trust is given and taken by commands, as members propose them, while its time goes on.
+/// A cluster state in which commands grant and remove trust, as members would propose them, while time advances.
 struct TrustHistory {
-    /// What a credential may do now.
+    /// The current permissions of a credential.
     struct Power: Equatable, CustomStringConvertible {
-        /// 0 nothing, 1 what a restricted one may, 2 everything.
+        /// 0 is no access, 1 is restricted access and 2 is full access.
         var rank = 0
         var projects: Set<String> = []
 
@@ -63,7 +63,7 @@ struct TrustHistory {
         return transition.outcome
     }
 
-    /// Goes on from what is on disk, as a member does that starts again.
+    /// Reloads the state from the stored rows, as a restarting member does.
     mutating func restart() throws {
         var loader = TrustStateLoader()
         for (collection, entries) in rows {
@@ -72,13 +72,13 @@ struct TrustHistory {
         state = try loader.finish()
     }
 
-    /// Goes on from an earlier history, as a restored backup does, with all tokens revoked that there were.
+    /// Returns to an earlier state and revokes all existing tokens, as restoring a backup does.
     mutating func restore(_ backup: TrustHistory) {
         (state, rows) = (backup.state, backup.rows)
         apply(Revoke(.everything(before: now), reason: "restored"))
     }
 
-    /// As a member imports one.
+    /// Imports a CRL as a member does.
     mutating func hold(_ bytes: [UInt8], of authority: Certificate) throws {
         let list = try RevocationList(bytes, issuer: authority)
         let contents = RevocationListContents(
@@ -102,7 +102,7 @@ struct TrustHistory {
 }
 
 extension TokenView {
-    /// Of who proves in a TLS handshake that he holds a certificate.
+    /// The permissions of a client that authenticates with the certificate in a TLS handshake.
     func power(of certificate: Certificate, sent: [Certificate], at now: Int64) -> TrustHistory.Power {
         let record: TrustedCertificateRecord?
         if state.certificates[certificate.fingerprint] != nil {
@@ -115,7 +115,7 @@ extension TokenView {
         } ?? TrustHistory.Power()
     }
 
-    /// Of who has a token, and the certificate that it is bound to, if it is.
+    /// The permissions of a client that has the token and, for a bound token, the matching certificate.
     func power(of token: [UInt8], boundTo thumbprint: String?, at now: Int64) -> TrustHistory.Power {
         guard
             case .accepted(let verified) = verdict(

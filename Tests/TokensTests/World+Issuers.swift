@@ -4,12 +4,12 @@ import Notation
 import TrustStore
 
 extension World {
-    /// Somebody else who signs tokens, and whose record a test may set as it likes.
+    /// An external token issuer whose record a test can change freely.
     struct Issuer {
         struct Key {
             var signing: JWSSigningKey
             var keyID: String?
-            /// Nil where the issuer does not say it.
+            /// Nil if the issuer does not publish the algorithm.
             var algorithm: JWSAlgorithm?
         }
 
@@ -17,7 +17,6 @@ extension World {
         var iss: String
         var audiences = ["credence.example"]
         var keys: [Key]
-        /// Claim, pattern, scope.
         var rules: [(claim: String, pattern: String, scope: String)] = [("repository", "org/app", "deploy")]
         var projects: [String] = []
         var version: Int64 = 5
@@ -57,7 +56,7 @@ extension World {
             ]
         }
 
-        /// A token as the issuer signs it.
+        /// Returns a token signed by this issuer.
         func token(header: [String: JSON?] = [:], claims: [String: JSON?] = [:], key: Int = 0) throws -> [UInt8] {
             let signing = keys[key].signing
             var head: JSONObject = ["alg": .string(signing.algorithm.rawValue), "typ": "JWT"]

@@ -4,7 +4,7 @@ import Testing
 
 @testable import TrustStore
 
-@Suite("Whom a join token admits")
+@Suite("Join token admission")
 struct AdmissionTests {
     private func token(_ admission: Admission, for name: String = "m2") -> AddJoinToken {
         var token = Fixtures.joinToken(for: name)
@@ -18,7 +18,7 @@ struct AdmissionTests {
         return Fixtures.join("t1", member)
     }
 
-    @Test("a token for two admits two replicas under names made from its own, and a repeated join uses nothing up")
+    @Test("a token for two admits two replicas named after it, and a repeated join does not count as a use")
     func several() throws {
         var log = Log.founded()
         log.apply(token(Admission(replicas: 2)))
@@ -31,7 +31,7 @@ struct AdmissionTests {
         #expect(log.state.members.values.count { $0.role == .replica } == 2)
     }
 
-    @Test("too many uses, and a name that leaves no room for the machine's, are refused")
+    @Test("a use count out of range, or a name too long for the machine suffix, is rejected")
     func limits() {
         var log = Log.founded()
         for count: Int64 in [0, 1_025] { #expect(log.apply(token(Admission(replicas: count))).refusal == .invalid) }
@@ -56,7 +56,7 @@ struct AdmissionTests {
         #expect(try log.reloaded() == log.state)
     }
 
-    @Test("neither kind of token enters a log that released members read")
+    @Test("verifier tokens and multi-use tokens require feature level 2")
     func level() {
         let admissions = [Admission(), Admission(isForVerifiers: true), Admission(replicas: 2)]
         #expect(admissions.map { token($0).featureLevel } == [1, 2, 2])

@@ -5,14 +5,14 @@ import Testing
 
 @testable import TrustStore
 
-/// What the log and the rows look like, written down. Members of several versions compare hashes of these very bytes, and data that was
-/// stored once is read for ever: a line that changes is a change of format, a new line is a new thing.
+/// Compares log entries and rows with a golden file. Members of different versions compare hashes of these exact bytes,
+/// and stored data must stay readable permanently. A changed line is a format change. A new line is an addition.
 @Suite("The format of the log and of the rows")
 struct FormatTests {
     private static let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
         path: "Formats/formats.txt")
 
-    /// Hash of all rows that a random history stores, in their order.
+    /// Hashes all rows that a random history stores, in order.
     private static func digest(seed: UInt64, kinds: Int = 31) -> String {
         var log = Log()
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325
@@ -47,7 +47,7 @@ struct FormatTests {
             + (0..<UInt64(8)).map { "history with issuers \($0) \(digest(seed: $0, kinds: 33))" }
     }
 
-    @Test("commands, what is shown of them, and rows are as they were written down")
+    @Test("commands, their summaries and rows match the golden file")
     func formats() throws {
         let lines = Self.lines()
         if ProcessInfo.processInfo.environment["CREDENCE_WRITE_FORMATS"] != nil {

@@ -4,11 +4,11 @@ import Testing
 
 @testable import TrustStore
 
-@Suite("The issuer's name")
+@Suite("The cluster's issuer name")
 struct IssuerCommandTests {
     private static let founding = Fixtures.founding().issuer
 
-    @Test("a former name stays known for as long as a token may live that carries it, and may come back")
+    @Test("a previous name is kept for the maximum token lifetime, and can be set again")
     func change() throws {
         var log = Log.founded()
         #expect(log.apply(ChangeSettings(SettingsChange([.issuer: "https://auth.example:8443"]))).refusal == nil)
@@ -30,7 +30,7 @@ struct IssuerCommandTests {
     }
 
     @Test(
-        "it is an address, without a slash at the end",
+        "the name must be an HTTPS URL without a path or a trailing slash",
         arguments: [
             "", "auth.example", "http://a", "https://", "https://a/", "https://a/b", "https://a:0", "https://a?x",
             "https://a b", "https://[::1%25lo]",
@@ -42,7 +42,7 @@ struct IssuerCommandTests {
         #expect(log.state.cluster?.issuer == Self.founding && log.state.settings.votersMax == 3)
     }
 
-    @Test("no more former names are kept than there may be, and none whose tokens may live is forgotten")
+    @Test("the number of previous names is limited, and none is dropped while its tokens may be valid")
     func bound() {
         var log = Log.founded()
         for number in 0..<StateLimits.formerIssuersMax {

@@ -3,9 +3,9 @@ import Testing
 
 @testable import TrustStore
 
-@Suite("What claims of other issuers' tokens are worth")
+@Suite("Rules for the claims of external tokens")
 struct IssuerRuleTests {
-    /// As GitHub Actions, GitLab, Kubernetes and Keycloak write them, shortened.
+    /// Shortened claims in the formats of GitHub Actions, GitLab, Kubernetes and Keycloak.
     private static let tokens: [String: JSONObject] = [
         "github": [
             "sub": "repo:org/app:ref:refs/heads/main", "repository": "org/app", "repository_owner": "org",
@@ -30,7 +30,7 @@ struct IssuerRuleTests {
     ]
 
     @Test(
-        "a claim is found by its place, and compared as a whole",
+        "a claim is found by its path, and its whole value must match",
         arguments: [
             ("github", "repository", "org/app", true), ("github", "repository", "org/app-evil", false),
             ("github", "repository", "org/ap", false),
@@ -57,7 +57,7 @@ struct IssuerRuleTests {
     }
 
     @Test(
-        "* stands for what a file's name may have, ** for anything",
+        "* matches any characters except a slash, and ** matches any characters",
         arguments: [
             ("", "", true), ("", "a", false), ("*", "", true), ("*", "abc", true), ("*", "a/b", false),
             ("**", "a/b", true), ("a*", "a", true), ("a*c", "abbc", true),
@@ -68,7 +68,7 @@ struct IssuerRuleTests {
         ])
     func patterns(pattern: String, text: String, isMet: Bool) { #expect(ClaimPattern(pattern).matches(text) == isMet) }
 
-    /// What the definition says, in so many words.
+    /// A naive reference implementation that follows the definition directly.
     private static func matches(_ pattern: ArraySlice<UInt8>, _ text: ArraySlice<UInt8>) -> Bool {
         guard let first = pattern.first else { return text.isEmpty }
         let star = UInt8(ascii: "*")
@@ -79,7 +79,7 @@ struct IssuerRuleTests {
         return (text.startIndex...reach).contains { matches(rest, text[$0...]) }
     }
 
-    @Test("patterns mean what their definition says", arguments: 0..<UInt64(20))
+    @Test("random patterns match as in the reference implementation", arguments: 0..<UInt64(20))
     func definition(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         func text(_ letters: String, _ max: Int) -> String {
@@ -96,14 +96,14 @@ struct IssuerRuleTests {
         #expect(met > 20)
     }
 
-    @Test("a pattern is decided with which trying every split would never end")
+    @Test("matching finishes for a pattern on which backtracking would take exponential time")
     func manyStars() {
         let pattern = ClaimPattern(String(repeating: "*a", count: ClaimPattern.bytesMax / 2))
         let text = String(repeating: "a", count: 8_000) + "b"
         #expect(!pattern.matches(text))
     }
 
-    @Test("all claims of a rule must be met, and one value of each is enough; a rule without claims is met by nobody")
+    @Test("a rule needs a match for every claim, any one pattern suffices, and an empty rule never matches")
     func all() throws {
         let claims = try #require(Self.tokens["github"])
         let (repository, branch) = (
@@ -114,7 +114,7 @@ struct IssuerRuleTests {
         #expect(!IssuerRule(match: [], scopes: ["admin"]).matches(claims))
     }
 
-    @Test("rules together give no scope for a project for which none of them gives it")
+    @Test("combined rules never grant a scope on a project unless one of them does")
     func together() {
         func grant(_ rules: [IssuerRule]) -> IssuerGrant? {
             var record = IssuerRecord()
@@ -138,7 +138,7 @@ struct IssuerRuleTests {
         #expect(grant([rule(["read"], []), rule(["write"], ["p1"])])?.scopes == ["read"])
     }
 
-    @Test("what claims a token has is told as rules name them")
+    @Test("a token's claims are listed with the paths that rules use")
     func told() throws {
         for claims in Self.tokens.values {
             for (path, values) in ClaimPath.all(in: claims) {
@@ -151,6 +151,6 @@ struct IssuerRuleTests {
         #expect(ClaimPath.all(in: odd).allSatisfy { ClaimPath($0.path.description) == $0.path })
     }
 
-    @Test("a text that names no claim is no rule's", arguments: ["", "/a", "a//b", "a/", "a\n", "1/2/3/4/5/6/7/8/9"])
+    @Test("a malformed claim path is rejected", arguments: ["", "/a", "a//b", "a/", "a\n", "1/2/3/4/5/6/7/8/9"])
     func noClaim(text: String) { #expect(ClaimPath(text) == nil) }
 }

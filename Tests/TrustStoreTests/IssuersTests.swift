@@ -5,7 +5,7 @@ import Testing
 
 @testable import TrustStore
 
-@Suite("Other issuers whose tokens are good here")
+@Suite("Trusted external issuers")
 struct IssuersTests {
     private static let name = Fixtures.issuer().name
 
@@ -18,7 +18,7 @@ struct IssuersTests {
 
     private static func record(_ log: Log) throws -> IssuerRecord { try #require(log.state.issuers[name]) }
 
-    @Test("one name and one iss belong to one issuer, and the cluster's own is nobody else's")
+    @Test("names and iss values are unique, and an external issuer cannot have the cluster's iss")
     func unique() {
         var log = Self.log()
         #expect(log.apply(Fixtures.issuer(issuer: "https://other.example")).refusal == .issuerExists)
@@ -33,14 +33,14 @@ struct IssuersTests {
     }
 
     @Test(
-        "names are such that subjects can begin with them",
+        "a name that cannot be used as a subject prefix is rejected",
         arguments: ["", "GitHub", "a:b", "-a", "a b", "imported", String(repeating: "a", count: 65)])
     func names(name: String) {
         var log = Log.founded()
         #expect(log.apply(Fixtures.issuer(name)).refusal == .invalid)
     }
 
-    @Test("an issuer without an audience, without the keys of a file, or with half an address is refused")
+    @Test("an issuer without an audience, or with a missing or inconsistent key source, is rejected")
     func incomplete() {
         var log = Log.founded()
         let (name, issuer) = (Self.name, Fixtures.issuer().issuer)
@@ -55,7 +55,7 @@ struct IssuersTests {
         #expect(log.state.issuers.isEmpty)
     }
 
-    @Test("keys take the place of those before them; what was fetched from where the issuer no longer is does not")
+    @Test("fetched keys replace the previous ones, unless they came from an outdated source")
     func keys() throws {
         var log = Self.log()
         let first = try Self.record(log)
@@ -76,7 +76,7 @@ struct IssuersTests {
         #expect(try log.reloaded() == log.state)
     }
 
-    @Test("a fault is told with its beginning, and changes nothing else; a fetch that works ends it")
+    @Test("a fetch fault is stored with its start time, changes nothing else, and is cleared by a success")
     func fault() throws {
         var log = Self.log()
         let first = try Self.record(log)
@@ -92,7 +92,7 @@ struct IssuersTests {
                 && third.version == first.version)
     }
 
-    @Test("an unknown key is asked for once in 30 s, and answered by a fetch that began later")
+    @Test("a fetch for an unknown key is requested at most once in 30 s, and only a later fetch satisfies it")
     func ask() throws {
         var log = Self.log()
         let early = try Self.record(log)
@@ -107,7 +107,7 @@ struct IssuersTests {
         #expect(log.apply(AskForIssuerKeys(of: Self.name), after: 1_000).result?.index == LogIndex(log.index))
     }
 
-    @Test("a key is found by its kid and its algorithm; one that has no kid may be meant by any")
+    @Test("a key is found by kid and algorithm, and a key without a kid matches any kid")
     func keyNamed() {
         var record = IssuerRecord()
         let (one, two) = (Fixtures.issuerKey("one"), Fixtures.issuerKey("two"))
@@ -123,7 +123,7 @@ struct IssuersTests {
         #expect(record.keys(named: "one", for: .hs256).isEmpty, "the public key is no secret")
     }
 
-    @Test("what a change does not name stays")
+    @Test("a change keeps the fields that it does not set")
     func change() throws {
         var log = Self.log(AddIssuerRule(Fixtures.rule, to: Self.name))
         let former = try Self.record(log)
@@ -142,7 +142,7 @@ struct IssuersTests {
         #expect(log.apply(ChangeIssuer(name: "nope")).refusal == .issuerUnknown)
     }
 
-    @Test("a rule without a name is called by its entry, and is removed by that")
+    @Test("an unnamed rule is named after its log index, and can be removed by that name")
     func rules() throws {
         var log = Self.log(AddIssuerRule(Fixtures.rule, to: Self.name))
         var nameless = Fixtures.rule
@@ -159,7 +159,7 @@ struct IssuersTests {
             "that would be anybody")
     }
 
-    @Test("there are no more rules than there may be")
+    @Test("the number of rules is limited")
     func room() {
         var log = Self.log()
         var rule = Fixtures.rule
@@ -170,9 +170,7 @@ struct IssuersTests {
         #expect(log.apply(AddIssuerRule(rule, to: Self.name)).refusal == .limitReached)
     }
 
-    @Test(
-        "all tokens of an issuer are revoked at once, for good; a session's record goes when none of its tokens can live"
-    )
+    @Test("revoking an issuer's tokens is permanent, and a session revocation is removed once its tokens expire")
     func revoked() throws {
         var log = Self.log()
         #expect(log.apply(Revoke(.issuer("nope", before: nil), reason: nil)).refusal == .issuerUnknown)
@@ -189,7 +187,7 @@ struct IssuersTests {
         #expect(try log.reloaded() == log.state)
     }
 
-    @Test("what is about issuers waits until all members know it")
+    @Test("issuer changes require feature level 2")
     func level() {
         let changes: [any Change] = [
             Fixtures.issuer(), ChangeIssuer(name: "a"), RemoveIssuer(name: "a"), SetIssuerKeys([], of: IssuerRecord()),

@@ -15,7 +15,7 @@ struct OAuthClientCommandTests {
         #expect(log.apply(change, after: milliseconds).refusal == nil)
     }
 
-    @Test("a new secret ends the former one at once, or when its time is up; never are more than two good")
+    @Test("a new secret invalidates the old one immediately or after the overlap, and at most two are valid")
     func rotation() throws {
         var log = Log.founded()
         log.apply(Self.client)
@@ -33,7 +33,7 @@ struct OAuthClientCommandTests {
         #expect(try log.reloaded() == log.state)
     }
 
-    @Test("an id is taken once, and what is not there cannot be changed or removed")
+    @Test("a client ID must be unique, and an unknown client cannot be changed or removed")
     func refusals() {
         var log = Log.founded()
         #expect(log.apply(ChangeOAuthClient(id: Self.client.id, name: "n")).refusal == .clientUnknown)
@@ -47,7 +47,7 @@ struct OAuthClientCommandTests {
         #expect(log.state.oauthClients.isEmpty)
     }
 
-    @Test("when time is set back no former secret is good for as long as that was ahead")
+    @Test("setting the time back does not extend the validity of an old secret")
     func timeSetBack() throws {
         var log = Log.founded()
         log.apply(RaiseFeatureLevel(2))
@@ -60,7 +60,7 @@ struct OAuthClientCommandTests {
         #expect(try log.reloaded() == log.state)
     }
 
-    @Test("they and a new issuer enter the log only where every member knows them")
+    @Test("client changes and a change of the issuer name require feature level 2")
     func level() {
         for body in [
             Self.client, ChangeOAuthClient(id: ""), RemoveOAuthClient(id: ""),

@@ -4,7 +4,7 @@ import Testing
 
 @testable import TrustStore
 
-@Suite("Writing a record's text")
+@Suite("Record encoding")
 struct RecordEncoderTests {
     private func expectText<Kind: Record>(of kind: Kind.Type) {
         for record in [Kind(), Kind.sample] {
@@ -12,7 +12,7 @@ struct RecordEncoderTests {
         }
     }
 
-    @Test("every row and every change is written as its JSON is")
+    @Test("every row and change encodes to the same bytes as its JSON value")
     func all() {
         for row in Registry.rows.values { expectText(of: row) }
         for change in Registry.changes.values { expectText(of: change) }

@@ -3,7 +3,8 @@ import Raft
 
 @testable import TrustStore
 
-/// Fills every field of a record with something that its rule takes. So whatever the registry lists is tried without a line here.
+/// Fills every field of a record with a value that the field's rule accepts. Every type in the registry is therefore
+/// tested without being listed here.
 struct SampleFields: FieldVisitor {
     private static let texts = [
         "a", "10.0.0.1:8443", String(repeating: "a", count: Fingerprint.digitsCount),

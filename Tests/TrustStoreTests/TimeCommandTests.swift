@@ -4,12 +4,13 @@ import Testing
 
 @testable import TrustStore
 
-/// The way back of a log that is dated ahead.
+/// Tests the recovery of a log that is timestamped in the future.
 @Suite("Setting the log's time")
 struct TimeCommandTests {
     private static let year: Int64 = 31_536_000
 
-    /// Founded, with a second key, then dated a year ahead, where a subject was revoked and tokens for joining were made.
+    /// Returns a cluster with a second key whose time jumped a year ahead. After the jump, a subject was revoked, and a
+    /// join token and an add token were created.
     private static func poisoned() -> Log {
         var log = Log.founded()
         log.apply(RaiseFeatureLevel(2))
@@ -20,7 +21,7 @@ struct TimeCommandTests {
         return log
     }
 
-    @Test("time is right again, old keys and what could be used later end, and nobody is locked out")
+    @Test("the time is corrected, old keys and unused enrollment tokens are invalidated, and no one is locked out")
     func repair() throws {
         var log = Self.poisoned()
         let to = Fixtures.startSeconds + 10
@@ -34,12 +35,12 @@ struct TimeCommandTests {
         #expect(log.state.broadRevocations[RevocationTarget.name(ofSubject: "bob")]?.target.before == to)
         #expect(log.state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before == to)
         #expect(try log.reloaded() == log.state)
-        // The stamps that follow count again.
+        // Later timestamps advance the log's time again.
         log.apply(RemoveJoinToken(id: "x"), after: -Self.year * 1_000 + 60_000)
         #expect(log.state.appliedAtMilliseconds == Fixtures.start + 60_000)
     }
 
-    @Test("the cluster's own imported key ends, also when everything was revoked up to a time ahead before it was made")
+    @Test("the cluster's imported key is removed, even if it was added after a future-dated revocation of everything")
     func importedKey() throws {
         var log = Self.poisoned()
         log.apply(Revoke(.everything(before: nil), reason: nil))
@@ -51,7 +52,7 @@ struct TimeCommandTests {
         #expect(try log.reloaded() == log.state)
     }
 
-    @Test("a time that is less than a minute off passes by itself, and a key that is gone is not relied on")
+    @Test("SetTime is rejected unless it goes back at least a minute and names an existing key")
     func refusals() {
         var log = Self.poisoned()
         let ahead = log.state.appliedAtMilliseconds / 1_000
@@ -61,6 +62,6 @@ struct TimeCommandTests {
         #expect(log.state.appliedAtMilliseconds / 1_000 == ahead)
     }
 
-    @Test("it enters the log only where every member knows it")
+    @Test("SetTime requires feature level 2")
     func level() { #expect(SetTime(seconds: 0, keyIDs: ["k"]).featureLevel == 2) }
 }

@@ -12,27 +12,27 @@ struct YAMLTests {
         try #require(throws: YAML.Mistake.self) { try YAML.document(text) }
     }
 
-    @Test("a scalar has its whole text, its style and its place")
+    @Test("a scalar has its complete text, its style and its position")
     func scalars() throws {
         let found = try values("ä: b\nc:   \"d\\0e\"\nf: |\n  g\n")
         #expect(found.map(\.content) == [.scalar("b", .plain), .scalar("d\0e", .quoted), .scalar("g\n", .block)])
         #expect(found.map(\.place.description) == ["line 1, column 4", "line 2, column 6", "line 3, column 4"])
     }
 
-    @Test("an alias is the last node of its name, and none can hold itself")
+    @Test("an alias refers to the latest anchor with its name, and cannot be recursive")
     func aliases() throws {
         #expect(try values("a: &x 1\nb: *x\nc: &x 2\nd: *x").map(\.text) == ["1", "1", "2", "2"])
         #expect(try mistake(in: "a: &x [*x]").problem == "found undefined alias")
     }
 
-    @Test("a text of comments has no document, and a second one is refused, not passed over")
+    @Test("input with only comments has no document, and a second document is rejected")
     func documents() throws {
         #expect(try YAML.document("") == nil && YAML.document("# nothing\n") == nil)
         let second = try mistake(in: "a: 1\n---\nb: 2\n")
         #expect(second.place.line == 3 && second.problem.contains("second YAML document"))
     }
 
-    @Test("a character that YAML does not allow is named by its place, however wide those before it are")
+    @Test("a forbidden character is reported at the correct position after multibyte characters")
     func forbiddenCharacter() throws {
         #expect(try mistake(in: "# äöüäöüäöü\n\na: é\u{1}").place.description == "line 3, column 5")
     }
@@ -48,7 +48,7 @@ struct YAMLTests {
         }
     }
 
-    @Test("aliases count with their depth, and are not written out")
+    @Test("aliases count toward the depth limit, and are not expanded")
     func aliasesOfAliases() throws {
         func doubling(_ times: Int) -> String {
             (1...times).reduce("0: &0 x\n") { $0 + "\($1): &\($1) [*\($1 - 1), *\($1 - 1), *\($1 - 1)]\n" }

@@ -1,7 +1,7 @@
 import JOSE
 
-/// What a script that was written for one program cannot call in another, by what `--experimental-dump-help` prints of both. What came in
-/// addition is no loss, unless it must be given.
+/// Finds command-line changes that would break existing scripts, by comparing the `--experimental-dump-help` output of
+/// two binaries. An added argument is a breaking change only if it is required.
 enum CommandComparison {
     static func lost(from old: JSON, in new: JSON) -> [String] {
         lost([], old["command"] ?? .null, in: new["command"] ?? .null)
@@ -16,7 +16,7 @@ enum CommandComparison {
                 "\(line) \(name) is gone"
             ]
         }
-        // All the names of one argument are there, or none.
+        // An argument is new only if none of its names existed before.
         let known = Set(before.map(\.name))
         for (name, argument) in now
         where argument["isOptional"] == false && known.isDisjoint(with: names(of: argument) + [name]) {
@@ -34,7 +34,7 @@ enum CommandComparison {
         }
     }
 
-    /// What ArgumentParser refuses in a debug build only, and then guesses at.
+    /// Finds ambiguous definitions. ArgumentParser rejects them only in a debug build; a release build guesses.
     static func ambiguities(in command: JSON) -> [String] {
         let (line, all) = (command["commandName"]?.stringValue ?? "", command["arguments"]?.arrayValue ?? [])
         let twice = Dictionary(grouping: all.flatMap(names)) { $0 }.filter { $0.value.count > 1 }
@@ -55,7 +55,8 @@ enum CommandComparison {
         return lost
     }
 
-    /// Each by each of its names; values without a name by their place, which is all that a script knows of them.
+    /// Lists each argument once per name. Positional arguments are named by position, which is all that a script
+    /// depends on.
     private static func arguments(of command: JSON) -> [(name: String, argument: JSON)] {
         let all = command["arguments"]?.arrayValue ?? []
         let values = all.filter { $0["kind"] == "positional" }.enumerated().map {

@@ -1,7 +1,7 @@
 import JOSE
 
-/// What a client that was written by one OpenAPI document cannot do by another, in the words of `POST /1.0/tokens subject`. What came
-/// in addition is no loss, unless it is required.
+/// Finds changes between two OpenAPI documents that would break existing clients. Each finding names its location, such
+/// as `POST /1.0/tokens subject`. An addition is a breaking change only if it is required.
 enum InterfaceComparison {
     private static let methods = ["get", "put", "post", "delete", "patch", "head", "options"]
 
@@ -20,7 +20,7 @@ enum InterfaceComparison {
         return routes + schemas
     }
 
-    /// Whoever was let in still is: each scope includes those before it.
+    /// Returns true if every caller that had access still has it. Each scope includes those listed before it.
     private static func isLetIn(_ old: JSON?, by new: JSON?) -> Bool {
         let scopes = ["none", "read", "write", "sign", "admin"]
         func words(_ value: JSON?) -> [String] { (value?.stringValue ?? "").split(separator: " ").map(String.init) }
@@ -71,7 +71,7 @@ enum InterfaceComparison {
 
     private static func lostFields(_ place: String, _ old: JSON, in new: JSON) -> [String] {
         var lost: [String] = []
-        // What may be null, too, may be what it was.
+        // A type that became nullable still accepts the old values.
         if old["type"] != new["type"] && new["type"]?.arrayValue?.first != old["type"] || old["format"] != new["format"]
         {
             lost.append("\(place) has another type")

@@ -33,7 +33,7 @@ struct ReleasedInterfaceTests {
     }()
 
     @Test(
-        "every route, parameter, field, status and type of the API is still there, and nothing more is required",
+        "every released route, parameter, field, status and type still exists, and nothing new is required",
         arguments: releases)
     func interface(release: String) throws {
         let lost = InterfaceComparison.lost(
@@ -42,14 +42,14 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
-        "every command, option, value and default of the command line is still there, and nothing more must be given",
+        "every released command, option, value and default still exists, and nothing new is required",
         arguments: releases)
     func commandLine(release: String) throws {
         let lost = CommandComparison.lost(from: try Self.fixture("\(release)/commands.json"), in: Self.commands)
         #expect(lost == [])
     }
 
-    @Test("no command can be read in two ways, and one that could is named")
+    @Test("no command is ambiguous, and the check reports one that is")
     func unambiguous() throws {
         #expect(CommandComparison.ambiguities(in: try #require(Self.commands["command"])) == [])
         let changed = Self.commands.encodedString.replacing(#""name":"audience""#, with: #""name":"scope""#)
@@ -58,7 +58,7 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
-        "what is missing is named",
+        "a breaking change to the API is reported",
         arguments: [
             (#""/1.0/tokens/verify":"#, #""/1.0/tokens/check":"#, "POST /1.0/tokens/verify is gone"),
             (#""audience":{"type":"array""#, #""audiences":{"type":"array""#, "POST /1.0/tokens audience is gone"),
@@ -83,7 +83,7 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
-        "a change to a result that breaks clients is named",
+        "a breaking change to a result is reported",
         arguments: [
             (#""revoked":{"type":"boolean"}"#, #""ended":{"type":"boolean"}"#, "Token revoked is gone"),
             (
@@ -100,7 +100,7 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
-        "what is missing on the command line is named",
+        "a breaking change to the command line is reported",
         arguments: [
             (#""commandName":"verify""#, #""commandName":"check""#, "credence token verify is gone"),
             (#""name":"audience""#, #""name":"for""#, "credence token create --audience is gone"),
@@ -114,8 +114,7 @@ struct ReleasedInterfaceTests {
         #expect(CommandComparison.lost(from: released, in: released) == [])
     }
 
-    @Test(
-        "a configuration with every option of then is read, and so is the same in the environment", arguments: releases)
+    @Test("every released option is read from a file and from the environment", arguments: releases)
     func configuration(release: String) throws {
         let members = try #require(try Self.fixture("\(release)/configuration.json")["options"]?.objectValue).members
         let options = Dictionary(uniqueKeysWithValues: members.map { ($0.name, $0.value.stringValue ?? "") })
@@ -135,7 +134,7 @@ struct ReleasedInterfaceTests {
     }
 
     @Test(
-        "exit codes, variables, and the settings of the cluster with their defaults are those of then",
+        "exit codes, environment variables, and cluster settings and their defaults match each release",
         arguments: releases)
     func surroundings(release: String) throws {
         let released = try Self.fixture("\(release)/configuration.json")

@@ -1,8 +1,8 @@
 import HTTP
 
 extension HTTPServerSettings {
-    /// For tests that are not about timeouts. They share their threads with tests that compute, so that long may pass between
-    /// connecting and sending.
+    /// Long timeouts for tests that are not about timeouts. These tests share threads with CPU-heavy tests, so a long
+    /// time can pass between connecting and sending.
     static var patient: HTTPServerSettings {
         var settings = HTTPServerSettings()
         settings.timeouts.handshake = .seconds(240)

@@ -3,12 +3,12 @@ import Raft
 
 @testable import MemberCore
 
-/// What is wrong with a wall clock, from `start` to `end`.
+/// A wall clock fault that lasts from `start` to `end`.
 struct ClockFault {
     enum Kind: CaseIterable { case jump, drift, stand }
 
     let kind: Kind
-    /// Seconds off; of a drift, a second.
+    /// The offset in seconds. For a drift, the offset that is added each second.
     var size = 0.0
     let start: Double
     let end: Double
@@ -23,30 +23,31 @@ struct ClockFault {
     }
 }
 
-/// One member's machine, its two clocks and its `ClusterClock`. Times are true Unix seconds, but for `MonotonicInstant`.
+/// One member's machine, with its wall clock, its monotonic clock and its `ClusterClock`. Times are true Unix seconds,
+/// except for `MonotonicInstant`.
 final class ClockMachine {
     let id: MemberID
     let number: Int
-    /// The released version: it judges by its own wall clock, and tells no time.
+    /// Whether it runs the released version, which uses its own wall clock and reports no cluster time.
     var isReleased = false
     var fault: ClockFault?
     private let error: Double
     private(set) var rate: Double
     private var bootedAt: Double
-    /// True time that neither clock counted, because the machine stood still.
+    /// The seconds that neither clock counted because the machine was paused.
     var lost = 0.0
-    /// Whether NTP has put the wall clock right since.
+    /// Whether NTP has corrected the wall clock since the pause.
     var isSetSince = true
     var isUp = true
     private(set) var startedAt = 0.0
-    /// Since when it has heard of others.
+    /// When it last received a report from another member.
     var heardAt = 0.0
-    /// By its steady clock, the last proof of being current.
+    /// When its state was last confirmed to be up to date, by its monotonic clock.
     var provenAt = -Double.infinity
-    /// The newest stamp that it has applied.
+    /// The newest log timestamp that it has applied.
     var log = 0.0
     var clock: ClusterClock
-    /// What a broken steady clock adds at once.
+    /// The seconds by which a faulty monotonic clock has jumped.
     var leap = 0.0
 
     init(number: Int, at time: Double, using random: inout SplitMix) {
@@ -59,7 +60,7 @@ final class ClockMachine {
         restart(at: time, log: time - 3_600)
     }
 
-    /// All memory goes; the log on its disk is caught up at once.
+    /// Discards all in-memory state. The log on disk catches up immediately.
     func restart(at time: Double, log: Double) {
         clock = ClusterClock(of: id, at: instant(at: time))
         startedAt = time
@@ -67,7 +68,8 @@ final class ClockMachine {
         self.log = log
     }
 
-    /// Time does not stand still here when a machine does, so its clock jumps back instead; it began long before.
+    /// Simulated time does not stop during a pause, so the clock jumps back instead. The large offset keeps it
+    /// positive.
     func steady(at time: Double) -> Double { (time - bootedAt - lost) * rate + leap + 10_000_000 }
     func instant(at time: Double) -> MonotonicInstant { MonotonicInstant(nanoseconds: UInt64(steady(at: time) * 1e9)) }
 
@@ -77,19 +79,20 @@ final class ClockMachine {
 
     func isRight(at time: Double) -> Bool { abs(wall(at: time) - time) < 0.5 }
 
-    /// Both clocks run wrong from the beginning.
+    /// Makes both clocks run at the wrong rate from the start.
     func oscillate(_ error: Double, from time: Double) {
         rate = 1 + error
         bootedAt = time - 10
         fault = ClockFault(kind: .drift, size: error, start: time, end: .infinity)
     }
 
-    /// What it takes for the time; nil when it does not know it.
+    /// The member's estimate of the time, or nil if it does not know the time.
     func now(at time: Double) -> Double? {
         isReleased ? wall(at: time) : clock.now(at: instant(at: time)).map { Double($0) / 1_000 }
     }
 
-    /// When it takes a token to be: by its time, and by the log's.
+    /// The times against which a token is checked: one that is bounded below by the log's time, and the member's own
+    /// estimate.
     func moments(at time: Double) -> [Double]? {
         now(at: time).map { isReleased ? [max($0, log - 5)] : [max($0, log - 5), $0] }
     }

@@ -2,7 +2,7 @@ import Raft
 
 @testable import MemberCore
 
-/// Tokens of members, and of issuers outside whose clocks are right; and what members say of them.
+/// Issues tokens, from members and from external issuers with correct clocks, and checks how members verify them.
 extension ClockWorld {
     private enum Answer { case accepted, expired, revoked, unknownKey, unsure }
 
@@ -52,14 +52,14 @@ extension ClockWorld {
         let answer = answer(token, by: machine, time)
         judged()
         guard token.madeAt >= voidUntil, !isExcused(machine, time) else { return }
-        // They stand in the order of their making.
+        // Revocations are stored in creation order.
         let revokedAt = revocations.last { $0.subject == nil || $0.subject == token.subject }?.madeAt ?? -.infinity
         if answer == .accepted {
             if time > token.madeAt + token.life + Self.tolerance { violations.insert("accepted after its end") }
             if token.madeAt < revokedAt { violations.insert("revocation weakened") }
             return
         }
-        // A time that was off by less than a minute may have dated a revocation.
+        // A revocation may have been timestamped by a clock that was wrong by less than a minute.
         let reach = trouble == .back ? 62.0 : 2
         guard time <= token.madeAt + token.life - Self.tolerance,
             revokedAt < token.madeAt - reach, answer != .unknownKey
@@ -70,7 +70,8 @@ extension ClockWorld {
         switch answer {
         case .revoked: violations.insert("locked out")
         case .expired: violations.insert("good token refused")
-        // The older reports must have been right too; and of two that both lost power nobody knows which is.
+        // Earlier reports must have been correct too. If both members of a two-member cluster lost power, neither can
+        // know which clock is correct.
         case .unsure
         where !(trouble == .dark && machines.count == 2)
             && (1...4).allSatisfy({ areMostRight(at: time - Double($0) / 4) }):

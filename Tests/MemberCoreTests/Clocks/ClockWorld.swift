@@ -2,33 +2,34 @@ import Raft
 
 @testable import MemberCore
 
-/// A cluster whose clocks lie, for 75 seconds in steps of a quarter: reports, leaders that change, restarts, deaf links,
-/// tokens and revocations. One seed is one world. Changes commit at once: what is tried here is time, not the log.
+/// Simulates a cluster with faulty clocks for 75 seconds in quarter-second steps, with time reports, leader changes,
+/// restarts, lossy links, tokens and revocations. The seed determines the run. Changes commit immediately, because this
+/// tests time and not the log.
 final class ClockWorld {
-    /// What is wrong in it.
+    /// The fault scenario.
     enum Trouble: String, CaseIterable {
-        /// A minority, or one of two, in any way, for moments or for good.
+        /// A minority, or one of two members, has any kind of clock fault, briefly or permanently.
         case one
-        /// All together for less than ten seconds.
+        /// All clocks are wrong together for less than ten seconds.
         case short
-        /// A minority from the first moment on; all of one or two in 1970.
+        /// A minority is wrong from the start. In a two-member cluster, one clock starts in 1970.
         case start
-        /// All boot wrong, and NTP sets one after the other.
+        /// All clocks are wrong at boot, and NTP corrects them one by one.
         case step
-        /// One machine stands still, and none of its clocks counts that.
+        /// One machine is paused, and neither of its clocks counts the pause.
         case pause
-        /// All lose power while one is wrong for good.
+        /// All machines lose power while one clock is permanently wrong.
         case dark
-        /// One comes back with a time that is off.
+        /// One machine's monotonic clock jumps by a few seconds.
         case back
-        /// Two of three are wrong alike, and the log is repaired afterwards.
+        /// Two of three clocks have the same error, and the log's time is repaired afterwards.
         case most
-        /// The log is a year ahead, and repaired.
+        /// The log's time is a year ahead, and is then repaired.
         case repair
         case calm
     }
 
-    /// Clocks that are right are a tenth of a second off, reports two tenths late, and tokens count whole seconds.
+    /// In seconds. Correct clocks are off by up to 0.1 s, reports take up to 0.2 s, and tokens use whole seconds.
     static let tolerance = 1.5
     static let start = 2_000_000_000.0
     private static let length = 75.0
@@ -42,12 +43,12 @@ final class ClockWorld {
         let madeAt: Double
         let life: Double
         let subject: Int
-        /// Nil for an issuer outside.
+        /// Nil for an external issuer.
         let key: Int?
     }
 
     struct Revocation {
-        /// Nil: everything.
+        /// Nil if all tokens are revoked.
         let subject: Int?
         var before: Double
         let madeAt: Double
@@ -64,7 +65,7 @@ final class ClockWorld {
     var tokens: [Token] = []
     var revocations: [Revocation] = []
     var key = 0
-    /// Until then most clocks, or the log, are wrong, and nothing is judged.
+    /// Until this time, most clocks or the log's time are wrong, so no invariant is checked.
     private(set) var voidUntil = start
     private var repairAt = Double.infinity
     private var electionAt = 0.0
@@ -92,7 +93,7 @@ final class ClockWorld {
         restarts = (trouble == .one || trouble == .start) && count > 1
     }
 
-    // MARK: - What is wrong
+    // MARK: - Faults
 
     private func fault(from start: Double, to end: Double) -> ClockFault {
         let kind = random.below(7) < 5 ? ClockFault.Kind.jump : ClockFault.Kind.allCases[1 + random.below(2)]
@@ -158,7 +159,7 @@ final class ClockWorld {
         }
     }
 
-    /// The first one runs the released version; its clock is right, since it goes by that.
+    /// Makes the first machine run the released version. Its clock must be correct, because that version relies on it.
     private func release() {
         machines[0].isReleased = true
         if pause?.machine == 0 { pause?.machine = 1 }
@@ -169,7 +170,7 @@ final class ClockWorld {
         swap(&good.fault, &machines[0].fault)
     }
 
-    // MARK: - One quarter of a second
+    // MARK: - Simulation steps
 
     func run() -> ClockWorld {
         for tick in 0..<Int(Self.length / Self.step) { advance(tick, to: Self.start + Double(tick) * Self.step) }
@@ -200,7 +201,7 @@ final class ClockWorld {
         useTokens(running, time)
     }
 
-    /// One is down at a time; a majority or, of two, the other one goes on.
+    /// At most one machine is down at a time, so a majority, or the other of two machines, keeps running.
     private func restartSome(_ time: Double) {
         guard restarts, time > Self.start + 4 else { return }
         if let down = machines.first(where: { !$0.isUp }) {
@@ -221,13 +222,13 @@ final class ClockWorld {
         let machine = machines[pause.machine]
         if machine.lost == 0, time >= pause.at {
             (machine.lost, machine.isSetSince) = (pause.length, false)
-            // Another one was elected meanwhile.
+            // Another leader was elected during the pause.
             if leader == pause.machine, machines.count > 2 { leader = (pause.machine + 1) % machines.count }
         }
         if time >= pause.at + pause.ntp { machine.isSetSince = true }
     }
 
-    /// Connections of a machine that stood still are made anew.
+    /// A paused machine is unreachable for half a second while it reconnects.
     private func isCutOff(_ machine: Int, _ time: Double) -> Bool {
         pause.map { $0.machine == machine && (0..<0.5).contains(time - $0.at) } ?? false
     }
@@ -263,7 +264,7 @@ final class ClockWorld {
         }
     }
 
-    /// A stamp; some revoke a subject up to now.
+    /// Commits a timestamped entry. Some entries revoke all tokens issued to a subject until now.
     private func change(_ running: [ClockMachine], _ time: Double) {
         guard let leader, chance(0.5), !isExcused(machines[leader], time) else { return }
         changes += 1
@@ -284,7 +285,8 @@ final class ClockWorld {
         for machine in running { machine.log = log }
     }
 
-    /// The entry that sets time back: all tokens of before are void, and dates after it become it.
+    /// Applies the entry that sets the time back. It invalidates all earlier tokens and clamps later timestamps to the
+    /// new time.
     private func repair(_ time: Double) {
         repairAt = .infinity
         let clocks = machines.map { $0.wall(at: time) }.sorted()
@@ -295,7 +297,8 @@ final class ClockWorld {
         for machine in machines { machine.log = log }
     }
 
-    /// What no rule could know: a machine stood still, none of its clocks counted that, and nobody has spoken to it since.
+    /// Returns true if no algorithm could know the time: the machine was paused, neither of its clocks counted the
+    /// pause, and it has received no report since.
     func isExcused(_ machine: ClockMachine, _ time: Double) -> Bool {
         if trouble == .back { return machine.number == 0 && time < Self.start + 55 }
         guard let pause, pause.machine == machine.number else { return false }

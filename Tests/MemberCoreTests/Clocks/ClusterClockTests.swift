@@ -4,19 +4,23 @@ import Testing
 
 @testable import MemberCore
 
-@Suite("The cluster's time")
+@Suite("Cluster time")
 struct ClusterClockTests {
     private static let seeds = UInt64(0)..<12
     private static let moreSeeds = seeds.upperBound..<60
     private static let troublesBesideReleased: [ClockWorld.Trouble] = [.one, .pause, .calm]
 
-    @Test("whatever is wrong with clocks, verdicts, dates and revocations hold", arguments: ClockWorld.Trouble.allCases)
+    @Test(
+        "verification, timestamps and revocations stay correct under every clock fault",
+        arguments: ClockWorld.Trouble.allCases)
     func worlds(trouble: ClockWorld.Trouble) { Self.check(trouble, Self.seeds) }
 
-    @Test("the same beside a member of the released version, whose clock is right", arguments: troublesBesideReleased)
+    @Test(
+        "the invariants hold alongside a member of the released version with a correct clock",
+        arguments: troublesBesideReleased)
     func worldsBesideReleased(trouble: ClockWorld.Trouble) { Self.check(trouble, Self.seeds, besideReleased: true) }
 
-    @Test("the same in many more worlds", arguments: ClockWorld.Trouble.allCases)
+    @Test("the invariants hold for many more seeds", arguments: ClockWorld.Trouble.allCases)
     func withMoreSeeds(trouble: ClockWorld.Trouble) {
         Self.check(trouble, Self.moreSeeds)
         if Self.troublesBesideReleased.contains(trouble) { Self.check(trouble, Self.moreSeeds, besideReleased: true) }
@@ -37,7 +41,8 @@ struct ClusterClockTests {
     private static let id = MemberID(high: 0, low: 1)
     private static let start: Int64 = 2_000_000_000_000
 
-    /// What a member alone takes for the time, each half second: its error in milliseconds, or nil.
+    /// Samples a single member's time every half second. Each sample is the error in milliseconds, or nil if the time
+    /// is unknown.
     private static func alone(seconds: Int64, wrong: (Int64) -> Int64) -> [Int64?] {
         var clock = ClusterClock(of: id, at: instant(0))
         return stride(from: 0, to: seconds * 1_000, by: 20).compactMap { time -> Int64?? in
@@ -50,7 +55,7 @@ struct ClusterClockTests {
         MonotonicInstant(nanoseconds: UInt64(1_000_000_000 + milliseconds * 1_000_000))
     }
 
-    @Test("alone: a jump of nine seconds is passed over, one that stays is taken after ten")
+    @Test("a single member ignores a jump that lasts nine seconds, and adopts a lasting one after ten")
     func aloneJump() {
         let year: Int64 = 31_536_000_000
         let glitch = Self.alone(seconds: 40) { (10_000..<19_000).contains($0) ? year : 0 }
@@ -61,13 +66,13 @@ struct ClusterClockTests {
         #expect(jump[20..<40].allSatisfy { $0 == nil } && jump[40...].allSatisfy { $0 == -year }, "\(jump)")
     }
 
-    @Test("alone: 1970 is no time, to begin with or later")
+    @Test("a single member never accepts 1970 as the time, at startup or later")
     func aloneUnset() {
         #expect(Self.alone(seconds: 20) { _ in -Self.start }.allSatisfy { $0 == nil })
         #expect(Self.alone(seconds: 40) { $0 >= 10_000 ? -Self.start : 0 }.allSatisfy { $0 == 0 })
     }
 
-    @Test("alone: a leap second is taken over ten, and a clock that stands is noticed")
+    @Test("a single member spreads a leap second over ten seconds, and detects a stopped clock")
     func aloneSlew() {
         let leap = Self.alone(seconds: 30) { $0 >= 10_000 ? -1_000 : 0 }
         #expect((-60 ... -50).contains(leap[21] ?? 0) && leap[41...].allSatisfy { $0 == -1_000 }, "\(leap)")
@@ -75,9 +80,7 @@ struct ClusterClockTests {
         #expect(standing[34...].allSatisfy { $0 == nil }, "\(standing)")
     }
 
-    @Test(
-        "a revocation of all that was issued until now reaches what a member dated that was last heard some seconds ago"
-    )
+    @Test("revoking everything issued until now covers tokens from a member that last reported seconds ago")
     func seldomHeard() {
         var clock = ClusterClock(of: Self.id, at: Self.instant(0))
         _ = clock.tick(wall: Self.start, voters: [Self.id], at: Self.instant(0))
@@ -88,7 +91,7 @@ struct ClusterClockTests {
     }
 
     @Test(
-        "a report that was long on its way is no sign that this machine stood still, and hides none",
+        "a delayed report is not mistaken for a pause of this machine, and does not hide one",
         arguments: [([0, -13_000, 0], false), ([0, -13_000, -6_000], false), ([0, -13_000, 6_000], true)]
             as [([Int64], Bool)])
     func lateReports(errors: [Int64], stoodStill: Bool) {
@@ -102,7 +105,7 @@ struct ClusterClockTests {
     }
 
     @Test(
-        "a time that somebody writes into a report cannot make the arithmetic trap",
+        "an extreme time in a report causes no arithmetic trap",
         arguments: [Int64.min, -1, 0, .max])
     func extremes(time: Int64) {
         var clock = ClusterClock(of: Self.id, at: Self.instant(0))

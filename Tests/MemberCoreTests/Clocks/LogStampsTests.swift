@@ -4,18 +4,18 @@ import TrustStore
 
 @testable import MemberCore
 
-@Suite("The times that a leader gives to entries")
+@Suite("Timestamps that a leader assigns to entries")
 struct LogStampsTests {
     private let ahead = 100 * ClusterClock.farMilliseconds
 
-    @Test("a stamp is behind neither an earlier one nor the log")
+    @Test("a timestamp is never earlier than a previous one or than the log's time")
     func neverBackwards() {
         var stamps = LogStamps()
         let given = [5, 20, 15, 30].map { stamps.next(now: $0, term: Term(2), applied: (10, Term(1))) }
         #expect(given == [10, 20, 20, 30])
     }
 
-    @Test("a new leader of a log that is dated ahead gives none until it has applied that log")
+    @Test("a new leader whose log is timestamped in the future assigns none until it has applied that log")
     func newLeader() {
         var stamps = LogStamps()
         #expect(stamps.next(now: 5, term: Term(2), applied: (ahead, Term(1))) == nil)
@@ -23,7 +23,7 @@ struct LogStampsTests {
     }
 
     @Test(
-        "an entry that would set the time ahead, or to no time, dates nothing",
+        "an entry that would set the time forward or to an invalid value does not affect timestamps",
         arguments: [1_000_000, .max, .min] as [Int64])
     func refusedSetting(seconds: Int64) {
         var stamps = LogStamps()
@@ -32,7 +32,7 @@ struct LogStampsTests {
         #expect(stamps.next(now: ahead + 1, term: Term(2), applied: (ahead, Term(2))) == ahead + 1)
     }
 
-    @Test("behind an entry that sets the time they go by it, unless that entry may be lost with its term")
+    @Test("timestamps follow a proposed SetTime entry, unless a term change may have discarded it")
     func setting() {
         var stamps = LogStamps()
         _ = stamps.next(now: 5, term: Term(2), applied: (ahead, Term(2)))
