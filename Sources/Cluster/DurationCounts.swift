@@ -1,22 +1,22 @@
 import EventLoop
 import Synchronization
 
-/// How long something took, each time since the start, in steps that grow with the length. Read by any thread; who adds must keep
-/// to one way of adding.
+/// A cumulative histogram of durations, with exponentially growing buckets. Any thread may read it. Use either `add` or
+/// `addAlone` on an instance, never both.
 package final class DurationCounts: Sendable {
     private let steps = InlineArray<100, Atomic<UInt64>> { _ in Atomic(0) }
     private let microseconds = Atomic<UInt64>(0)
 
     package init() {}
 
-    /// From any thread.
+    /// Safe to call from any thread.
     package func add(_ duration: Duration) {
         let length = DurationStep.microseconds(duration)
         steps[DurationStep.of(length)].wrappingAdd(1, ordering: .relaxed)
         microseconds.wrappingAdd(length, ordering: .relaxed)
     }
 
-    /// From the one thread that ever adds here: it needs not take the words away from other processors.
+    /// For a histogram with a single writer thread. Avoids the cost of atomic read-modify-write operations.
     package func addAlone(_ duration: Duration) {
         let length = DurationStep.microseconds(duration)
         let step = DurationStep.of(length)
@@ -31,8 +31,8 @@ package final class DurationCounts: Sendable {
     }
 }
 
-/// Steps of lengths in microseconds: one for each below 4, and from there on four for each doubling, so that what is told of a
-/// length is right to a quarter of it.
+/// Histogram buckets in microseconds. Each value below 4 has its own bucket. Above that there are four buckets per
+/// power of two, so a reported duration is accurate to 25%.
 enum DurationStep {
     static let count = 100
 
@@ -44,13 +44,13 @@ enum DurationStep {
         return min(count - 1, (doubling - 1) * 4 + Int(length >> (doubling - 2)) & 3)
     }
 
-    /// What is in a step and all before it is shorter than this.
+    /// Returns the exclusive upper bound of a bucket.
     static func end(_ step: Int) -> UInt64 {
         step < 4 ? UInt64(step) + 1 : UInt64(step % 4 + 5) << (step / 4 - 1)
     }
 }
 
-/// What `DurationCounts` had counted at one moment, or between two.
+/// A snapshot of `DurationCounts`, or the difference between two snapshots.
 package struct DurationSample: Sendable, Equatable {
     private var steps: [UInt64]
     package private(set) var microseconds: UInt64
@@ -64,7 +64,7 @@ package struct DurationSample: Sendable, Equatable {
 
     package var count: UInt64 { steps.reduce(0, &+) }
 
-    /// Nil where nothing was counted. In microseconds, and rather too long than too short.
+    /// Returns the quantile in microseconds, rounded up to its bucket's bound, or nil if the sample is empty.
     package func quantile(_ share: Double) -> UInt64? {
         let count = count
         guard count > 0 else { return nil }
@@ -77,7 +77,7 @@ package struct DurationSample: Sendable, Equatable {
         return nil
     }
 
-    /// How many took less than 2, 4, 8 ... microseconds, up to 8 s.
+    /// The cumulative counts of durations below 8, 16, 32 ... microseconds, up to about 8 s.
     package var doublings: [(microseconds: UInt64, count: UInt64)] {
         (3...23).map { doubling in
             let end = UInt64(1) << doubling

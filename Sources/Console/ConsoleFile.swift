@@ -1,8 +1,8 @@
-/// One file of the console. `cluster/EmbedConsole` lists them all from the folder `Web`.
+/// One file of the console. `cluster/EmbedConsole` generates the list of files from the `Web` directory.
 package struct ConsoleFile: Sendable {
-    /// Without a folder: there is none in `Web`.
+    /// The file name without a path. `Web` has no subdirectories.
     package let name: String
     package let text: String
-    /// The same through gzip. The compiler takes text only.
+    /// The gzip-compressed text, in base64 so that it can be embedded as a string literal.
     package let gzipInBase64: String
 }

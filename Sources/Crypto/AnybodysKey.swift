@@ -1,15 +1,16 @@
 internal import COpenSSL
 
-/// Public keys for which anybody can sign, and whose signatures OpenSSL takes. `PublicKey` refuses them, but also sound kinds that
-/// are not used here; this is for the keys of certificates that are left to OpenSSL: a peer's, and those of the CAs above it.
+/// Detects public keys whose signatures anyone can forge and that OpenSSL still accepts. `PublicKey` rejects such keys,
+/// but also rejects secure key types that Credence does not use. This check is for certificates that OpenSSL verifies:
+/// a peer's certificate and its CA chain.
 package enum AnybodysKey {
-    /// The y of the four points of small order of Ed448 (RFC 8032 §5.2): 0, 1 and p − 1, little-endian.
+    /// The y coordinates of the four small-order points of Ed448 (RFC 8032 §5.2): 0, 1 and p − 1, little-endian.
     private static let smallEd448: [[UInt8]] = {
         let half = [0xFE] + [UInt8](repeating: 0xFF, count: 27)
         return [[UInt8](repeating: 0, count: 56), [1] + [UInt8](repeating: 0, count: 55), half + half]
     }()
 
-    /// - Parameter x509: an X509; one whose key cannot be read counts too.
+    /// Returns true if the key of an `X509` is forgeable or cannot be read.
     package static func isIn(_ x509: OpaquePointer) -> Bool {
         defer { OpenSSLErrorQueue.clear() }
         guard let key = unsafe X509_get0_pubkey(x509), let bits = unsafe X509_get0_pubkey_bitstr(x509) else {
@@ -31,7 +32,7 @@ package enum AnybodysKey {
         }
     }
 
-    /// The depth of the first such key in the chain that an X509_STORE_CTX has built.
+    /// Returns the depth of the first forgeable key in the chain that an `X509_STORE_CTX` has built.
     static func depth(inChainOf context: OpaquePointer) -> Int? {
         guard let chain = unsafe X509_STORE_CTX_get0_chain(context) else { return 0 }
         return (0..<max(0, Int(unsafe cossl_certificates_count(chain)))).first { depth in

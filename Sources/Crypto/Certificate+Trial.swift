@@ -1,9 +1,10 @@
 internal import COpenSSL
 
 extension Certificate {
-    /// Why no client's certificate could ever be traced to this CA, in the words of OpenSSL; nil when nothing stands against it.
+    /// Returns OpenSSL's reason why no client certificate could ever chain to this CA, or nil if there is none.
     ///
-    /// It is tried out: a twin with another key issues a certificate as a good CA does, and that is checked like any client's.
+    /// A copy of the CA with a different key issues a well-formed test certificate, which is then verified like any
+    /// client certificate.
     package func flawAsAuthority(at now: Int64) throws(CryptoError) -> String? {
         let key = try PrivateKey.generate(.p256)
         let client = try PrivateKey.generate(.p256)
@@ -15,7 +16,7 @@ extension Certificate {
         do throws(CryptoError) {
             issued = try Certificate.issue(template, publicKey: client.publicKey, issuer: twin, key: key)
         } catch {
-            // What is issued names its issuer's key by this.
+            // An issued certificate refers to its issuer's key by this identifier.
             return "missing subject key identifier"
         }
         let anchors = try TrustAnchors(anchors: [twin])
@@ -23,7 +24,7 @@ extension Certificate {
             _ = try anchors.path(from: issued, sent: [], at: now)
             return nil
         } catch .refused(let reason, _) {
-            // The names that it permits are those of its clients, and not of a trial.
+            // Name constraints permit the CA's real clients, so the test certificate is expected to violate them.
             return reason.contains("subtree") || reason.contains("constraint") ? nil : reason
         } catch {
             return nil

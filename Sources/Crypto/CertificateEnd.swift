@@ -1,8 +1,8 @@
 import Notation
 
-/// When a certificate ends, read without decoding the rest: a list of a hundred thousand is sorted by it.
+/// Reads a certificate's expiry without decoding the rest, because lists of 100,000 certificates are sorted by it.
 package enum CertificateEnd {
-    /// Unix seconds; nil for what has not the form of a certificate (RFC 5280 §4.1).
+    /// Returns Unix seconds, or nil if the data does not have the structure of a certificate (RFC 5280 §4.1).
     package static func seconds(ofDER der: [UInt8]) -> Int64? {
         guard var fields = DERReader(fieldsOfCertificate: der), fields.next(.integer) != nil,
             fields.next(.sequence) != nil, fields.next(.sequence) != nil,

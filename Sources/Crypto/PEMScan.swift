@@ -1,6 +1,6 @@
 internal import COpenSSL
 
-/// Cuts a text into its PEM blocks.
+/// Splits text into PEM blocks.
 struct PEMScan {
     private static let begin = Array("-----BEGIN ".utf8)
     private static let end = Array("-----END ".utf8)
@@ -11,7 +11,7 @@ struct PEMScan {
 
     init(_ text: [UInt8]) { self.text = text }
 
-    /// Nil when one of them is broken, or there are more.
+    /// Returns nil if a block is malformed or there are more than `countMax` blocks.
     mutating func blocks(countMax: Int) -> [PEM.Block]? {
         var blocks: [PEM.Block] = []
         while skip(past: Self.begin) {
@@ -25,7 +25,7 @@ struct PEMScan {
         return blocks
     }
 
-    /// False when it does not come any more.
+    /// Returns false if `mark` does not occur in the remaining text.
     private mutating func skip(past mark: [UInt8]) -> Bool {
         while position + mark.count <= text.count {
             if text[position] == mark[0], mark.indices.allSatisfy({ text[position + $0] == mark[$0] }) {
@@ -37,7 +37,7 @@ struct PEMScan {
         return false
     }
 
-    /// Up to the five hyphens behind it.
+    /// Reads a label and the five hyphens that follow it.
     private mutating func label() -> String? {
         var label: [UInt8] = []
         while position < text.count, text[position] != UInt8(ascii: "-"), label.count <= Self.labelBytesMax {
@@ -60,7 +60,7 @@ struct PEMScan {
         var header = ""
         var line: [UInt8] = []
         var index = content.startIndex
-        // Whether a colon stands in this line, which base64 does not have.
+        // A line with a colon is a header, because base64 has no colons.
         var isHeader = false
         func endLine() {
             if isHeader {
@@ -82,10 +82,10 @@ struct PEMScan {
                 index += 1
                 endLine()
             case UInt8(ascii: "\t"): continue
-            // Before a line, where mail quotes it.
+            // Skip email quote markers at the start of a line.
             case UInt8(ascii: ">") where line.isEmpty: continue
             case UInt8(ascii: " ") where line.isEmpty: continue
-            // A blank that is none, in UTF-8.
+            // Skip a no-break space (U+00A0) in UTF-8.
             case 0xC2 where index < content.endIndex && content[index] == 0xA0: index += 1
             case UInt8(ascii: ":"):
                 isHeader = true

@@ -1,13 +1,13 @@
 internal import COpenSSL
 
-/// What a `.p12` or `.pfx` holds (RFC 7292): certificates, and mostly the private key of one of them.
+/// The contents of a `.p12` or `.pfx` file (RFC 7292): certificates, and usually the private key of one of them.
 package struct PKCS12: Sendable {
     package static let derBytesMax = 1 << 20
 
     package let certificates: [Certificate]
     package let key: PrivateKey?
 
-    /// Whether it is one, as far as its first bytes tell: a SEQUENCE that begins with the version 3 and another SEQUENCE.
+    /// Checks whether the data starts like PKCS #12: a SEQUENCE that begins with version 3 and another SEQUENCE.
     package static func isLikely(_ der: [UInt8]) -> Bool {
         var outer = DERReader(der[...])
         guard let content = outer.next(.sequence)?.content else {
@@ -16,11 +16,12 @@ package struct PKCS12: Sendable {
         return content.starts(with: [0x02, 0x01, 0x03, 0x30])
     }
 
-    /// - Parameter passphrase: empty for one that has none.
+    /// - Parameter passphrase: Empty if the file has no passphrase.
     package init(_ der: [UInt8], passphrase: SecretBytes) throws(CryptoError) {
         defer { OpenSSLErrorQueue.clear() }
         guard der.count <= Self.derBytesMax else { throw .malformed(.certificate) }
-        // Older Windows, macOS and OpenSSL encrypt with ciphers that nothing else here may use.
+        // Older versions of Windows, macOS and OpenSSL use legacy ciphers. A separate library context keeps those
+        // unavailable to all other code.
         guard let library = unsafe OSSL_LIB_CTX_new() else { throw OpenSSLErrorQueue.drain("PKCS #12") }
         defer { unsafe OSSL_LIB_CTX_free(library) }
         let (usual, older) = unsafe (OSSL_PROVIDER_load(library, "default"), OSSL_PROVIDER_load(library, "legacy"))
@@ -39,7 +40,7 @@ package struct PKCS12: Sendable {
             var cursor = der.baseAddress
             return unsafe d2i_PKCS12(&file, &cursor, der.count)
         }
-        // On failure OpenSSL has freed it.
+        // On failure, OpenSSL has already freed `file`.
         return unsafe read
     }
 
@@ -76,7 +77,7 @@ package struct PKCS12: Sendable {
         )
     }
 
-    /// Of its own: the one given belongs to a library that goes.
+    /// Returns an independent copy, because the original belongs to a library context that is about to be freed.
     private static func copy(_ certificate: OpaquePointer) throws(CryptoError) -> Certificate {
         try Certificate(der: unsafe derEncoding { unsafe i2d_X509(certificate, $0) })
     }

@@ -1,10 +1,10 @@
 internal import COpenSSL
 
-/// The certificates and lists in a `.p7b` or `.p7c` (RFC 2315, RFC 5652): signed data in which nobody signed anything.
+/// Reads a `.p7b` or `.p7c` file (RFC 2315, RFC 5652), which is a SignedData structure without signers.
 package enum PKCS7 {
     package static let derBytesMax = 1 << 20
 
-    /// Nil for what is no signed data.
+    /// Returns nil if the data is not SignedData.
     package static func certificates(in der: [UInt8]) throws(CryptoError) -> [Certificate]? {
         guard der.count <= derBytesMax,
             let file = unsafe derDecoding(der.span, { unsafe d2i_PKCS7(nil, $0, $1) }, free: { unsafe PKCS7_free($0) })
@@ -21,7 +21,7 @@ package enum PKCS7 {
 }
 
 extension Certificate {
-    /// What `openssl x509 -addtrust` writes: a certificate, and behind it what it is to be trusted for, which says nothing here.
+    /// Parses the output of `openssl x509 -addtrust`. The trust settings that follow the certificate are ignored.
     package convenience init(trusted der: [UInt8]) throws(CryptoError) {
         let read = unsafe derDecoding(der.span, { unsafe d2i_X509_AUX(nil, $0, $1) }, free: { unsafe X509_free($0) })
         guard let read = unsafe read else { throw .malformed(.certificate) }

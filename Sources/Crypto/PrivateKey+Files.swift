@@ -1,8 +1,8 @@
 internal import COpenSSL
 
-/// Private keys as they lie in files: in PEM or DER, encrypted or not.
+/// Parses private keys in their file formats: PEM or DER, encrypted or not.
 extension PrivateKey {
-    /// - Parameter passphrase: of an encrypted one, which without it is `unsupported`.
+    /// - Parameter passphrase: Required for an encrypted key. Without it, this throws `unsupported`.
     package convenience init(_ block: PEM.Block, passphrase: SecretBytes? = nil) throws(CryptoError) {
         guard block.bytes.count <= Self.pkcs8BytesMax else { throw .malformed(.privateKey) }
         guard !Self.isEncrypted(block) else {
@@ -22,7 +22,7 @@ extension PrivateKey {
         !block.header.isEmpty || block.label == "ENCRYPTED PRIVATE KEY"
     }
 
-    /// The block that a key in DER would be; nil when it is no private key.
+    /// Returns the PEM block for a DER-encoded private key, or nil if the data is not a private key.
     package static func block(ofDER der: [UInt8]) -> PEM.Block? {
         defer { OpenSSLErrorQueue.clear() }
         if let information = unsafe derDecoding(

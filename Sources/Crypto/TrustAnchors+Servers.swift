@@ -1,20 +1,20 @@
 internal import COpenSSL
 
-/// Why a server is not taken for the one that was to be reached.
+/// Why a server's certificate was rejected.
 package enum ServerCertificateFlaw: Error, Equatable, Sendable {
-    /// The certificate is for other names.
+    /// The certificate is for different host names.
     case otherName
-    /// No CA that is trusted here has issued it.
+    /// No trusted CA issued the certificate.
     case unknownAuthority
-    /// It, or one above it, has ended.
+    /// A certificate in the chain has expired.
     case expired
-    /// It, or one above it, is not valid yet; or the clock here is wrong.
+    /// A certificate in the chain is not valid yet, or the local clock is wrong.
     case notYetValid
-    /// Anything else, mostly in the words of OpenSSL.
+    /// Any other reason, usually in OpenSSL's wording.
     case refused(reason: String)
 }
 
-/// Servers of others, which are recognised as browsers do it: by a CA and a name.
+/// Verifies external servers as browsers do, by CA and host name.
 extension TrustAnchors {
     /// The CAs that this machine trusts: those of Debian's `ca-certificates`, or of `SSL_CERT_FILE` and `SSL_CERT_DIR`.
     package static func ofSystem() throws(CryptoError) -> TrustAnchors {
@@ -22,17 +22,17 @@ extension TrustAnchors {
         guard unsafe X509_STORE_set_default_paths(anchors.store) == 1 else {
             throw OpenSSLErrorQueue.drain("the system's CAs")
         }
-        // A file or folder that is missing leaves a word behind, and is no fault.
+        // A missing file or directory leaves an entry in the error queue, but is not a failure.
         OpenSSLErrorQueue.clear()
         return anchors
     }
 
-    /// Nil for a certificate that proves its owner to be `host` at `now`. An anchor may be the server's own certificate.
+    /// Returns nil if the chain is valid for `host` at `now`. A trust anchor may be the server's own certificate.
     ///
     /// - Parameters:
-    ///   - chain: as the server sent it, leaf first.
-    ///   - host: a DNS name, or an address in text.
-    ///   - now: Unix seconds; the clock is not looked at.
+    ///   - chain: The certificates as the server sent them, leaf first.
+    ///   - host: A DNS name or an IP address.
+    ///   - now: Unix seconds. The system clock is not read.
     package func flaw(ofServer chain: [Certificate], named host: String, at now: Int64) -> ServerCertificateFlaw? {
         defer { OpenSSLErrorQueue.clear() }
         guard let leaf = chain.first, let untrusted = unsafe stack(of: Array(chain.dropFirst())) else {
@@ -51,7 +51,8 @@ extension TrustAnchors {
         return nil
     }
 
-    /// Not X509_V_FLAG_X509_STRICT, as for clients: many companies' CAs lack an extension that it wants.
+    /// Unlike client verification, this omits X509_V_FLAG_X509_STRICT, because many corporate CAs lack an extension
+    /// that it requires.
     private func configure(_ context: OpaquePointer, server host: String, at now: Int64) -> Bool {
         guard !host.isEmpty, !host.utf8.contains(0), let parameters = unsafe X509_STORE_CTX_get0_param(context) else {
             return false
@@ -59,7 +60,7 @@ extension TrustAnchors {
         unsafe X509_VERIFY_PARAM_set_time(parameters, time_t(now))
         unsafe X509_VERIFY_PARAM_set_depth(parameters, Self.depthMax)
         unsafe X509_VERIFY_PARAM_set_auth_level(parameters, Self.securityLevel)
-        // RFC 9525 §6.3: the subject's common name is no name of a server.
+        // RFC 9525 §6.3: the subject's common name does not identify a server.
         unsafe X509_VERIFY_PARAM_set_hostflags(
             parameters, CUnsignedInt(X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
         let isNamed =

@@ -1,4 +1,5 @@
 internal import CUV
 
-/// Gives the machine back what has been freed. The allocator does not by itself where memory that is in use lies behind it.
+/// Returns freed memory to the operating system. The allocator does not do so automatically for free memory below a
+/// live allocation.
 package func returnFreeMemory() { malloc_trim(0) }

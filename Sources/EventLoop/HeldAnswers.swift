@@ -1,17 +1,17 @@
-/// Short answers of one loop, which go to the kernel one right after the other when the loop has read what there is.
+/// Batches the short responses of one loop, and writes them back to back after the loop has read all available input.
 ///
-/// Whoever asks over many connections, as a proxy does, is then woken once for many answers. Written as they are made,
-/// nearly each would wake him, which costs as much as all the rest of a verification.
+/// A client with many connections, such as a proxy, then wakes up once for many responses. Without batching, nearly
+/// every response would wake it, which costs as much as the rest of a verification.
 final class HeldAnswers {
-    /// More at a time gain nothing.
+    /// Larger batches bring no further benefit.
     static let countMax = 16
     static let answerBytesMax = 4_096
-    /// No read is begun while an answer has waited for longer. A small part of the time that freshness allows for
-    /// answering.
+    /// No read starts while a response has waited longer than this. It is a small part of the time that the freshness
+    /// bound allows for responding.
     static let waitMax: Duration = .milliseconds(1)
 
     private var bytes: [UInt8] = []
-    /// One at most for each stream.
+    /// Contains at most one response per stream.
     private var answers: [(stream: ByteStream, range: Range<Int>)] = []
     private var oldest: MonotonicInstant?
 
@@ -28,7 +28,7 @@ final class HeldAnswers {
         if let oldest, now() - oldest > Self.waitMax { send() }
     }
 
-    /// Calls nobody back: a write that fails is reported later.
+    /// Invokes no callbacks. A failed write is reported later.
     func send() {
         guard oldest != nil else { return }
         oldest = nil
@@ -40,7 +40,7 @@ final class HeldAnswers {
 }
 
 extension EventLoop {
-    /// Before work inside `onBytes` that may take long.
+    /// Call this before potentially slow work inside `onBytes`.
     package func sendHeldAnswers() {
         preconditionOnLoop()
         heldAnswers.send()

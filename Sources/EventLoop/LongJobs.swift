@@ -1,7 +1,7 @@
 internal import Synchronization
 
-/// Which blocking work that may take long runs, and which waits: libuv's pool has four threads for the whole process, and short work must always
-/// find one.
+/// Limits how many long blocking jobs run concurrently. libuv's pool has four threads for the whole process, and one
+/// must always be available for short jobs.
 final class LongJobs: Sendable {
     static let shared = LongJobs()
     static let runningMax = 2
@@ -15,7 +15,8 @@ final class LongJobs: Sendable {
 
     private let jobs = Mutex(Jobs())
 
-    /// Calls `start` as soon as there is room, which then is taken until `ended`. False, and `start` is dropped, when too many wait.
+    /// Calls `start` as soon as a slot is free. The job holds the slot until `ended`. Drops `start` and returns false
+    /// if too many jobs are waiting.
     func begin(_ start: @escaping @Sendable () -> Void) -> Bool {
         enum Next { case start, wait, refuse }
         let next = jobs.withLock { jobs -> Next in

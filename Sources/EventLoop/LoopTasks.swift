@@ -1,14 +1,14 @@
-/// Keeps tasks on a loop whose code belongs to no actor: `Task(executorPreference: tasks)`.
+/// A task executor that keeps nonisolated code on a loop: `Task(executorPreference: tasks)`.
 ///
-/// The loop itself runs every job as one of its actors'. Code that belongs to none leaves that at each return from an `async`
-/// call, by way of the inbox: nine times in the course of one revocation.
+/// The loop itself runs every job as an actor's job. Nonisolated code hops off that executor through the inbox at each
+/// return from an `async` call, which would happen nine times during one revocation.
 package final class LoopTasks: TaskExecutor {
     private let loop: EventLoop
 
     package init(on loop: EventLoop) { self.loop = loop }
 
     package func enqueue(_ job: consuming ExecutorJob) {
-        // A job for a loop that has ended is lost, as `shutdown()` says.
+        // A job for a loop that has stopped is dropped, as documented for `shutdown()`.
         _ = loop.add(.task(UnownedJob(job), self))
     }
 

@@ -2,24 +2,24 @@ internal import CUV
 internal import Glibc
 internal import Synchronization
 
-/// Lookups of host names, each on a thread of its own.
+/// Resolves host names, each on its own thread.
 ///
-/// The system's resolver answers when it likes: half a minute for a name whose servers are silent. So nothing waits behind a lookup
-/// but those who want the same name: no other name, and no work of libuv's pool, which has four threads for everything.
+/// The system resolver can block for half a minute if a name's servers are unreachable. A lookup therefore delays only
+/// callers that want the same name. It does not delay other names or libuv's pool, which has only four threads.
 final class NameLookups: Sendable {
     typealias Answer = Result<[SocketAddress], EventLoopError>
     typealias Waiter = @Sendable (Answer) -> Void
 
-    /// Of this process.
+    /// The process-wide instance.
     static let shared = NameLookups { (host: String) throws(EventLoopError) in try addresses(of: host) }
-    /// Names under way at a time; each takes a thread that sleeps.
+    /// The maximum number of concurrent lookups. Each one blocks a thread.
     static let namesMax = 256
 
-    /// Names whose last addresses are known still.
+    /// The maximum number of names whose last addresses are remembered.
     static let rememberedMax = 2_048
 
     private let lookUp: @Sendable (String) throws(EventLoopError) -> [SocketAddress]
-    /// Who waits for each name that is under way.
+    /// The waiters for each pending name.
     private let waiting = Mutex<[String: [Waiter]]>([:])
     private let remembered = Mutex<[String: [SocketAddress]]>([:])
 
@@ -27,7 +27,7 @@ final class NameLookups: Sendable {
         self.lookUp = lookUp
     }
 
-    /// - Parameter waiter: told once, on any thread. The addresses have no port yet.
+    /// - Parameter waiter: Called once, on any thread. The addresses have no port yet.
     func find(_ host: String, _ waiter: @escaping Waiter) {
         enum Next { case wait, start, refuse }
         let next = waiting.withLock { waiting -> Next in
@@ -51,7 +51,7 @@ final class NameLookups: Sendable {
         }
     }
 
-    /// What it was found to be the last time.
+    /// Returns the result of the last successful lookup.
     func lastAddresses(of host: String) -> [SocketAddress]? { remembered.withLock { $0[host] } }
 
     fileprivate func run(_ host: String) {
@@ -68,7 +68,7 @@ final class NameLookups: Sendable {
     }
 }
 
-/// What a thread is told.
+/// The argument of a lookup thread.
 private final class Lookup: Sendable {
     private let host: String
     private let lookups: NameLookups
@@ -78,7 +78,7 @@ private final class Lookup: Sendable {
         self.lookups = lookups
     }
 
-    /// Nil when the thread runs.
+    /// Returns nil if the thread has started.
     func start() -> EventLoopError? {
         let own = unsafe Unmanaged.passRetained(self)  // +1, returned by the thread
         var attributes = pthread_attr_t()

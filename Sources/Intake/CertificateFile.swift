@@ -1,35 +1,35 @@
 package import Crypto
 
-/// The certificates in a file or a text: PEM with a chain, a key or words around it, `TRUSTED CERTIFICATE`, DER, base64,
-/// PKCS #7, PKCS #12. Only certificates come out: a private key that lies beside them stays where it is.
+/// The certificates in a file or string. Accepts PEM (with a chain, a key or surrounding text), `TRUSTED CERTIFICATE`,
+/// DER, base64, PKCS #7 and PKCS #12. Only certificates are returned, never a private key from the same input.
 package struct CertificateFile: Sendable {
     package enum Flaw: Error, Equatable, Sendable {
         case unreadable
-        /// PEM of which a part is missing or changed.
+        /// The PEM data is truncated or damaged.
         case broken
-        /// In words; and whether a private key is among it.
+        /// Describes what the input contains instead, and whether that includes a private key.
         case holdsOther(String, hasPrivateKey: Bool)
         case damaged(CryptoError)
         /// PKCS #12 is encrypted as a whole.
         case passphraseWanted
         case wrongPassphrase
-        /// None of the certificates is that of the key that was given with them.
+        /// No certificate matches the given key.
         case foreignKey
         case tooMany
-        /// Their names.
+        /// Carries the names of the certificates.
         case severalClients([String])
         case severalAuthorities([String])
     }
 
-    /// In the order of the file, each of them once.
+    /// The certificates in file order, without duplicates.
     package let certificates: [Certificate]
     package let holdsPrivateKey: Bool
-    /// Public halves of the private keys in the file, as far as they can be read.
+    /// The public keys of those private keys in the file that can be read.
     private let keys: [[UInt8]]
 
-    /// A file of whoever runs this.
+    /// Parses a file that the local user provided.
     ///
-    /// - Parameter passphrase: of a PKCS #12 file.
+    /// - Parameter passphrase: The passphrase of a PKCS #12 file.
     package init(_ bytes: [UInt8], passphrase: SecretBytes? = nil) throws(Flaw) {
         switch EncodedFile(bytes) {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable
@@ -38,7 +38,8 @@ package struct CertificateFile: Sendable {
         }
     }
 
-    /// What somebody else sent: no key in it is read, and nothing is opened, which may take as long as its maker wishes.
+    /// Parses untrusted input. It reads no keys and decrypts nothing, because the sender controls how long that would
+    /// take.
     package init(sent text: String) throws(Flaw) {
         switch EncodedFile(Array(text.utf8)) {
         case nil: throw EncodedFile.isBroken(Array(text.utf8)) ? .broken : .unreadable
@@ -47,7 +48,7 @@ package struct CertificateFile: Sendable {
             guard !PKCS12.isLikely(der) else { throw .holdsOther("a private key", hasPrivateKey: true) }
             self.init(try Parts(der, nil))
         }
-        // Who issued whom is found by trying all pairs.
+        // The count is limited because finding the issuers compares all pairs.
         guard certificates.count <= Self.sentCountMax else { throw .tooMany }
     }
 
@@ -60,7 +61,8 @@ package struct CertificateFile: Sendable {
         keys = parts.keys
     }
 
-    /// Of somebody who proves that it is his: the one of the key in the file, else the one that issued none of the others.
+    /// Returns the client certificate: the one that matches the key in the file, or else the one that issued none of
+    /// the others.
     package func client() throws(Flaw) -> Certificate {
         let owned = certificates.filter { keys.contains($0.subjectPublicKeyInfo) }
         if owned.count == 1 { return owned[0] }
@@ -73,9 +75,9 @@ package struct CertificateFile: Sendable {
         return found[0]
     }
 
-    /// The client's or server's own, and behind each certificate the one that issued it, as far as the file has them.
+    /// Returns the leaf certificate followed by its issuers, as far as the file contains them.
     ///
-    /// - Parameter key: whose certificate is meant, where that is known.
+    /// - Parameter key: The leaf's public key, if known.
     package func chain(of key: PublicKey? = nil) throws(Flaw) -> [Certificate] {
         var chain: [Certificate] = []
         if let key {
@@ -92,7 +94,7 @@ package struct CertificateFile: Sendable {
         return chain
     }
 
-    /// The only certificate of a CA, or the only certificate.
+    /// Returns the only CA certificate, or the leaf certificate if the file has no CA.
     package func authority() throws(Flaw) -> Certificate {
         let authorities = certificates.filter(\.isAuthority)
         guard authorities.count <= 1 else { throw .severalAuthorities(authorities.map(Self.name)) }

@@ -1,11 +1,12 @@
-/// A duration as people and programs write it: `90`, `30d`, `1h30m`, `720h`, `1.5h`, `2 months`, `1 day 2h`, `P30D`.
-/// A month has 30 days, a year 365.
+/// Parses durations such as `90`, `30d`, `1h30m`, `720h`, `1.5h`, `2 months`, `1 day 2h` and `P30D`. A month has 30
+/// days, and a year has 365.
 package enum DurationText {
-    /// Of two letters people mean different things.
+    /// The convention for the ambiguous units `m` and `M`.
     package enum Habit: Sendable {
-        /// `m` is a minute. `M` may be a minute or a month, so it is refused.
+        /// `m` is a minute. `M` could be a minute or a month, so it is rejected.
         case usual
-        /// As Incus writes spans: `M` is a minute and `m` a month, among the letters `y m w d H M S` alone.
+        /// The Incus convention: `M` is a minute and `m` is a month. It applies only if all units are among
+        /// `y m w d H M S`.
         case incus
     }
 
@@ -43,7 +44,7 @@ package enum DurationText {
     }
 
     private struct Part {
-        /// Of a number without its point, and how many of the digits stood behind that.
+        /// The number without its decimal point. `decimals` is the number of digits that followed the point.
         let amount: Int64
         let decimals: Int
         let unit: String
@@ -54,7 +55,7 @@ package enum DurationText {
     ]
     private static let day: Int64 = 86_400, month = 30 * day, year = 365 * day
 
-    /// As the crates humantime (Forest), Go's durations, systemd and people have them.
+    /// Accepts the units of the humantime crate (used by Forest), Go and systemd, and common spellings.
     private static func unitSeconds(_ unit: String) -> Int64? {
         switch unit.lowercased() {
         case "s", "sec", "secs", "second", "seconds": 1
@@ -70,7 +71,7 @@ package enum DurationText {
 
     private static let decimalsMax = 9
 
-    /// Numbers with a unit behind each, blanks, commas and `and` between them.
+    /// Parses numbers that each have a unit, separated by spaces, commas or `and`.
     private static func parts(_ text: String) throws(Flaw) -> [Part] {
         var parts: [Part] = []
         var rest = text[...]
@@ -102,7 +103,7 @@ package enum DurationText {
         return Part(amount: amount, decimals: fraction.count, unit: String(name))
     }
 
-    /// ISO 8601: `30d`, `t12h`, `1y2m10dt2h30m`, behind the P and in lower case.
+    /// Parses the lowercased text after the `P` of an ISO 8601 duration, such as `30d`, `t12h` or `1y2m10dt2h30m`.
     private static func isoParts(_ text: Substring) throws(Flaw) -> [Part] {
         var parts: [Part] = []
         var isTime = false
@@ -121,7 +122,7 @@ package enum DurationText {
         return parts
     }
 
-    /// Each unit once, in any order.
+    /// Each unit may occur once, in any order.
     private static func total(of parts: [Part], _ seconds: (String) -> Int64? = unitSeconds) throws(Flaw) -> Int64 {
         var total: Int64 = 0
         var seen: Set<Int64> = []
@@ -140,7 +141,7 @@ package enum DurationText {
 }
 
 extension DurationText.Flaw: CustomStringConvertible {
-    /// Whether it says something by itself, and not of the value that it stands behind.
+    /// Whether the description is a complete sentence. Otherwise it is worded to follow the name of a field.
     package var isSentence: Bool { if case .ambiguous = self { true } else { false } }
 
     package var description: String {

@@ -2,19 +2,20 @@ import Crypto
 import JOSE
 import Notation
 
-/// A file, or a text that was pasted, with certificates, keys or requests in it, before anybody knows which.
+/// A file or pasted text whose encoding is known, but not yet whether it contains certificates, keys or requests.
 enum EncodedFile {
-    /// The blocks of a text in PEM, whatever stands around them.
+    /// The PEM blocks, without any surrounding text.
     case blocks([PEM.Block])
-    /// One thing in DER, or in the base64 of it alone.
+    /// A single object in DER or in bare base64.
     case der([UInt8])
 
     static let bytesMax = 1 << 20
 
-    /// Nil for what is neither.
+    /// Returns nil if the input is neither PEM nor DER.
     init?(_ bytes: [UInt8]) {
         guard bytes.count <= Self.bytesMax else { return nil }
-        // A SEQUENCE, with its length in two octets or more, which no text has, or exactly in one.
+        // DER starts with a SEQUENCE. Its length is either in long form, which text never has, or in short form and
+        // exactly the size of the remaining input.
         if bytes.count > 2, bytes[0] == 0x30, bytes[1] & 0x80 != 0 || Int(bytes[1]) == bytes.count - 2 {
             self = .der(bytes)
             return
@@ -31,13 +32,13 @@ enum EncodedFile {
         }
     }
 
-    /// Whether it was PEM once.
+    /// Returns true if input that failed to parse looks like damaged PEM.
     static func isBroken(_ bytes: [UInt8]) -> Bool { bytes.count <= bytesMax && PlainText.of(bytes).contains("BEGIN ") }
 
     static let brokenText =
         "the PEM data is truncated or damaged; check the BEGIN and END lines, their hyphens and the text between them"
 
-    /// The labels of its blocks in words, for who expected something else.
+    /// Describes the types of the blocks, for an error message about unexpected content.
     static func names(_ blocks: [PEM.Block]) -> String {
         var names: [String] = []
         for block in blocks {

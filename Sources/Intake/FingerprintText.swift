@@ -1,9 +1,9 @@
 import Crypto
 
-/// SHA-256 of a certificate as openssl, browsers, Windows and Credence itself show it: `3f9a…`, `3F:9A:…`, `3F 9A …`,
-/// `sha256:3f9a…`, `SHA-256 Fingerprint=3F:9A:…`.
+/// Parses a certificate's SHA-256 fingerprint as openssl, browsers, Windows and Credence display it: `3f9a…`,
+/// `3F:9A:…`, `3F 9A …`, `sha256:3f9a…`, `SHA-256 Fingerprint=3F:9A:…`.
 package enum FingerprintText {
-    /// Lower hexadecimal digits, of a whole fingerprint or of the beginning of one; nil for anything else.
+    /// Returns the lowercase hex digits of a fingerprint or a fingerprint prefix, or nil for any other input.
     package static func digits(_ text: String) -> String? {
         var rest = PlainText.trimmed(PlainText.visible(text)).lowercased()[...]
         for label in ["sha-256", "sha256"] where rest.hasPrefix(label) {
@@ -15,12 +15,13 @@ package enum FingerprintText {
         return digits
     }
 
-    /// Nil for the beginning of one.
+    /// Like `digits`, but returns nil for a prefix.
     package static func whole(_ text: String) -> String? {
         digits(text).flatMap { $0.utf8.count == wholeCount ? $0 : nil }
     }
 
-    /// What to say when a text is none, or names nothing: many programs show another hash beside it, or first.
+    /// Returns a hint if an invalid or unmatched fingerprint looks like SHA-1, which many tools also display, often
+    /// first.
     package static func hint(for text: String) -> String? {
         let shown = PlainText.visible(text).lowercased()
         let digits = shown.utf8.filter(isDigit)

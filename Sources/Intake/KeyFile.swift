@@ -1,13 +1,13 @@
 package import Crypto
 
-/// The private key in a file or a text: PKCS #8, PKCS #1 or SEC 1, in PEM or DER, encrypted or not, or in PKCS #12; with
-/// certificates or words around it.
+/// Parses the private key in a file or string. Accepts PKCS #8, PKCS #1 and SEC 1 (PEM or DER, encrypted or not) and
+/// PKCS #12. Surrounding certificates and text are ignored.
 package enum KeyFile {
     package enum Flaw: Error, Equatable, Sendable {
         case unreadable
-        /// PEM of which a part is missing or changed.
+        /// The PEM data is truncated or damaged.
         case broken
-        /// In words.
+        /// Describes what the input contains instead.
         case holdsOther(String)
         case several(Int)
         case ofOpenSSH
@@ -16,13 +16,13 @@ package enum KeyFile {
         case unusable(CryptoError)
     }
 
-    /// What somebody else sent, in PEM and not encrypted: to open one may take as long as its maker wishes.
+    /// Parses untrusted input. It must be unencrypted PEM, because the sender controls how long decryption would take.
     package static func key(sent text: String) throws(Flaw) -> PrivateKey {
         guard case .blocks? = EncodedFile(Array(text.utf8)) else { throw .unreadable }
         return try key(Array(text.utf8))
     }
 
-    /// A file of whoever runs this.
+    /// Parses a file that the local user provided.
     package static func key(_ bytes: [UInt8], passphrase: SecretBytes? = nil) throws(Flaw) -> PrivateKey {
         switch EncodedFile(bytes) {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable

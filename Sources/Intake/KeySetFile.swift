@@ -1,19 +1,19 @@
 package import JOSE
 
-/// A private or symmetric key as a JSON Web Key, alone or in a set, as Ory Hydra, mkjwk.org and node-jose write it.
+/// Parses a private or symmetric JSON Web Key, alone or in a set, as written by Ory Hydra, mkjwk.org and node-jose.
 package enum KeySetFile {
     package enum Flaw: Error, Equatable, Sendable {
         case notJSON
         case none
-        /// Their `kid`.
+        /// Carries the `kid` of each key.
         case several([String])
     }
 
-    /// - Parameter keyID: the one that is wanted of a set.
+    /// - Parameter keyID: Selects one key from a set.
     package static func key(_ json: JSON, keyID: String? = nil) throws(Flaw) -> JSONObject {
         guard case .object(let object) = json else { throw .notJSON }
         guard object["kty"] == nil, let keys = object["keys"]?.arrayValue else { return object }
-        // Sets may have the public halves beside them.
+        // A set may also contain the public keys.
         let secret = keys.compactMap(\.objectValue).filter { $0["d"] != nil || $0["k"] != nil }
         let found = keyID.map { keyID in secret.filter { $0["kid"]?.stringValue == keyID } } ?? secret
         guard let key = found.first else { throw .none }

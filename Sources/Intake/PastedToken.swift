@@ -2,41 +2,44 @@ import Crypto
 package import JOSE
 import Notation
 
-/// A token as it was copied: with quotes or `Bearer ` around it, a full stop behind it, broken into lines by a terminal or a
-/// mail program, in the JSON that a server answered, or in a whole command line.
+/// Extracts a token from pasted text. The token may be quoted, follow `Bearer `, or end with a period. It may be
+/// wrapped by a terminal or mail client, or be part of a JSON response or a command line.
 ///
-/// Everything here only finds the token that is meant. Whether it is good is checked afterwards, on exactly what was found.
+/// This type only locates the token. Exactly the extracted string is verified afterwards.
 package enum PastedToken {
     package enum Flaw: Error, Equatable, Sendable {
-        /// Different ones.
+        /// The text contains several different tokens.
         case several(Int)
     }
 
-    /// Longer texts are no token with something around it.
+    /// Longer input is not searched for a token.
     private static let textBytesMax = 256 << 10
-    /// A token that was broken into lines.
+    /// The maximum number of lines that a token may be wrapped into.
     private static let piecesMax = 400
-    /// Looks at what might be a whole one, over all beginnings: a text of nothing but beginnings must not take for ever.
+    /// The maximum number of candidates to check across all start positions. It bounds the time spent on input that
+    /// consists only of token prefixes.
     package static let triesMax = 2_000
 
-    /// A JWS in compact form. What holds none comes back as it is, but for the white space around it: its name, for one.
+    /// Returns the compact JWS in the text. If there is none, returns the trimmed text, which may be a token's name.
     package static func jws(in text: String) throws(Flaw) -> String {
         try find(in: text, isWhole: isWholeJWS) ?? PlainText.trimmed(text)
     }
 
-    /// A join or add token, the object that it is and its text as it was made; nil when there is none.
+    /// Returns a join or enrollment token in its original encoding together with its decoded JSON, or nil if there is
+    /// none.
     package static func object(in text: String) throws(Flaw) -> (text: String, object: JSON)? {
         let found = try find(in: text) { object(ofToken: $0) != nil }
         return found.flatMap { found in object(ofToken: found).map { (standard(found), $0) } }
     }
 
-    /// The same of what anybody may send: one look at the whole, past white space only.
+    /// Like `object(in:)`, but for untrusted input. It only removes whitespace, and then makes one attempt to parse the
+    /// whole text.
     package static func object(sent text: String) -> (text: String, object: JSON)? {
         let joined = text.filter { !$0.isWhitespace }
         return object(ofToken: joined).map { (standard(joined), $0) }
     }
 
-    /// Whether the text need not go on: a token of either kind is in it up to its end.
+    /// Returns true if the text contains a complete token of either kind, so that no more input is needed.
     package static func isWhole(in text: String) -> Bool {
         do throws(Flaw) {
             return try find(in: text) { isWholeJWS($0) || object(ofToken: $0) != nil } != nil
@@ -45,9 +48,9 @@ package enum PastedToken {
         }
     }
 
-    // MARK: - What a whole token is
+    // MARK: - Recognizing a complete token
 
-    /// Three parts, of which the last is as long as signatures of its algorithm are: that tells where it ends.
+    /// A complete JWS has three parts. The signature length of its algorithm determines where it ends.
     private static func isWholeJWS(_ text: String) -> Bool {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         guard parts.count == 3, text.allSatisfy({ isTokenCharacter($0) && !"+/=".contains($0) }),
@@ -61,7 +64,7 @@ package enum PastedToken {
         case "HS512", "ES256", "EdDSA", "Ed25519": count == 86
         case "ES384": count == 128
         case "ES512": count == 176
-        // 2048, 3072 and 4096 bits.
+        // RSA signatures of 2048, 3072 and 4096 bits.
         default: [342, 512, 683].contains(count)
         }
     }
@@ -73,19 +76,19 @@ package enum PastedToken {
         return json
     }
 
-    /// Mail programs and address bars change the last digits and drop the padding.
+    /// Restores standard base64. Mail clients and address bars replace `+` and `/`, and drop the padding.
     private static func standard(_ text: String) -> String {
         let digits = text.filter { $0 != "=" }.map { $0 == "-" ? "+" : $0 == "_" ? "/" : $0 }
         return String(digits) + String(repeating: "=", count: (4 - digits.count % 4) % 4)
     }
 
-    // MARK: - Finding it
+    // MARK: - Searching
 
     private static func find(in text: String, isWhole: (String) -> Bool) throws(Flaw) -> String? {
         guard text.utf8.count <= textBytesMax else { return nil }
         let trimmed = PlainText.trimmed(text)
         if isWhole(trimmed) { return trimmed }
-        // `=3D` is how quoted-printable mail writes the sign.
+        // Quoted-printable email encodes `=` as `=3D`.
         let pieces = pieces(of: PlainText.visible(text).replacing("=3D", with: "="))
         var found: Set<String> = []
         var index = 0
@@ -104,7 +107,8 @@ package enum PastedToken {
         return found.first
     }
 
-    /// What looks like a part of a token, and whether only a line's end stands before it.
+    /// A run of token characters. `continues` is true if only whitespace or line-wrapping marks separate it from the
+    /// previous run.
     private struct Piece {
         let text: Substring
         let continues: Bool
@@ -118,7 +122,7 @@ package enum PastedToken {
             rest = rest.dropFirst(between.count)
             let piece = rest.prefix(while: isTokenCharacter)
             rest = rest.dropFirst(piece.count)
-            // Mail quotes begin their lines with an angle bracket, shells end theirs with a backslash.
+            // Quoted email lines start with an angle bracket, and continued shell lines end with a backslash.
             let continues =
                 !pieces.isEmpty && between.allSatisfy { $0.isWhitespace || $0 == ">" || $0 == "\\" || $0 == "|" }
             if !piece.isEmpty { pieces.append(Piece(text: piece, continues: continues)) }
@@ -126,7 +130,7 @@ package enum PastedToken {
         return pieces
     }
 
-    /// The shortest whole token that begins there, and the piece behind it.
+    /// Returns the shortest complete token that begins at `start`, and the index of the next piece.
     private static func token(
         from start: Substring.Index, in pieces: [Piece], _ first: Int, _ isWhole: (String) -> Bool,
         _ triesLeft: inout Int
@@ -137,7 +141,7 @@ package enum PastedToken {
             triesLeft -= 1
             let piece = index == first ? pieces[index].text[start...] : pieces[index].text
             token += piece.filter { $0 != "=" }
-            // A full stop that ends the sentence.
+            // Ignore a period that ends the sentence.
             let sentence = token.hasSuffix(".") ? String(token.dropLast()) : token
             if isWhole(sentence) { return (sentence, index + 1) }
         }

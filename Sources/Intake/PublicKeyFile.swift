@@ -2,13 +2,13 @@ package import Crypto
 package import JOSE
 import Notation
 
-/// The public keys by which somebody else's tokens are checked, as issuers publish them and people save them: a JSON Web Key Set, one
-/// such key, public keys or certificates in PEM, or one of either in DER.
+/// The public keys that verify an external issuer's tokens. Accepts a JWKS, a single JWK, public keys or certificates
+/// in PEM, or one public key or certificate in DER.
 package struct PublicKeyFile: Sendable {
     package struct Key: Sendable, Equatable {
-        /// Nil where the file names none.
+        /// Nil if the file gives no key ID.
         package let keyID: String?
-        /// Nil for an RSA key that does not say which of its six it is for.
+        /// Nil for an RSA key that does not specify one of the six RSA algorithms.
         package let algorithm: JWSAlgorithm?
         package let publicKey: PublicKey
         /// `x5t` and `x5t#S256` of the key's certificate.
@@ -21,14 +21,14 @@ package struct PublicKeyFile: Sendable {
         case brokenJSON(JSONError)
         case holdsPrivateKey
         case tooMany(Int)
-        /// With why each of its keys is none.
+        /// The file has no usable key. Carries the reason why each key was skipped.
         case none([String])
     }
 
     package static let keysMax = 64
 
     package let keys: [Key]
-    /// Why others were left out, each by its name.
+    /// The name of each unusable key, with the reason why it was skipped.
     package let leftOut: [String]
     /// Keys that were skipped because they have another purpose, which is normal.
     package let forOtherUses: [String]
@@ -126,7 +126,7 @@ package struct PublicKeyFile: Sendable {
                 keyID: keyID, algorithm: key.algorithm, publicKey: key.publicKey, sha1Thumbprint: sha1,
                 sha256Thumbprint: sha256)
         } catch .algorithmMissing {
-            // Microsoft's and others' say no algorithm; the token's own has to be one for RSA then.
+            // Microsoft and other issuers omit `alg`. The token must then specify an RSA algorithm.
             guard case .object(var object) = json else { throw .algorithmMissing }
             object["alg"] = .string(JWSAlgorithm.rs256.rawValue)
             return Key(
@@ -135,7 +135,7 @@ package struct PublicKeyFile: Sendable {
         }
     }
 
-    /// RFC 8017 §A.1.1 inside RFC 5280 §4.1.2.7.
+    /// Wraps an RSAPublicKey (RFC 8017 §A.1.1) in a SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
     private static func spki(ofRSA key: [UInt8]) -> [UInt8] {
         func tagged(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
             let count = content.count
@@ -152,7 +152,7 @@ package struct PublicKeyFile: Sendable {
 }
 
 extension PublicKeyFile {
-    /// As a JSON Web Key Set, without anything that was private.
+    /// The keys as a JWKS, without any private parameters.
     package var json: JSON { ["keys": .array(keys.compactMap(\.json))] }
 }
 

@@ -1,19 +1,19 @@
 import Crypto
 
-/// The certificate request in a file or a text, in PEM or DER, with a key or words around it.
+/// Parses the certificate request in a file or string, in PEM or DER. A surrounding key or text is ignored.
 package enum RequestFile {
     package enum Flaw: Error, Equatable, Sendable {
         case unreadable
-        /// PEM of which a part is missing or changed.
+        /// The PEM data is truncated or damaged.
         case broken
-        /// In words.
+        /// Describes what the input contains instead.
         case holdsOther(String)
         case several(Int)
     }
 
     private static let labels: Set = ["CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST"]
 
-    /// The request alone; its signature has not been looked at.
+    /// Returns only the request, in PEM. The caller must verify its signature.
     package static func pem(_ bytes: [UInt8]) throws(Flaw) -> String {
         switch EncodedFile(bytes) {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable

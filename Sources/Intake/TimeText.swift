@@ -1,10 +1,10 @@
 import JOSE
 import Notation
 
-/// A time as people and programs write it: RFC 3339 with any offset, a day of UTC, `today`, `tomorrow`, Unix seconds, or how
-/// long from now.
+/// Parses a time: RFC 3339 with any offset, a UTC date, `today`, `tomorrow`, Unix seconds, or a duration relative to
+/// now.
 package enum TimeText {
-    /// What a duration alone means: `--since 12h` looks back, `--expires-at 30d` ahead.
+    /// The direction of a bare duration. `--since 12h` is in the past, and `--expires-at 30d` is in the future.
     package enum Direction: Sendable { case past, future }
 
     package enum Flaw: Error, Equatable, Sendable {
@@ -13,10 +13,10 @@ package enum TimeText {
     }
 
     private static let day: Int64 = 86_400
-    /// As many seconds are in the year 5138; so many milliseconds were in 1973.
+    /// As seconds, this value is in the year 5138. As milliseconds, it is in 1973.
     private static let secondsMax: Int64 = 99_999_999_999
 
-    /// The seconds that are meant, Unix time: one, or all of a day.
+    /// Returns the range of Unix seconds that the text denotes, which is either one second or a whole day.
     package static func seconds(_ text: String, now: Int64, _ direction: Direction) throws(Flaw) -> ClosedRange<Int64> {
         let text = PlainText.trimmed(PlainText.visible(text))
         if let seconds = try unixSeconds(text) { return seconds...seconds }
@@ -55,7 +55,8 @@ package enum TimeText {
         return seconds
     }
 
-    /// `2026-01-31T12:00[:00[.5]]`, with a blank for the T if need be, and an offset. Nil for what is no date and time.
+    /// Parses `2026-01-31T12:00[:00[.5]]` followed by an offset. A space may replace the `T`. Returns nil if the text
+    /// is not a date and time.
     private static func dateTime(_ text: String) throws(Flaw) -> Int64? {
         guard text.utf8.count > 11, RFC3339.seconds(text.prefix(10) + "T00:00:00Z") != nil,
             "Tt ".contains(text.dropFirst(10).first ?? "-")

@@ -1,11 +1,11 @@
 internal import Notation
 
-/// A header that was read, with the segment that it was read from: all tokens of a key begin alike.
+/// A parsed header and its encoded segment. It can be reused because all tokens of a key start with the same header.
 package final class KnownHeader: Sendable {
     let header: JOSEHeader
     private let segment: [UInt8]
 
-    /// - Parameter token: what `jws` was parsed from.
+    /// - Parameter token: The bytes that `jws` was parsed from.
     package init(of jws: JWSCompact, _ token: Span<UInt8>) {
         header = jws.header
         segment = (0..<(token.firstIndex(of: UInt8(ascii: "."), from: 0) ?? 0)).map { token[$0] }

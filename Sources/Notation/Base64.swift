@@ -19,7 +19,7 @@ package enum Base64 {
     }
 }
 
-/// The arithmetic that both alphabets share; `last` is their digits for 62 and 63.
+/// The encoding that both alphabets share. `last` holds an alphabet's digits for 62 and 63.
 enum Base64Coding {
     typealias LastDigits = (UInt8, UInt8)
 
@@ -41,36 +41,38 @@ enum Base64Coding {
         }
     }
 
-    /// Nil for any byte outside the alphabet, a lone last digit, or unused bits that are not zero:
-    /// so every byte string has exactly one text, and no two tokens differ only in writing.
+    /// Returns nil for a byte outside the alphabet, a lone last digit, or nonzero unused bits. Every byte string
+    /// therefore has exactly one encoding, and no two tokens differ only in their encoding.
     ///
-    /// Without a branch on the digits: those of a token are as good as random, and the processor would guess wrong.
+    /// The code does not branch on digits, because those of a token are effectively random and would cause
+    /// mispredictions.
     ///
-    /// - Parameter digitValues: as `digitValues(last:)` makes them.
+    /// - Parameter digitValues: The result of `digitValues(last:)`.
     static func decode(_ digits: Span<UInt8>, digitValues: Span<Int8>) -> [UInt8]? {
         guard digits.count % 4 != 1 else { return nil }
         let values = digitValues.extracting(0..<256)
         let (groupsCount, byteCount) = (digits.count / 8, digits.count * 3 / 4)
-        // Eight digits are six bytes, written as a word whose end the next one covers.
+        // Eight digits decode to six bytes. They are stored as an 8-byte word, and the next store overwrites the
+        // excess.
         let room = groupsCount * 6 + 8
         var bytes: [UInt8] = []
         bytes.append(addingCapacity: room) { $0.append(repeating: 0, count: room) }
         var span = bytes.mutableSpan
-        // Safe: whatever is stored is bytes, and each store is bounds-checked.
+        // Safe: the array holds plain bytes, and each store is bounds-checked.
         var output = unsafe span.mutableBytes
-        /// All groups so far in one: negative as soon as a byte was no digit.
+        /// The bitwise OR of all groups so far. It is negative if any byte was not a digit.
         var seen: Int64 = 0
         for group in 0..<groupsCount {
             seen |= decode(digits.extracting(group * 8..<group * 8 + 8), values, into: &output, at: group * 6)
         }
         seen |= decode(digits.extracting(droppingFirst: groupsCount * 8), values, into: &output, at: groupsCount * 6)
-        // The unused bits have come to lie behind the end.
+        // The unused bits are in the byte after the end of the output.
         guard seen >= 0, bytes[byteCount] == 0 else { return nil }
         bytes.removeLast(room - byteCount)
         return bytes
     }
 
-    /// - Returns: the bits of up to eight digits; negative if one of them is none.
+    /// - Returns: The bits of up to eight digits, or a negative value if one of them is invalid.
     @inline(__always)
     private static func decode(
         _ group: Span<UInt8>, _ values: Span<Int8>, into output: inout MutableRawSpan, at offset: Int
@@ -81,7 +83,7 @@ enum Base64Coding {
         return bits
     }
 
-    /// The value of each byte as a digit, and -1 for a byte that is none.
+    /// Returns a table with the digit value of each byte, or -1 for a byte that is not a digit.
     static func digitValues(last: LastDigits) -> [Int8] {
         var values = [Int8](repeating: -1, count: 256)
         for value in UInt8(0)..<64 { values[Int(digit(for: value, last))] = Int8(value) }

@@ -1,14 +1,14 @@
-/// A day of the Gregorian calendar, from the year 1 on, by arithmetic alone.
+/// A date in the Gregorian calendar, from year 1 on, computed without a calendar library.
 ///
-/// Counted in eras of 400 years that begin in March, so that the leap day is the last of its year.
+/// The calculation uses 400-year eras and years that begin in March, so that the leap day is the last day of its year.
 package struct CivilDate: Equatable, Sendable {
     package let year, month, day: Int64
 
     private static let daysPerEra: Int64 = 146_097
-    /// From the first of March of the year 0.
+    /// Counted from March 1 of year 0.
     private static let daysUntil1970: Int64 = 719_468
 
-    /// A day beyond its month's end counts on into the next.
+    /// A day past the end of its month rolls over into the next month.
     package init(year: Int64, month: Int64, day: Int64) { (self.year, self.month, self.day) = (year, month, day) }
 
     package init(daysSince1970 days: Int64) {

@@ -1,4 +1,4 @@
-/// Base 16, lower case when written (RFC 4648 §8).
+/// Base 16 (RFC 4648 §8). The output is lowercase.
 package enum Hex {
     package static func encode(_ bytes: [UInt8]) -> String {
         unsafe String(unsafeUninitializedCapacity: bytes.count * 2) { buffer in
@@ -10,7 +10,7 @@ package enum Hex {
         }
     }
 
-    /// Sixteen digits, so that text order is number order.
+    /// Returns 16 digits, so that the strings sort in numeric order.
     package static func digits(_ value: UInt64) -> String {
         unsafe String(unsafeUninitializedCapacity: 16) { unsafe write(value, into: $0, from: 0) }
     }
@@ -22,12 +22,12 @@ package enum Hex {
         }
     }
 
-    /// What `digits` wrote of one number; nil for anything else.
+    /// Parses the 16 lowercase digits that `digits(_:)` writes. Returns nil for any other input.
     package static func number(ofLowerDigits digits: Span<UInt8>) -> UInt64? {
         guard digits.count == 16 else { return nil }
         var (number, difference) = (UInt64(0), UInt8(0))
         for place in digits.indices {
-            // Without a branch, which would be a guess at each digit of a random number.
+            // This is branchless, because a branch on random digits would often be mispredicted.
             let value = ((digits[place] & 15) &+ 9 &* (digits[place] >> 6)) & 15
             difference |= digit(value) ^ digits[place]
             number = number << 4 | UInt64(value)
@@ -35,7 +35,7 @@ package enum Hex {
         return difference == 0 ? number : nil
     }
 
-    /// - Returns: where its digits end.
+    /// - Returns: The offset after the last digit.
     private static func write(_ value: UInt64, into buffer: UnsafeMutableBufferPointer<UInt8>, from start: Int) -> Int {
         for place in 0..<16 { unsafe buffer[start + place] = digit(of: value, at: place) }
         return start + 16
@@ -45,7 +45,7 @@ package enum Hex {
         digit(UInt8(truncatingIfNeeded: value >> (60 - 4 * place)) & 15)
     }
 
-    /// Either case; nil for an odd length or any other character.
+    /// Accepts uppercase and lowercase digits. Returns nil for an odd length or any other character.
     package static func decode(_ text: String) -> [UInt8]? {
         let digits = text.utf8
         guard digits.count.isMultiple(of: 2) else { return nil }

@@ -1,4 +1,4 @@
-/// Unix seconds as RFC 3339 text in UTC, and back, by the civil calendar's arithmetic alone.
+/// Converts between Unix seconds and RFC 3339 timestamps in UTC, without a calendar library.
 package enum RFC3339 {
     private static let secondsPerDay: Int64 = 86_400
     /// 9999-12-31T23:59:59Z, the last instant that RFC 3339 can write.
@@ -6,7 +6,7 @@ package enum RFC3339 {
 
     package static func text(_ seconds: Int64) -> String { written(seconds, milliseconds: nil) }
 
-    /// With three digits behind the seconds.
+    /// Includes three fractional digits.
     package static func exactText(milliseconds: Int64) -> String {
         written(milliseconds / 1_000, milliseconds: max(milliseconds, 0) % 1_000)
     }

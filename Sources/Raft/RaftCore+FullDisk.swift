@@ -1,16 +1,16 @@
-/// A disk without space, or one that hangs (docs/consensus.md §10).
+/// Handles a full or stalled disk (docs/consensus.md §10).
 ///
-/// On a full disk, what is appended waits, and nobody is told that it is there. Only what must be written nevertheless still
-/// is, from space that the shell keeps for it: so members go on electing, and proving that their states are current.
+/// On a full disk, appended entries wait and are not acknowledged. Essential writes still use space that the shell
+/// reserves for them, so members can keep electing leaders and confirming that their state is up to date.
 extension RaftCore {
-    /// A write has been on its way for more than E/2: none that follows it can be relied on soon.
+    /// True if a write has been pending for more than E/2. Later writes cannot be expected to complete soon.
     var isDiskStuck: Bool {
         disk.oldestAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks / 2)
     }
 
-    /// Before a term, a vote or the log's end is put forward: forgets entries that no space was found for, as a crash would.
-    /// Their acknowledgements were held back and go with them, and whoever leads sends them again. What is known to be
-    /// committed stays: a majority has it, which elects nobody that lacks it.
+    /// Discards entries that could not be written, as a crash would. Call this before sending a term, a vote or the
+    /// last log position. The withheld acknowledgements are discarded too, and the leader resends the entries. Entries
+    /// that are known to be committed are kept, because a majority has them and elects no member that lacks them.
     mutating func letGoOfUnwritten() {
         let kept = max(disk.durable, commitIndex)
         guard isDiskFull, !isLeader, incoming?.holdsLog != true, kept < lastIndex else { return }
@@ -18,27 +18,29 @@ extension RaftCore {
         disk.dropAcknowledgements(beyond: kept)
     }
 
-    /// Without the entries up to `index` states cannot be proved current, and perhaps they are not written here.
+    /// Tells the shell that the entries through `index` are needed to confirm that the state is up to date, if a full
+    /// disk keeps them from being written.
     mutating func need(through index: LogIndex) {
         guard isDiskFull, index > disk.durable, index > neededThrough else { return }
         neededThrough = index
         staged.needed = index
     }
 
-    /// What is not written may still be let go of, and so is not called committed yet.
+    /// Defers the commit until the entries are durable, because unwritten entries may still be discarded.
     mutating func commit(onceWritten index: LogIndex) {
         committedOnceWritten = max(committedOnceWritten, index)
         commitWritten()
     }
 
-    /// Without being told again: a learner that has acknowledged everything hears nothing for seconds.
+    /// Commits newly durable entries without another message from the leader. A learner that has acknowledged
+    /// everything receives none for seconds.
     mutating func commitWritten() {
         guard role == .follower, incoming?.holdsLog != true else { return }
         commit(through: min(committedOnceWritten, disk.durable))
     }
 
-    /// A leader on a full disk keeps its office, because those of the others may be full too. Once a voter has written what it
-    /// could not, that one can go on with the changes.
+    /// Transfers leadership to a voter that has written the entries that this leader could not. Until there is such a
+    /// voter, a leader with a full disk does not step down, because the other disks may be full too.
     mutating func handOverToWriter() {
         guard waitsForSpace, transfer == nil, clock.now >= reign.handOverDueAt else { return }
         let writers = reign.peers.filter {
@@ -46,16 +48,17 @@ extension RaftCore {
                 && !$0.heals(at: clock.now, patience: healingPatience)
         }
         guard let writer = writers.first else { return }
-        // Reads are refused meanwhile, so one that does not take over is not asked all the time.
+        // Reads are rejected during a transfer, so a failed transfer is not retried immediately.
         reign.handOverDueAt = clock.now + UInt64(4 * settings.electionTicks)
         beginTransfer(to: writer.id)
     }
 
-    /// There is no space for what is at the end of the log: not for the entry with which this leader began, which is written
-    /// all the same.
+    /// True if there is no space for the entries at the end of the log. This leader's first entry does not count,
+    /// because it is written even on a full disk.
     private var waitsForSpace: Bool { isDiskFull && disk.durable < lastIndex && !disk.isWritingEssentials }
 
-    /// Why another entry would only wait with those before it. One at a time is taken on a full disk: it shows who has space.
+    /// The reason why a new entry would only queue behind earlier ones. On a full disk, one entry at a time is
+    /// accepted, because it reveals which members have space.
     var obstacleToWriting: ProposalRejection? {
         if isDiskFull, disk.durable < lastIndex { return .diskFull }
         let patience = UInt64(2 * settings.electionTicks)

@@ -1,7 +1,8 @@
-/// What a leader does for members that do not vote (docs/consensus.md §7). There may be hundreds, so they get what is
-/// committed, and are otherwise left alone.
+/// Replication to members that do not vote (docs/consensus.md §7). There may be hundreds, so the leader sends them
+/// committed entries and little else.
 extension RaftCore {
-    /// The last entry that may go to this peer. What a learner holds decides nothing, so it needs nothing that may be taken back.
+    /// Returns the last index that may be sent to this peer. A learner's log does not count toward a quorum, so it
+    /// needs no entries that could still be truncated.
     func feedEnd(of slot: Int) -> LogIndex { reign.peers[slot].isVoter ? lastIndex : commitIndex }
 
     func hasRoom(_ slot: Int) -> Bool {
@@ -9,15 +10,15 @@ extension RaftCore {
             inflightMax: reign.peers[slot].isVoter ? settings.maxInflight : settings.maxLearnerInflight)
     }
 
-    /// At once when something was committed, with the append that brings it.
+    /// Sends newly committed entries to learners immediately. The same append carries the commit index.
     mutating func feedLearners() {
         guard isLeader, commitIndex > reign.fedThrough else { return }
         reign.fedThrough = commitIndex
         for slot in reign.peers.indices where !reign.peers[slot].isVoter { replicate(to: slot) }
     }
 
-    /// One that lacks something hears the leader as often as voters do, since an answer may have been lost. So does one that may
-    /// still take itself for a voter: it would campaign.
+    /// A lagging learner gets heartbeats as often as a voter, because a reply may have been lost. So does a learner
+    /// that may still consider itself a voter, because it would otherwise campaign.
     mutating func tendLearners() {
         for slot in reign.peers.indices where !reign.peers[slot].isVoter {
             let peer = reign.peers[slot]
@@ -27,14 +28,14 @@ extension RaftCore {
         }
     }
 
-    /// A member that was started again knows of no leader, and would wait for the next heartbeat.
+    /// Sends a heartbeat immediately. A restarted member knows no leader, and would otherwise wait for the next one.
     mutating func greet(_ member: MemberID) {
         guard isLeader, let slot = reign.slot(of: member) else { return }
         sendHeartbeat(to: slot)
     }
 
-    /// Learners hear so seldom of a leader that its silence means little. It means something once even that is overdue: then the
-    /// shell has to look for the members that there are now.
+    /// Forgets the leader after three missed learner heartbeats. These are so infrequent that a shorter gap means
+    /// little. The shell must then discover the current members.
     mutating func forgetSilentLeader() {
         guard leader != nil, clock.leaderSilence > 3 * UInt64(settings.learnerHeartbeatTicks) else { return }
         forgetLeader()

@@ -1,11 +1,11 @@
 internal import COpenSSL
 
-/// What a session has been fed and not read, and what it has written and not sent. OpenSSL reaches both through one BIO.
+/// A session's unread incoming and unsent outgoing ciphertext. OpenSSL accesses both buffers through one custom BIO.
 ///
-/// Its own memory BIOs are asked for each count through three calls, write zeros over all their room at each reset, and keep the size
-/// that the handshake gave them.
+/// OpenSSL's own memory BIOs need three calls for each byte count, zero their whole capacity at each reset, and keep
+/// the size that they reached during the handshake.
 final class CiphertextBuffers {
-    /// Room beyond this is given back when it is empty.
+    /// An empty buffer with a larger capacity is freed.
     static let idleBytesMax = 16 << 10
 
     private var incoming: [UInt8] = []
@@ -14,7 +14,7 @@ final class CiphertextBuffers {
 
     var unreadCount: Int { incoming.count - readCount }
     var outgoingCount: Int { outgoing.count }
-    /// Of memory, used or not.
+    /// The allocated capacity, whether or not it is in use.
     var incomingRoomCount: Int { incoming.capacity }
     var outgoingRoomCount: Int { outgoing.capacity }
 
@@ -24,9 +24,9 @@ final class CiphertextBuffers {
         unsafe ciphertext.withUnsafeBufferPointer { unsafe incoming.append(contentsOf: $0) }
     }
 
-    /// Lends all that is outgoing, and then forgets it.
+    /// Passes all outgoing bytes to `body`, and then discards them.
     ///
-    /// - Parameter keepsRoom: for what is written next.
+    /// - Parameter keepsRoom: Whether to keep the capacity for the next write.
     func takeOutgoing(keepsRoom: Bool, _ body: (borrowing Span<UInt8>) -> Void) {
         guard !outgoing.isEmpty else { return }
         var bytes = exchange(&outgoing, with: [])
@@ -36,7 +36,7 @@ final class CiphertextBuffers {
         outgoing = bytes
     }
 
-    /// Gives back the memory of a large read once all of it has been used.
+    /// Frees the memory of a large read once all of it has been consumed.
     func trimIncoming() {
         guard incomingRoomCount > Self.idleBytesMax, unreadCount == 0 else { return }
         (incoming, readCount) = ([], 0)
@@ -51,7 +51,7 @@ final class CiphertextBuffers {
 
     // MARK: - For OpenSSL
 
-    /// +1. It does not hold these buffers, which must outlive it.
+    /// Returns a BIO that the caller owns (+1). The BIO does not retain these buffers, so they must outlive it.
     func makeBIO() -> OpaquePointer? {
         guard let method = unsafe Self.method, let bio = unsafe BIO_new(method) else { return nil }
         unsafe BIO_set_data(bio, Unmanaged.passUnretained(self).toOpaque())
@@ -63,7 +63,7 @@ final class CiphertextBuffers {
         unsafe Unmanaged<CiphertextBuffers>.fromOpaque(BIO_get_data(bio)).takeUnretainedValue()
     }
 
-    /// Made once, never changed afterwards, and never freed.
+    /// Created once, and never changed or freed.
     private nonisolated(unsafe) static let method: OpaquePointer? = {
         guard let method = unsafe BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "ciphertext") else {
             return nil
@@ -82,7 +82,7 @@ final class CiphertextBuffers {
             unsafe cossl_bio_set_waits_for_input(bio, false)
             return 1
         }
-        // To flush is nothing to do, and to all other questions the answer is no: the input has no end, for one.
+        // A flush succeeds without doing anything. All other commands return 0, so the input never reports EOF.
         unsafe BIO_meth_set_ctrl(method) { _, command, _, _ in command == BIO_CTRL_FLUSH ? 1 : 0 }
         return unsafe method
     }()

@@ -1,10 +1,10 @@
-/// A node of a YAML document. Tags are passed over, an alias is the node that it names, and a mapping may have a key twice.
+/// A node of a YAML document. Tags are ignored, aliases are resolved, and a mapping may have duplicate keys.
 package struct YAML: Equatable, Sendable {
-    /// Of collections within each other, those that aliases bring included.
+    /// The maximum nesting depth of collections, including those that aliases insert.
     package static let depthMax = 32
 
     package let content: Content
-    /// Where it begins.
+    /// The position where the node begins.
     package let place: Place
     let depth: Int
 
@@ -16,7 +16,7 @@ package struct YAML: Equatable, Sendable {
 
     package enum Style: Sendable {
         case plain, quoted
-        /// Behind `|` or `>`.
+        /// A scalar that is introduced by `|` or `>`.
         case block
     }
 
@@ -56,7 +56,7 @@ package struct YAML: Equatable, Sendable {
         if case .scalar(let text, _) = content { text } else { nil }
     }
 
-    /// The one document of a text; nil when there is none.
+    /// Parses a string with a single document. Returns nil if it has no document.
     package static func document(_ text: String) throws(Mistake) -> YAML? {
         var composer = Composer(parser: try YAMLParser(text))
         return try composer.onlyDocument()

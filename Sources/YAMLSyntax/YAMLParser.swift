@@ -1,6 +1,6 @@
 import CYAML
 
-/// Owns one parser of libyaml, and the text that it reads.
+/// Owns one libyaml parser and its input.
 @safe final class YAMLParser {
     struct Event {
         let kind: Kind
@@ -11,18 +11,18 @@ import CYAML
     enum Kind {
         case scalar(String, YAML.Style)
         case alias(String)
-        /// What they hold follows, up to an `end`.
+        /// The elements follow, up to an `end` event.
         case sequence, mapping
-        /// Of a collection, or of the text.
+        /// The end of a collection or of the input.
         case end
     }
 
-    /// Neither may move: the parser points at itself and into the text.
+    /// Neither allocation may move, because the parser has pointers to itself and into the input.
     private let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     private let input: UnsafeMutableBufferPointer<UInt8>
 
     init(_ text: String) throws(YAML.Mistake) {
-        // One more, so that an empty text has an address too.
+        // Allocate one extra byte, so that empty input also has an address.
         unsafe input = .allocate(capacity: text.utf8.count + 1)
         _ = unsafe input.initialize(from: text.utf8)
         unsafe parser.initialize(to: yaml_parser_t())
@@ -36,7 +36,7 @@ import CYAML
         unsafe input.deallocate()
     }
 
-    /// Says nothing of where documents begin and end.
+    /// Skips the events for the start and end of documents.
     func next() throws(YAML.Mistake) -> Event {
         while true {
             var event = unsafe yaml_event_t()
@@ -52,7 +52,7 @@ import CYAML
         guard unsafe parser.pointee.error == YAML_READER_ERROR else {
             return YAML.Mistake(place: YAML.Place(unsafe parser.pointee.problem_mark), problem: problem)
         }
-        // Of a character that YAML does not allow, only the offset is known.
+        // For a character that YAML does not allow, libyaml reports only the byte offset.
         let before = unsafe Array(input.dropLast().prefix(parser.pointee.problem_offset))
         let lines = before.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         let column = String(decoding: lines.last ?? [], as: UTF8.self).unicodeScalars.count + 1

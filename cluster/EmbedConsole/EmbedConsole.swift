@@ -1,9 +1,11 @@
 import Foundation
 import PackagePlugin
 
-/// Writes the files of `Sources/Console/Web` into the program, as they are and compressed. As texts, because the compiler takes
-/// half a minute for as many bytes in an array. The page names the others below `_/`, which becomes a hash of them all. Its styles
-/// come to stand in it, so that a browser can show it before it has asked for anything else.
+/// Embeds the files of `Sources/Console/Web` in the binary, both uncompressed and compressed. They become string
+/// literals, because the compiler takes half a minute for the same data as a byte array.
+///
+/// `index.html` refers to the other files under `_/`, which is replaced with a hash of all files. The stylesheet is
+/// inlined, so that a browser can render the page without another request.
 @main
 struct EmbedConsole: BuildToolPlugin {
     func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {

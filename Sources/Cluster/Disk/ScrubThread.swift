@@ -2,7 +2,7 @@ import EventLoop
 import Storage
 import Synchronization
 
-/// The thread that looks through files for damage. That may take minutes, so nobody waits for it, and nothing else is done here.
+/// A dedicated thread that scans files for corruption. A scan can take minutes, so no caller waits for it.
 final class ScrubThread: Sendable {
     private let loop: EventLoop
     private let isBusy = Atomic(false)
@@ -13,7 +13,7 @@ final class ScrubThread: Sendable {
         self.deliver = deliver
     }
 
-    /// Not while an earlier look lasts.
+    /// Starts a scan, unless one is still running.
     func scrub(state: String, archive: String) {
         guard isBusy.compareExchange(expected: false, desired: true, ordering: .acquiringAndReleasing).exchanged else {
             return
@@ -36,7 +36,7 @@ final class ScrubThread: Sendable {
         }
     }
 
-    /// It may have millions of entries, so no start waits for that.
+    /// The archive can have millions of entries, so it is checked here instead of at startup.
     private func scrub(archive path: String) {
         do throws(AuditFileError) {
             _ = try AuditFileCheck.check([path])

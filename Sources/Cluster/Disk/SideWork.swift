@@ -1,23 +1,24 @@
 import EventLoop
 import Storage
 
-/// Writes of the state's file and of the archive, one at a time on a thread beside the storage loop, so that no write of the log waits
-/// for them. Confined to the storage loop.
+/// Runs writes to the state file and the audit archive on a separate thread, one job at a time, so that log writes
+/// never wait for them. Confined to the storage loop.
 ///
-/// Both files are lent to the work that is under way. Whoever else needs them, or the last space on the disk, calls `finish` first.
+/// The running job has exclusive use of both files. Code that needs them, or the last free disk space, must call
+/// `finish` first.
 final class SideWork {
     private let loop: EventLoop
     private var underWay: (thread: SideThread, end: () -> Void)?
-    /// Tells the end of one work from that of the next.
+    /// Distinguishes the completion of one job from that of the next.
     private var begunCount = 0
-    /// Called on the loop some time after a work has ended, unless the next has begun by then.
+    /// Called on the loop some time after a job has ended, unless the next job has started by then.
     var onFree: () -> Void = {}
 
     init(loop: EventLoop) { self.loop = loop }
 
     var isBusy: Bool { underWay != nil }
 
-    /// - Parameter end: called once on the loop, when the files are back; it begins no work.
+    /// - Parameter end: Called once on the loop when the job has released the files. It must not start a job.
     func begin<Value>(
         _ work: @escaping () throws(StorageError) -> Value, end: @escaping (Result<Value, StorageError>) -> Void
     ) {
@@ -32,7 +33,7 @@ final class SideWork {
         underWay = (thread, { result.map(end) })
     }
 
-    /// Waits for the work that is under way, and calls its end. False when there was none.
+    /// Waits for the running job and calls its `end` handler. Returns false if there was no job.
     @discardableResult func finish() -> Bool {
         guard let (thread, end) = underWay.take() else { return false }
         thread.join()

@@ -2,9 +2,9 @@ import EventLoop
 import Raft
 import Storage
 
-/// Keeps the state's file and the archive up with the log, one chore at a time.
+/// Keeps the state file and the audit archive up to date with the log, one maintenance task at a time.
 extension StorageWorker {
-    /// What needs the state's file or the archive, and may wait its turn.
+    /// A maintenance task that needs the state file or the archive, and can wait in a queue.
     enum Chore {
         case saveState, syncState, archive, purgeLog
     }
@@ -20,7 +20,7 @@ extension StorageWorker {
         stateTimer.schedule(after: delay) { [unowned self] in queue([.saveState]) }
     }
 
-    /// Waits until it is the turn of that, so that no more piles up for a file that is slower than the log.
+    /// Blocks until the save has started. This limits the backlog when the state file is slower than the log.
     private func beginSavingAtOnce() {
         queue([.saveState])
         while chores.contains(.saveState), !isDead {
@@ -29,7 +29,7 @@ extension StorageWorker {
         }
     }
 
-    /// Returns when that is done, or has failed.
+    /// Returns when the save has completed or failed.
     func saveState() {
         side.finish()
         beginSaving()
@@ -41,7 +41,7 @@ extension StorageWorker {
         guard !isDead, let through = changesThrough.take() else { return }
         let saved = exchange(&changes, with: PackedChanges())
         lastSavedCount = saved.count
-        // The log cannot be cut before this is stored.
+        // The log cannot be compacted until these changes are stored.
         beginWithReserve { [stateStore] () throws(StorageError) in
             try stateStore.apply(packed: saved, through: through)
         } end: { [unowned self] result in
@@ -50,14 +50,15 @@ extension StorageWorker {
                 let later = exchange(&changes, with: saved)
                 changes.append(contentsOf: later)
                 changesThrough = changesThrough ?? through
-                // Or what is committed and not stored would pile up here.
+                // Pause log writes. Otherwise committed changes that are not stored would accumulate in memory.
                 failed(error, isLogWaiting: true)
             }
             scheduleHousekeeping()
         }
     }
 
-    /// What finds no space beside this thread is tried again on it, where nothing else can take what the reserve gives.
+    /// Runs `work` on the side thread. If the disk is full, retries it on this thread, where no other write can take
+    /// the space that the reserve releases.
     private func beginWithReserve<Value>(
         _ work: @escaping () throws(StorageError) -> Value, end: @escaping (Result<Value, StorageError>) -> Void
     ) {
@@ -69,14 +70,15 @@ extension StorageWorker {
 
     // MARK: - Snapshots and the log's length
 
-    /// Makes sure that the file holds what a snapshot must cover. False when that is not applied yet.
+    /// Ensures that the state file contains the entries that a snapshot must cover. Returns false if they are not
+    /// applied yet or cannot be stored.
     func isStateStored(through index: LogIndex) -> Bool {
         saveState()
         return !isDead && storedThrough >= index
     }
 
-    /// A little at a time: syncs the state so that the log may be cut, and brings what was cut off into the audit archive before it
-    /// is deleted.
+    /// Schedules one step of housekeeping. It syncs the state so that the log can be compacted, and copies compacted
+    /// entries to the audit archive before they are deleted.
     func scheduleHousekeeping() {
         guard !isDead, !housekeepingTimer.isScheduled else { return }
         housekeepingTimer.schedule(after: Self.housekeepingDelay) { [unowned self] in

@@ -1,14 +1,14 @@
 package import EventLoop
 import Synchronization
 
-/// The cluster's time for every thread, as `ClusterClock` has it. Two atomic words: request loops read them on every
-/// verification and must not wait for the cluster loop, which writes them.
+/// Publishes the time of `ClusterClock` to all threads. It uses atomics because request loops read it on every
+/// verification and must not wait for the cluster loop, which writes it.
 package final class ClusterTime: Sendable {
     private static let none = Int64.min
 
-    /// Milliseconds that the time is ahead of the boot-time clock; `none` while this member does not know it.
+    /// The offset from the boot-time clock in milliseconds, or `none` while this member does not know the time.
     private let offset = Atomic(none)
-    /// As last known.
+    /// The last known offset, which is kept while the time is in doubt.
     private let carried = Atomic(none)
 
     /// Performs `Effect.setClusterTime`.
@@ -17,14 +17,15 @@ package final class ClusterTime: Sendable {
         carried.store(new ?? Self.none, ordering: .relaxed)
     }
 
-    /// Unix time; nil when this member does not know it, and then it may judge and date nothing.
+    /// Returns the Unix time, or nil if it is unknown. The member must then neither make time-dependent decisions nor
+    /// assign timestamps.
     package func milliseconds(at instant: MonotonicInstant = .now()) -> Int64? {
         Self.time(offset.load(ordering: .relaxed), instant)
     }
 
     package var seconds: Int64? { milliseconds().map { $0 / 1_000 } }
 
-    /// The best there is, for what harms nobody when it is off: what is shown, or looked at again later.
+    /// A best-effort time for uses where an error is harmless, such as display or a check that is repeated later.
     package var roughSeconds: Int64 {
         Self.time(carried.load(ordering: .relaxed), .now()).map { $0 / 1_000 } ?? WallClock.nowSeconds()
     }

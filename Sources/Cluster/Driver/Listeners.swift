@@ -1,11 +1,11 @@
 /// The handlers that the driver notifies. Any thread may set a handler. The cluster loop calls it, so it must be quick.
 struct Listeners: Sendable {
-    /// What is applied, once this member's view has it.
+    /// Receives applied changes once this member's view includes them.
     let applied = HandlerBox<AppliedChanges>()
     let clusterEvent = HandlerBox<ClusterEvent>()
     let serverIdentity = HandlerBox<TLSServerIdentity>()
-    /// The fingerprints of client certificates that are trusted no more, once no view of this member trusts them.
+    /// Receives the fingerprints of client certificates once no view of this member trusts them any longer.
     let distrusted = HandlerBox<Set<String>>()
-    /// Why this member left the log.
+    /// Receives the reason why this member stopped participating in replication.
     let halted = HandlerBox<String>()
 }

@@ -2,10 +2,10 @@ import EventLoop
 import Raft
 import TrustStore
 
-/// All that a leader does by itself, and what it remembers of it. A new duty is a type of its own and a line here.
+/// The leader's background duties and their state. To add a duty, define a type and list it here.
 struct Duties {
     let term: Term
-    /// Since the last round.
+    /// The collections that have changed since the last round.
     var changed: Set<StateCollection> = []
     private(set) var proposals = ProposalTimes()
     private var duties: [any Duty] = [
@@ -28,7 +28,7 @@ struct Duties {
         return end(&self, now)
     }
 
-    /// For the end of an errand.
+    /// Gives the completion handler of an asynchronous job access to the duty that started it.
     mutating func with<Kind: Duty>(_ kind: Kind.Type, _ body: (inout Kind) -> Void) {
         for position in duties.indices {
             guard var duty = duties[position] as? Kind else { continue }

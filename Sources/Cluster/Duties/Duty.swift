@@ -3,32 +3,33 @@ import Logging
 import Raft
 import TrustStore
 
-/// Something that the cluster needs and nobody asks for: whoever leads sees to it.
+/// Background work that the leader performs without a request.
 ///
-/// A duty is a value, asked a few times a second while this member leads. It looks at the state and the time, and says what to
-/// propose. What it remembers is forgotten when this member leads no more.
+/// A duty is a value that is called a few times per second while this member is the leader. It inspects the state and
+/// the time, and decides what to propose. Its own state is discarded when the member loses leadership.
 protocol Duty {
     mutating func perform(_ round: inout Round)
 }
 
-/// What a leader sees when it looks after the cluster, and what comes of it.
+/// The inputs and outputs of one pass over the leader's duties.
 struct Round {
     let state: TrustState
-    /// What has changed in it since the round before.
+    /// The collections that have changed since the previous round.
     let changed: Set<StateCollection>
-    /// Of this member.
+    /// This member's identity.
     let identity: MemberIdentity
     let logger: Logger
     let now: MonotonicInstant
     /// The cluster's time, in Unix seconds.
     let time: Int64
-    /// Whether what is over may be forgotten: not while the log is dated ahead, which says so too early.
+    /// Whether expired records may be deleted. False while the log is timestamped in the future, because records then
+    /// appear to expire too early.
     let mayForget: Bool
-    /// The last entry that each other member has told to have applied.
+    /// The last applied index that each other member has reported.
     let applied: [MemberID: LogIndex]
-    /// When each of them has told that.
+    /// When each of those reports arrived.
     let heardAt: [MemberID: MonotonicInstant]
-    /// The highest feature level that every member has told to know.
+    /// The highest feature level that every member reports supporting.
     let commonFeatureLevel: Int64
 
     var proposals: ProposalTimes
@@ -54,17 +55,19 @@ struct Round {
         self.proposals = proposals
     }
 
-    /// The time by which the log judges: never before the newest stamp, whatever this member's clock says.
+    /// The time that the log uses. It is never earlier than the last applied timestamp, whatever this member's clock
+    /// says.
     var logTime: Int64 { max(time, state.appliedAtMilliseconds / 1_000) }
 
     mutating func propose(_ change: any Change) { changes.append(change) }
 
-    /// Not while an earlier proposal by the same name may still take effect.
+    /// Proposes the change, unless an earlier proposal with the same name may still take effect.
     mutating func propose(_ change: any Change, once name: String) {
         if proposals.begin(name, now: now) { propose(change) }
     }
 
-    /// Not while an errand by the same name is under way, or what it brought may still take effect.
+    /// Starts an asynchronous job. Returns false if a job with the same name is running, or its changes may still take
+    /// effect.
     @discardableResult
     mutating func send(_ name: String, _ work: @escaping Errand.Work) -> Bool {
         guard proposals.beginErrand(name, now: now) else { return false }
@@ -73,9 +76,10 @@ struct Round {
     }
 }
 
-/// Work of a duty that would hold up the cluster loop, or waits for others.
+/// An asynchronous job for work that would block the cluster loop or that waits for another party.
 struct Errand: Sendable {
-    /// Called on the cluster loop, unless this member has stopped leading meanwhile. What it returns is proposed.
+    /// Called on the cluster loop, unless this member has lost leadership in the meantime. The returned changes are
+    /// proposed.
     typealias End = @Sendable (inout Duties, MonotonicInstant) -> [any Change]
     typealias Work = @Sendable (ErrandContext) async -> End
 
@@ -83,9 +87,9 @@ struct Errand: Sendable {
     let work: Work
 }
 
-/// When things were proposed, by a name for each.
+/// Records when each named proposal was made.
 struct ProposalTimes {
-    /// A change that did not take effect is tried again after this.
+    /// The delay before a change that did not take effect is proposed again.
     static let patience: Duration = .seconds(2)
 
     private var begun: [String: MonotonicInstant] = [:]
@@ -104,14 +108,14 @@ struct ProposalTimes {
         return true
     }
 
-    /// What it brought is proposed now, and not when it was sent.
+    /// Restarts the retry delay, because a job's changes are proposed when it ends.
     mutating func endErrand(_ name: String, now: MonotonicInstant) {
         errands.remove(name)
         begun[name] = now
     }
 }
 
-/// What failed once would mostly fail again at once: another attempt, and another line in the log, come later.
+/// Delays the next attempt after a failure. An immediate retry would usually fail again and add another log line.
 struct HoldBack {
     static let period: Duration = .seconds(600)
 

@@ -3,7 +3,7 @@ import HashTreeCollections
 import Logging
 import TrustStore
 
-/// Asks other issuers for their keys, at their interval, and at once when a member has met a key that nobody knows.
+/// Fetches each external issuer's keys at its refresh interval, and immediately when a member sees an unknown key.
 struct FetchIssuerKeys: Duty {
     private var schedule = IssuerKeySchedule()
 
@@ -49,7 +49,8 @@ struct FetchIssuerKeys: Duty {
         }
     }
 
-    /// What everybody knows already is not written down again, but for the hour.
+    /// Returns the changes that record a successful fetch. An unchanged result is recorded only once per hour, or to
+    /// clear a pending request or an error.
     static func changes(
         after keys: [IssuerKey], skipped: [SkippedIssuerKey] = [], of issuer: IssuerRecord, at now: Int64
     ) -> [any Change] {
@@ -66,6 +67,6 @@ struct FetchIssuerKeys: Duty {
         return issuer.fetch.isAsked || issuer.fetch.fault != fault ? [NoteIssuerFetch(fault: fault, of: issuer)] : []
     }
 
-    /// Of ASCII, so as many bytes.
+    /// The error text is ASCII, so this is also a limit in bytes.
     private static let faultLengthMax = 1_000
 }

@@ -3,7 +3,7 @@ import HashTreeCollections
 import Synchronization
 import TrustStore
 
-/// Fetches the CRL of each authority that says where it is.
+/// Fetches the CRL of each trusted CA that has a CRL URL.
 struct FetchRevocationLists: Duty {
     private var schedule = RevocationListSchedule()
 
@@ -27,7 +27,7 @@ struct FetchRevocationLists: Duty {
                     return []
                 }
             }
-            // It had another source a moment ago, which is still being read.
+            // The CA's source has just changed, and a fetch from the previous source is still running.
             if !isSent { schedule.ended(authority, source, .failed, now: round.now, chance: .random(in: 0..<1)) }
         }
     }
@@ -39,7 +39,7 @@ struct FetchRevocationLists: Duty {
                 nextUpdateInSeconds: max(
                     0, (fetched.list?.contents.nextUpdateAt ?? 0) - context.shared.time.roughSeconds))
         } catch {
-            // Written down by now.
+            // The failure has already been recorded.
             return .failed
         }
     }
@@ -57,7 +57,7 @@ struct FetchRevocationLists: Duty {
 }
 
 extension RevocationListSchedule.Source {
-    /// Nil for an authority whose CRL is imported by hand.
+    /// Returns nil for a CA whose CRL is imported manually.
     init?(_ authority: AuthorityRecord) {
         guard let url = authority.listURL else { return nil }
         self.init(url: url, refreshSeconds: authority.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault)

@@ -1,7 +1,7 @@
 import Logging
 import TrustStore
 
-/// Raises the cluster's feature level to what all members have told to know.
+/// Raises the cluster's feature level to the highest one that all members report supporting.
 struct FollowFeatureLevel: Duty {
     mutating func perform(_ round: inout Round) {
         let common = round.commonFeatureLevel

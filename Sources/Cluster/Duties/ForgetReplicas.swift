@@ -4,10 +4,10 @@ import Logging
 import Raft
 import TrustStore
 
-/// Begins the removal of members that never vote and have been away for `forget_after_seconds`.
+/// Starts removing replicas that have been offline for `forget_after_seconds`.
 ///
-/// By this leader's steady clock, and only from when it first saw the member: neither a wall clock's jump nor a
-/// cluster that was switched off makes anybody seem to have been away.
+/// The time is measured on this leader's monotonic clock, from when it first saw the member at the earliest. A wall
+/// clock jump or a cluster shutdown therefore does not count as time offline.
 struct ForgetReplicas: Duty {
     private var looks = Throttle(.seconds(1))
     private var awaySince: [MemberID: MonotonicInstant] = [:]

@@ -2,20 +2,20 @@ import EventLoop
 import HashTreeCollections
 import TrustStore
 
-/// Forgets revocations of tokens that are over. Looking through millions takes long, so it happens seldom and off the loop.
+/// Deletes the revocations of expired tokens. Scanning millions of them is slow, so it runs rarely and off the loop.
 struct ForgetEndedRevocations: Duty {
     static let period: Duration = .seconds(600)
-    /// Found at a time; what is beyond that is found the next time.
+    /// The maximum number of results per scan. The next scan finds the rest.
     static let foundMax = 100_000
 
     private var searches = Throttle(period)
-    /// Ids of revoked tokens that are over, found and not yet forgotten.
+    /// The IDs of expired tokens whose revocations have been found but not yet deleted.
     var found: [String] = []
 
     mutating func perform(_ round: inout Round) {
         guard round.mayForget else { return }
         if !found.isEmpty {
-            // One entry at a time, so that changes of others find room between.
+            // Propose one entry per round, so that other changes can be interleaved.
             let some = Array(found.prefix(RevokeTokens.countMax))
             found.removeFirst(some.count)
             return round.propose(ForgetRevocations(tokenIDs: some))

@@ -5,23 +5,23 @@ import Logging
 import Raft
 import TrustStore
 
-/// The certificates of members and of the cluster, renewed when a third of their time is left. The keys stay, so nothing else
-/// changes.
+/// Renews member certificates and the server certificate when a third of their lifetime remains. The keys are kept, so
+/// nothing else changes.
 ///
-/// Nothing here depends on a certificate that holds: members know each other by their keys, so a cluster that was off for
-/// a year elects a leader, and that renews what has expired meanwhile.
+/// Renewal does not need a valid certificate, because members authenticate each other by key. A cluster that was shut
+/// down for a year can still elect a leader, which then renews the expired certificates.
 struct RenewCertificates: Duty {
-    /// In one round. Reading a certificate is slow enough that those of hundreds of members would hold up heartbeats.
+    /// The limit per round. Parsing the certificates of hundreds of members in one round would delay heartbeats.
     static let readAtOnceMax = 8
 
     private var looks = Throttle(.seconds(60))
-    /// Whom the present look has not come to.
+    /// The members that the current scan has not reached yet.
     private var unread: ArraySlice<MemberID> = []
     /// Unix seconds.
     private var operatorsCertificateSaidAt: Int64 = 0
 
     mutating func perform(_ round: inout Round) {
-        // A new CA issues for everybody, at once.
+        // After a CA rotation, all certificates must be reissued immediately.
         if round.changed.contains(.cluster) { looks.reset() }
         guard let cluster = round.state.cluster else { return }
         let begins = unread.isEmpty && looks.admits(round.now)
@@ -84,11 +84,11 @@ struct RenewCertificates: Duty {
 
     private func isDue(_ member: MemberRecord, _ cluster: ClusterRecord, _ round: Round) -> Bool {
         guard let certificate = try? Certificate(der: member.certificate) else { return false }
-        // A revoked one ends; its member joins anew.
+        // A revoked certificate is not renewed. Its member must join again.
         guard
             round.state.broadRevocations[RevocationTarget.certificate(fingerprint: certificate.fingerprint).name] == nil
         else { return false }
-        // Of a former CA's.
+        // A certificate that a previous CA issued is always due.
         if cluster.caSince != nil, let authority = try? Certificate(der: cluster.caCertificate),
             !certificate.isIssued(by: authority)
         {
@@ -97,13 +97,13 @@ struct RenewCertificates: Duty {
         return Self.isDue(certificate, term: Founding.memberCertificateDays * 86_400, at: round.time)
     }
 
-    /// - Parameter term: for how long such a one is issued, in seconds. What a renewed one spans is longer: it begins when the
-    ///   first one did.
+    /// - Parameter term: The nominal lifetime in seconds. A renewed certificate spans more than that, because it keeps
+    ///   the start time of the first one.
     static func isDue(_ certificate: Certificate, term: Int64, at time: Int64) -> Bool {
         time >= certificate.notAfterAt - term / 3
     }
 
-    /// Nobody here can renew it; the operator is told each day when it is about to expire.
+    /// Logs a daily error when a custom server certificate is about to expire, because the cluster cannot renew it.
     private mutating func sayOperatorsCertificate(_ server: Certificate?, _ cluster: ClusterRecord, _ round: Round) {
         guard let server, cluster.isServerCertificateOperators,
             server.notAfterAt - round.time < ServerCertificateWarning.seconds(before: server),
@@ -116,7 +116,7 @@ struct RenewCertificates: Duty {
     }
 }
 
-/// The former CA goes when its time is over.
+/// Removes the previous CA when its overlap period ends.
 struct EndOverlap: Duty {
     mutating func perform(_ round: inout Round) {
         guard let former = round.state.cluster?.formerAuthority, former.overlapEndsAt <= round.logTime,

@@ -6,12 +6,12 @@ import Raft
 import Tokens
 import TrustStore
 
-// The life of signing keys, as far as the leader sees to it (docs/operating/tls-and-keys.md).
+// The leader's part of the signing key lifecycle (docs/operating/tls-and-keys.md).
 
-/// A key may sign once every member can verify with it: each has told that it applied it, or those that have not are stale by
-/// now and accept nothing.
+/// Activates a key once every member can verify with it. Each member must either have reported applying the key, or be
+/// stale by now and reject all tokens.
 struct ActivateSigningKeys: Duty {
-    /// When this leader first saw each pending key applied here, by its own clock.
+    /// When this leader first saw each pending key in its state, on its own clock.
     private var seenAt: [String: MonotonicInstant] = [:]
 
     mutating func perform(_ round: inout Round) {
@@ -34,9 +34,9 @@ extension Round {
         state.members.keys.allSatisfy { $0 == identity.id || applied[$0] ?? .zero >= index }
     }
 
-    /// Whoever could still accept tokens without the key proved its state before this leader saw the key; one second more
-    /// covers both clocks' errors. A member that has not told that it applied the newest bound may still go by an older one, the
-    /// longest there may be.
+    /// Returns true if every member that lacks the key must be stale. Such a member last confirmed its state before
+    /// this leader saw the key. One extra second covers the errors of both clocks. A member that has not reported
+    /// applying the current staleness bound may still use an older one, so the maximum is assumed in that case.
     fileprivate func isOld(_ seenAt: MonotonicInstant) -> Bool {
         let isBoundKnown = isAppliedEverywhere(state.cluster?.freshnessSince ?? .zero)
         let bound =
@@ -45,10 +45,11 @@ extension Round {
     }
 }
 
-/// Replaces key pairs that have signed for long enough. Symmetric keys are left alone: whoever shares one cannot fetch the next.
+/// Rotates key pairs that have reached the rotation period. Symmetric keys are not rotated, because a service that
+/// shares one cannot fetch its successor.
 struct RotateSigningKeys: Duty {
-    /// A key is published for so long before it signs when another one can sign meanwhile, so that whoever keeps a copy of
-    /// the key set has it by then.
+    /// How long a new key is published before it signs, provided that another key can sign in the meantime. This lets
+    /// cached copies of the JWKS pick it up.
     static let announcementSeconds: Int64 = 120
 
     private var hasSaidKeysAreMany = false
@@ -85,8 +86,8 @@ struct RotateSigningKeys: Duty {
     }
 }
 
-/// A key whose time is over signs nothing that is accepted already; this only says so in the lists, and forgets it once nothing
-/// that it signed could be valid.
+/// Marks keys as retired when their retirement time has passed. This affects only listings, because their tokens are
+/// already rejected. Deletes a retired key once no token that it signed can be valid.
 struct SettleSigningKeys: Duty {
     mutating func perform(_ round: inout Round) {
         for key in round.state.signingKeys.values
@@ -100,9 +101,9 @@ struct SettleSigningKeys: Duty {
     }
 }
 
-/// When a signing key moves on. Values in, values out.
+/// Pure functions that decide when signing keys are rotated and deleted.
 enum SigningKeySchedule {
-    /// The algorithms whose newest active key pair has signed for `seconds`, and of which no key is on its way.
+    /// Returns the algorithms whose newest active key pair has signed for `seconds` and that have no pending key.
     static func dueForRotation(_ keys: [SigningKeyRecord], after seconds: Int64, at now: Int64) -> [SigningKeyAlgorithm]
     {
         guard seconds > 0 else { return [] }
@@ -114,11 +115,11 @@ enum SigningKeySchedule {
         }
     }
 
-    /// Places that are kept for new keys.
+    /// The number of slots that are reserved for new keys.
     static let roomMin = 16
 
-    /// The retired keys that have nothing more to tell, because the longest-lived token they may have signed is over too; and
-    /// the longest retired ones beyond that, when room for new keys is short.
+    /// Returns the retired keys whose longest-lived possible token has expired. If there are too few slots for new
+    /// keys, the result also includes the keys that were retired first.
     static func forgettable(_ keys: [SigningKeyRecord], at now: Int64) -> [String] {
         let retired = keys.filter { $0.state == .retired }.sorted {
             ($0.retiredAt ?? 0, $0.kid) < ($1.retiredAt ?? 0, $1.kid)

@@ -2,11 +2,11 @@ import EventLoop
 import HashTreeCollections
 import TrustStore
 
-// What nobody could use any more is taken out of the state.
+// Duties that delete unusable records from the state.
 
-/// Expired tokens are refused by their time; the sweep only keeps them from piling up.
+/// Deletes expired join and enrollment tokens so that they do not accumulate. They are rejected even without the sweep.
 struct SweepTokens: Duty {
-    /// So that a late redeemer is told "expired" rather than "unknown".
+    /// The delay lets a caller that redeems a token late get "expired" instead of "unknown".
     private static let delaySeconds: Int64 = 60
 
     mutating func perform(_ round: inout Round) {
@@ -20,9 +20,9 @@ struct SweepTokens: Duty {
     }
 }
 
-/// An import of a CRL that nobody goes on with takes room.
+/// Deletes abandoned CRL imports, which take up space.
 struct SweepRevocationLists: Duty {
-    /// Longer than any import stands still.
+    /// Longer than any pause in a running import.
     private static let pendingSeconds: Int64 = 600
 
     mutating func perform(_ round: inout Round) {
@@ -33,7 +33,7 @@ struct SweepRevocationLists: Duty {
     }
 }
 
-/// The records of issued certificates that are over.
+/// Deletes the records of issued certificates that have expired.
 struct SweepIssuedCertificates: Duty {
     private var sweeps = Throttle(.seconds(60))
 

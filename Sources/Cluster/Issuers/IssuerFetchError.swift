@@ -2,14 +2,14 @@ package import Crypto
 package import HTTP
 package import Intake
 
-/// Why an issuer's keys are not known anew. The texts are for people, and hold nothing secret.
+/// Why an issuer's keys could not be fetched. The descriptions are shown to users and contain no secrets.
 package enum IssuerFetchError: Error, Equatable, Sendable {
     case malformedURL(field: String, WebURLFlaw)
     case unusableAuthorities(CryptoError)
-    /// By the address that was asked.
+    /// The string is the requested URL.
     case server(String, WebClientError)
     case noDocument(String)
-    /// The discovery document is that of another `iss`.
+    /// The discovery document names a different `iss`.
     case otherIssuer(String?, location: String)
     case noKeysURL(String)
     case keys(String, PublicKeyFile.Flaw)

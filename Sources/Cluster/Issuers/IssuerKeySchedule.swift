@@ -2,24 +2,25 @@ import EventLoop
 import Raft
 import TrustStore
 
-/// When each issuer is asked for its keys. A value: time and chance are given to it.
+/// Decides when each issuer's keys are fetched. A pure value: the caller supplies the time and the randomness.
 ///
-/// The owner calls `follow` and then `begin` now and then, fetches what `begin` names, and says with `ended` what came of it.
+/// The owner periodically calls `follow` and then `begin`, fetches the issuers that `begin` returns, and reports each
+/// result with `ended`.
 struct IssuerKeySchedule {
     private struct Entry {
-        /// Another one by now is due by itself.
+        /// When the issuer's source version changes, this entry is replaced and the fetch is rescheduled.
         let sourceVersion: LogIndex
         var dueAt: MonotonicInstant
-        /// Who waits for a key that nobody knows yet waits for no interval.
+        /// A member has seen an unknown key, so the fetch does not wait for the interval.
         var isAsked = false
         var isUnderWay = false
-        /// In a row.
+        /// The number of consecutive failures.
         var failures = 0
     }
 
-    /// A silent one holds up its own thread, and no more than so many of them.
+    /// Limits the resources that unresponsive issuers can tie up.
     static let concurrentMax = 4
-    /// After the first failure; it doubles with each further one, up to the issuer's own interval.
+    /// The delay after the first failure. It doubles with each further failure, up to the issuer's refresh interval.
     static let retrySecondsMin: Int64 = 10
 
     private var entries: [String: Entry] = [:]
@@ -41,7 +42,7 @@ struct IssuerKeySchedule {
         }
     }
 
-    /// The issuers that are asked now, the longest due first.
+    /// Returns the issuers to fetch now, most overdue first.
     mutating func begin(now: MonotonicInstant) -> [String] {
         let room = Self.concurrentMax - entries.values.count(where: \.isUnderWay)
         let due = entries.filter { !$0.value.isUnderWay && ($0.value.isAsked || $0.value.dueAt <= now) }
@@ -50,10 +51,11 @@ struct IssuerKeySchedule {
         return due
     }
 
-    /// It could not begin after all.
+    /// Undoes `begin` for a fetch that could not start.
     mutating func putOff(_ issuer: String) { entries[issuer]?.isUnderWay = false }
 
-    /// - Parameter chance: from 0 up to 1. It spreads the members of many clusters that ask one issuer, and only ever makes a fetch earlier.
+    /// - Parameter chance: A random value in `0..<1`. This jitter spreads out the requests that many clusters send to
+    ///   one issuer. It only makes a fetch earlier.
     mutating func ended(_ issuer: IssuerRecord, succeeded: Bool, now: MonotonicInstant, chance: Double) {
         guard var entry = entries[issuer.name], entry.sourceVersion == issuer.sourceVersion else { return }
         entry.isUnderWay = false

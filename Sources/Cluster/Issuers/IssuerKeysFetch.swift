@@ -5,14 +5,15 @@ package import Intake
 import JOSE
 package import TrustStore
 
-/// Asks one issuer for its keys, in the outbound pool: an answer comes in its own time, and neither requests nor heartbeats wait for it.
+/// Fetches one issuer's keys. It runs in the outbound pool, so that a slow response delays neither requests nor
+/// heartbeats.
 package struct IssuerKeysFetch: Sendable {
-    /// Hundreds of keys; a longer answer is none.
+    /// Enough for hundreds of keys. A larger response is rejected.
     static let bodyBytesMax = 256 << 10
     private static let wellKnown = "/.well-known/openid-configuration"
 
     let issuer: String
-    /// Nil where the discovery document says it.
+    /// Nil if the URL comes from the discovery document.
     let keysURL: String?
     /// DER; nil for the system's CAs.
     let authorities: [[UInt8]]?
@@ -32,7 +33,7 @@ package struct IssuerKeysFetch: Sendable {
             discoveryURL: record.discoveryURL)
     }
 
-    /// - Parameter now: Unix seconds, for the times in certificates.
+    /// - Parameter now: Returns Unix seconds, for checking certificate validity.
     package func run(at now: @escaping @Sendable () -> Int64) async throws(IssuerFetchError) -> IssuerKeyList {
         guard let loop = OutboundPool.shared.reserve() else { throw .noThread }
         defer { OutboundPool.shared.release() }
@@ -62,18 +63,19 @@ package struct IssuerKeysFetch: Sendable {
             throw .server(location.description, error)
         }
         guard case .object(let document)? = try? JSON(parsing: bytes) else { throw .noDocument(location.description) }
-        // OpenID Connect Discovery 1.0 §4.3: the same to the byte, since tokens are compared with it.
+        // OpenID Connect Discovery 1.0 §4.3: the issuer must match byte for byte, because tokens are compared with it.
         guard let name = document["issuer"]?.stringValue, name.utf8.elementsEqual(issuer.utf8) else {
             throw .otherIssuer(document["issuer"]?.stringValue, location: location.description)
         }
         guard let text = document["jwks_uri"]?.stringValue else { throw .noKeysURL(location.description) }
         let url = try Self.url(text, "jwks_uri")
-        // What a secure issuer names lies on no server that anybody here could be.
+        // An HTTPS issuer must not point to plain HTTP on loopback, where any local process could respond.
         guard url.isSecure || !location.isSecure else { throw .malformedURL(field: "jwks_uri", .clearText) }
         return url
     }
 
-    /// Below the issuer's own address. Asked over TLS also where the text forgets to say so: the document then tells the right one.
+    /// Returns the well-known discovery URL below the issuer. Uses HTTPS if the issuer has no scheme or a disallowed
+    /// `http://`. The document then shows the correct issuer value.
     static func discovery(of issuer: String) throws(IssuerFetchError) -> WebURL {
         var text = issuer
         while text.hasSuffix("/"), !text.hasSuffix("://") { text.removeLast() }

@@ -1,10 +1,10 @@
 extension Member {
-    /// Has the leader ask an issuer whether it has a key that nobody here knows. Who verifies does not wait for that.
+    /// Asks the leader to refetch an issuer's keys because a token has an unknown key. Does not wait for the result.
     package func wantKeys(of issuer: String) { _ = driver.fetches.keyRefresh(for: issuer) }
 
-    /// The same, for who can wait: returns when this member knows what has come of it.
+    /// Like `wantKeys`, but returns once this member knows the result of the fetch.
     ///
-    /// - Throws: when it cannot find out, which says nothing of the token.
+    /// - Throws: If the result cannot be determined. That does not mean that the token is invalid.
     package func refreshedKeys(of issuer: String) async throws(ProposeError) {
         try await driver.fetches.keyRefresh(for: issuer)?.value.get()
     }

@@ -5,14 +5,15 @@ import Notation
 package import Tokens
 package import TrustStore
 
-/// The secret of a client as handed to whoever asked for it; it exists nowhere else.
+/// A client's ID and secret, as returned to the caller. The secret is not stored anywhere.
 package struct ClientGrant: Sendable {
     package let id: String
     package let secret: String
 }
 
 extension Member {
-    /// Who knows a client's secret. As for a certificate, a member that may not know of its end says no.
+    /// Authenticates a client by its secret. As with certificates, a stale member rejects the client, because it may
+    /// have missed a revocation.
     package func authenticate(client id: String, secret: String, in view: MemberView) throws(RejectionReason)
         -> OAuthClientRecord
     {
@@ -35,12 +36,12 @@ extension Member {
         let new = NewOAuthClient(
             id: grant.id, name: name, scopes: scopes, secretHash: ClientSecretHash.of(grant.secret))
         let committed = try await propose(new, by: actor, requestID: requestID)
-        // A client's retry finds its first request done, and the secret of that is gone.
+        // On a retry, the first request has already been applied, and its secret cannot be recovered.
         guard committed.result.id == grant.id else { throw .refused(ClientSecret.isGone) }
         return grant
     }
 
-    /// - Parameter overlapSeconds: for how long the secret so far is good yet.
+    /// - Parameter overlapSeconds: How long the previous secret remains valid.
     package func rotateSecret(
         ofClient id: String, overlapSeconds: Int64, by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> ClientGrant {
@@ -53,8 +54,8 @@ extension Member {
     }
 }
 
-/// What the cluster keeps of a client's secret: enough to recognise it, nothing to log in with. The secret is 256 random bits, so
-/// that a hash is enough to hide it.
+/// The cluster stores only a hash of a client secret, which can verify the secret but cannot be used to log in. The
+/// secret has 256 random bits, so a plain hash is enough to protect it.
 enum ClientSecret {
     private static let bytes = 32
 

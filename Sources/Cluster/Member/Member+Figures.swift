@@ -1,17 +1,17 @@
 import EventLoop
 import Storage
 
-/// What takes long in a member's part of the log.
+/// A member's latency histograms for replication.
 package struct MemberDurations: Sendable {
-    /// From when a change was asked for here until this member had applied it.
+    /// The time from proposing a change on this member until this member has applied it.
     package let commits: DurationCounts
-    /// Of each transaction that puts entries of the log on the disk.
+    /// The duration of each transaction that writes log entries to disk.
     package let syncs: DurationCounts
-    /// How old the state had become when it was proved current anew.
+    /// The age of the state each time it was confirmed to be up to date.
     package let staleness: DurationCounts
 }
 
-/// What a member's files take, and what is left beside them, in bytes.
+/// The sizes of a member's files and the free space on their file system, in bytes.
 package struct StorageSizes: Sendable, Equatable {
     package let log: UInt64
     package let state: UInt64
@@ -31,7 +31,7 @@ extension Member {
         MemberDurations(commits: shared.commits, syncs: storage.syncs, staleness: shared.staleness)
     }
 
-    /// Nil when the file system does not tell, or has not the time.
+    /// Returns nil if the file system does not report its free space, or the blocking job cannot run.
     package func storageSizes() async -> StorageSizes? {
         let paths = (log: directory.logPath, state: directory.statePath, audit: directory.archivePath)
         let sizes = try? await loop.runBlocking {

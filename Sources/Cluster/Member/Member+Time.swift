@@ -5,8 +5,8 @@ import Tokens
 package import TrustStore
 
 extension Member {
-    /// Sets the log's time back to the cluster's. New signing keys reach every member before: the former ones may have
-    /// signed tokens that are dated ahead, and end.
+    /// Resets the log's time to the cluster's time. New signing keys are first distributed to every member. The
+    /// previous keys are retired, because they may have signed tokens that are timestamped in the future.
     package func setTime(by actor: TrustStore.Actor, requestID: RequestID? = nil) async throws(ProposeError) {
         try await readBarrier()
         guard let now = time.seconds else { throw .clockUnsure }

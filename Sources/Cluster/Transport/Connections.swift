@@ -1,29 +1,30 @@
 import EventLoop
 import Raft
 
-/// This member's connections with the others: a link to each one that it dials, and what others have dialled. Confined to
-/// the cluster loop.
+/// This member's peer connections: a link to each peer that it dials, and the inbound connections. Confined to the
+/// cluster loop.
 final class Connections {
-    /// Handshakes that one turn of the loop may begin.
+    /// The maximum number of handshakes that one loop iteration may start.
     private static let dialsPerTurn = 16
-    /// A voter that starts may have hundreds to make, which hold up its election; and most replicas dial it anyway.
+    /// A starting voter may have hundreds of peers to dial, which would delay its election. Most replicas dial it
+    /// anyway.
     static let dialsAtOnceMax = 4
-    /// Between two looks for those without a connection; longer where there are many.
+    /// The interval between scans for unconnected peers. It is longer in large clusters.
     static let sweepPeriod: Duration = .milliseconds(100)
 
     private(set) var links: [MemberID: PeerLink] = [:]
     var seeds = SeedDialLimiter()
     private var inbound: [MemberID: PeerConnection] = [:]
-    /// Those on which something was put that has not left yet.
+    /// The connections that have queued frames.
     private var unflushed: [PeerConnection] = []
     private var isFlushDue = false
     private var nextSweep = MonotonicInstant(nanoseconds: 0)
 
-    // MARK: - Those that this member dials
+    // MARK: - Outbound connections
 
-    /// Keeps a link to these and to nobody else.
+    /// Keeps a link to each of `peers` and closes all other links.
     ///
-    /// - Returns: whether there are new ones, which have yet to dial.
+    /// - Returns: True if there are new links, which have not dialed yet.
     func link(to peers: [Peer], making makeLink: (Peer) -> PeerLink) -> Bool {
         let wanted = Dictionary(peers.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
         for (id, link) in links where wanted[id] != link.peer {
@@ -39,13 +40,13 @@ final class Connections {
         return !missing.isEmpty
     }
 
-    /// Those of them whose time has come, whatever else is under way.
+    /// Dials those of `members` that are due, regardless of other dials in progress.
     func dial(_ members: [MemberID], now: MonotonicInstant) {
         dial(members.compactMap { links[$0] }, atMost: Self.dialsPerTurn, now: now)
     }
 
-    /// Those with whom there is no connection in either direction, as far as there is room. First who has waited
-    /// longest, so that members that are gone do not hide one that is there.
+    /// Dials peers that have no connection in either direction, up to the concurrency limit. The peer that has waited
+    /// longest goes first, so that offline members do not starve a reachable one.
     func dialUnconnected(except others: [MemberID], now: MonotonicInstant) {
         guard now >= nextSweep else { return }
         nextSweep = now + BackoffFactor(amongMembers: links.count).stretch(Self.sweepPeriod)
@@ -65,16 +66,16 @@ final class Connections {
         links = [:]
     }
 
-    // MARK: - Those that others dialled
+    // MARK: - Inbound connections
 
-    /// One for each member: a second one means that the first is dead on the other side.
+    /// Keeps one connection per member. A second connection means that the peer has lost the first.
     func accepted(_ connection: PeerConnection, from member: MemberID) {
         inbound.updateValue(connection, forKey: member)?.close()
     }
 
     func inboundEnded(from member: MemberID) { inbound[member] = nil }
 
-    /// - Returns: whose were closed.
+    /// - Returns: The members whose connections were closed.
     @discardableResult func closeInbound(where isOver: (MemberID, PeerConnection) -> Bool) -> [MemberID] {
         let over = inbound.filter(isOver)
         for (member, connection) in over {
@@ -100,7 +101,7 @@ final class Connections {
     /// Returns true once after frames were queued. The caller must then schedule a `flush`.
     func claimFlush() -> Bool { !unflushed.isEmpty && !exchange(&isFlushDue, with: true) }
 
-    /// In the order in which something was put there: voters come before learners.
+    /// Flushes connections in the order in which frames were queued, so voters come before learners.
     func flush() {
         isFlushDue = false
         let written = unflushed

@@ -1,32 +1,32 @@
 import EventLoop
 import Raft
 
-/// One connection between this member and another, whoever dialled it, already bound by TLS to the other's key.
-/// Confined to the cluster loop.
+/// An inbound or outbound connection to a peer whose key TLS has already authenticated. Confined to the cluster loop.
 ///
-/// Whoever speaks says hello first, and nothing else is heard of it before that hello was found good. The side that was
-/// dialled answers with its own.
+/// Each side sends a hello first, and its other frames are accepted only after that hello has been validated. The
+/// accepting side responds with its own hello.
 final class PeerConnection {
-    /// Whom it asks and tells.
+    /// The callbacks to the connection's owner.
     struct Owner {
-        /// What this member says first.
+        /// Returns the first frames that this member sends.
         let greeting: () -> [PeerFrame]
-        /// Nil when the peer may speak.
+        /// Returns nil if the peer is accepted.
         let objection: (PeerHello) -> PeerObjection?
-        /// The peer has said who it is, and may speak.
+        /// Called when the peer's hello has been accepted.
         let onHello: () -> Void
         let onFrame: (PeerFrame) -> Void
         /// The peer is about to close, for this reason.
         let onGoodbye: (String) -> Void
-        /// The answer to this member's hello: it must leave the log.
+        /// Called when the peer responds to this member's hello by fencing it. This member must then halt.
         let onFenced: (String) -> Void
         let onEnd: (String) -> Void
     }
 
-    /// What may wait for a slow peer, here and in the stream; beyond it frames are dropped.
+    /// The maximum number of bytes queued for a slow peer, here and in the stream. Further frames are dropped.
     static let queueBytesMax = 16 << 20
 
-    /// Four seconds, at five looks a second: less than a report must be late to put the time in doubt.
+    /// Four seconds at five checks per second. This is less than the report delay that would put the cluster's time in
+    /// doubt.
     private static let quietLooksMax = 20
 
     let member: MemberID
@@ -40,10 +40,11 @@ final class PeerConnection {
     private var isHeard = false
     private var quietLooks = 0
     private var hasGreeted = false
-    /// What was enqueued last is alone there: whoever flushes has to be told of this connection.
+    /// True if the last enqueued frame is the only one in the queue. The caller must then register this connection for
+    /// a flush.
     private(set) var isFirstWaiting = false
 
-    /// - Parameter isDialled: by this member.
+    /// - Parameter isDialled: True if this member opened the connection.
     init(
         _ transport: any Transport, with member: MemberID, speaking peerProtocol: PeerProtocol, isDialled: Bool,
         clusterID: String,
@@ -59,7 +60,7 @@ final class PeerConnection {
         if isDialled { greet() }
     }
 
-    /// Whether it is as good as one in the other direction.
+    /// Whether this connection can replace one in the opposite direction.
     var servesBothWays: Bool { isHeard && peerProtocol == .bothWays }
 
     /// The protocol of this connection, or nil while this member cannot send on it.
@@ -78,9 +79,10 @@ final class PeerConnection {
         for frame in owner.greeting() { frame.encode(into: &outgoing) }
     }
 
-    // MARK: - Hearing
+    // MARK: - Receiving
 
-    /// To be asked five times a second. By looks and not by a clock: who was held up has not read what came meanwhile.
+    /// Call this five times per second. It counts calls instead of elapsed time, because a member that was stalled has
+    /// not yet read the data that arrived in the meantime.
     func looksDead() -> Bool {
         quietLooks += 1
         return quietLooks > Self.quietLooksMax
@@ -99,7 +101,7 @@ final class PeerConnection {
     private func received(_ frame: PeerFrame) {
         switch frame {
         case .goodbye(let reason): owner.onGoodbye(reason)
-        // Unasked it is nobody's to say.
+        // A peer may fence this member only in response to its hello.
         case .fenced(let reason) where hasGreeted: owner.onFenced(reason)
         case .hello(let hello): received(hello)
         default:
@@ -130,9 +132,10 @@ final class PeerConnection {
         Self.sayGoodbye(reason, over: transport)
     }
 
-    // MARK: - Speaking
+    // MARK: - Sending
 
-    /// False when the peer cannot be spoken to here, does not know such a frame, or too much waits for it already; it is dropped.
+    /// Drops the frame and returns false if this side cannot send, the peer does not support the frame, or the queue is
+    /// full.
     @discardableResult func enqueue(_ frame: PeerFrame) -> Bool {
         guard !frame.needsBothWays || peerProtocol == .bothWays else { return false }
         guard hasGreeted, transport.isOpen, outgoing.count + transport.queuedBytes < Self.queueBytesMax else {
@@ -143,7 +146,7 @@ final class PeerConnection {
         return true
     }
 
-    /// One write for all that one turn of the loop enqueued.
+    /// Sends all frames that one loop iteration enqueued in a single write.
     func flush() {
         guard !outgoing.isEmpty else { return }
         transport.write(outgoing)
@@ -154,7 +157,7 @@ final class PeerConnection {
         say(.goodbye(reason), over: transport)
     }
 
-    /// For good: the other side stops, and says why.
+    /// Fences the peer. It halts permanently and reports the reason.
     static func sayFenced(_ reason: String, over transport: any Transport) {
         say(.fenced(reason), over: transport)
     }
@@ -166,7 +169,7 @@ final class PeerConnection {
         transport.closeAfterFlush()
     }
 
-    /// Nobody is told of the end.
+    /// Closes the connection without calling `onEnd`.
     func close() {
         transport.onClose = nil
         transport.close()

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// What the file system says of a file, or of the one that a link leads to.
+/// The metadata of a file. Symbolic links are followed.
 package struct FileFacts: Sendable {
     package let byteCount, bytesOnDisk: UInt64
     /// As in chmod(1).
@@ -15,12 +15,12 @@ package struct FileFacts: Sendable {
     }
 }
 
-/// In bytes, of the file system that holds a file's folder.
+/// The capacity of the file system that contains a file's directory. Sizes are in bytes.
 package struct FileSystemSpace: Sendable {
     package let total: UInt64
-    /// For this process, which may have less than root.
+    /// The space available to this process, which may be less than for root.
     package let available: UInt64
-    /// How many files can still be made; `.max` where only space limits that, as on btrfs.
+    /// How many more files can be created. It is `.max` if only space limits the number, as on btrfs.
     package let availableInodes: UInt64
 
     package init(of path: String) throws(FileError) {
@@ -44,19 +44,19 @@ package struct FileSystemSpace: Sendable {
 }
 
 extension PrivateFile {
-    /// Whether the name itself is a symbolic link, wherever that leads.
+    /// Returns true if the path itself is a symbolic link, regardless of its target.
     package static func isLink(_ path: String) -> Bool {
         var information = stat()
         return unsafe lstat(path, &information) == 0 && information.st_mode & S_IFMT == S_IFLNK
     }
 
-    /// Whether the folder of a file gives its group everything, and all that comes into it to the same group.
+    /// Returns true if the file's directory is setgid and gives its group full access.
     package static func isInSharedFolder(_ path: String) -> Bool {
         let shared = S_ISGID | S_IRWXG
         return ((try? FileFacts(of: parentDirectory(of: path)))?.mode ?? 0) & shared == shared
     }
 
-    /// Takes all access from others than its owner.
+    /// Removes all access for anyone but the owner.
     package static func protect(_ path: String) throws(FileError) {
         try FileError.check("protect", path, unsafe chmod(path, 0o600))
     }

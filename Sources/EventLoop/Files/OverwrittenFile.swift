@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A file that has its full length, kept open to be written over.
+/// A preallocated file that is kept open and overwritten in place.
 package final class OverwrittenFile {
     private let path: String
     private let file: FileDescriptor
@@ -10,20 +10,20 @@ package final class OverwrittenFile {
         file = try FileDescriptor.open(path, O_RDWR)
     }
 
-    /// On disk when this returns.
+    /// The data is durable when this returns.
     package func write(_ bytes: [UInt8], at offset: UInt64) throws(FileError) {
         try file.writeAll(bytes.span, at: offset, path: path)
         try FileError.check("sync", path, fdatasync(file.number))
     }
 
-    /// Writes zeros over so many pieces from the beginning on; on disk when this returns.
+    /// Overwrites the first `count` pieces with zeros. They are durable when this returns.
     package func erase(pieces count: Int, of pieceBytes: Int) throws(FileError) {
         let zeros = [UInt8](repeating: 0, count: pieceBytes)
         for piece in 0..<count { try file.writeAll(zeros.span, at: UInt64(piece * pieceBytes), path: path) }
         try FileError.check("sync", path, fdatasync(file.number))
     }
 
-    /// Fewer at the file's end.
+    /// Returns fewer than `countMax` bytes at the end of the file.
     package func read(from offset: UInt64, countMax: Int) throws(FileError) -> [UInt8] {
         try file.read(from: offset, countMax: countMax, path: path)
     }

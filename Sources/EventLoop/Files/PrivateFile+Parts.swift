@@ -1,18 +1,18 @@
 internal import Glibc
 
-/// Files too large to be held whole.
+/// Operations on files that are too large to hold in memory.
 extension PrivateFile {
-    /// An empty file if there is none, for a library that would make it readable by others.
+    /// Creates an empty file if none exists. Use this before calling a library that would create it readable by others.
     package static func createEmpty(_ path: String) throws(FileError) {
         _ = try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600)
     }
 
-    /// Up to `countMax` bytes from `offset` on; fewer at the end.
+    /// Reads `countMax` bytes from `offset`, or fewer at the end of the file.
     package static func read(_ path: String, from offset: UInt64, countMax: Int) throws(FileError) -> [UInt8] {
         try FileDescriptor.open(path, O_RDONLY).read(from: offset, countMax: countMax, path: path)
     }
 
-    /// Writes at `offset`, which is where the file ends. On disk only after `synchronize`.
+    /// Writes at `offset`, which must be the end of the file. The data is durable only after `synchronize`.
     package static func append(_ bytes: [UInt8], to path: String, at offset: UInt64) throws(FileError) {
         try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600).writeAll(bytes.span, at: offset, path: path)
     }
@@ -21,9 +21,9 @@ extension PrivateFile {
         try FileDescriptor.open(path, O_RDONLY).synchronize(path: path)
     }
 
-    /// Copies a part of a file into a new one, which is wholly on the disk when this returns.
+    /// Copies part of a file to a new file, which is durable when this returns.
     ///
-    /// - Parameter each: told every piece, in order.
+    /// - Parameter each: Called with every piece, in order.
     package static func copy(
         _ path: String, from offset: UInt64, byteCount: UInt64, toNew other: String, each: ([UInt8]) -> Void
     ) throws(FileError) {
@@ -40,17 +40,17 @@ extension PrivateFile {
         try synchronizeDirectory(of: other)
     }
 
-    /// A file whose bytes all have their place on the disk.
+    /// Creates a file with disk space allocated for all of its bytes.
     package static func allocate(_ path: String, byteCount: UInt64) throws(FileError) {
         let file = try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600)
-        // Answers with the number itself and leaves errno alone.
+        // `posix_fallocate` returns the error number and does not set `errno`.
         let code = posix_fallocate(file.number, 0, off_t(byteCount))
         guard code == 0 else { throw .from(errno: code, operation: "allocate", path: path) }
-        // Where the file system cannot do it, the library has written zeros, which ZFS compresses into nothing.
+        // If the file system cannot preallocate, glibc writes zeros instead, which ZFS compresses to nothing.
         if try FileFacts(of: path).bytesOnDisk < byteCount { try fill(path, byteCount: byteCount) }
     }
 
-    /// Writes what no file system can make smaller.
+    /// Writes random data, which no file system can compress.
     package static func fill(_ path: String, byteCount: UInt64) throws(FileError) {
         var random = SystemRandomNumberGenerator()
         for offset in stride(from: 0, to: byteCount, by: 1 << 16) {

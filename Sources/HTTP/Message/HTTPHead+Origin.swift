@@ -1,8 +1,8 @@
 internal import HTTPTypes
 
 extension HTTPHead {
-    /// Whether a page of another site than the one that is asked sent this (RFC 6454 §7). Programs that are no browser
-    /// name no origin; `null` is that of a page without a site.
+    /// Whether a page from a different origin sent this request (RFC 6454 §7). Clients other than browsers send no
+    /// `Origin` header. A page with an opaque origin sends `null`.
     package var namesForeignOrigin: Bool {
         let origins = values(of: .origin)
         guard let origin = origins.first else { return false }

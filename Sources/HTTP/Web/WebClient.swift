@@ -4,10 +4,13 @@ package import HTTPTypes
 internal import Synchronization
 internal import TLS
 
-/// Asks servers of others, such as identity providers: over TLS, where a CA and the name tell who answers; in clear text only on
-/// this machine. It follows redirects only to a discovery document, keeps no connection and no cookie, and brings nothing of its own to the server but the request.
+/// An HTTP client for external servers such as identity providers. It uses TLS and verifies the server by CA and host
+/// name. Plain HTTP is allowed only for loopback addresses.
+///
+/// It follows redirects only for discovery documents. It keeps no connections or cookies, and sends nothing but the
+/// request.
 package struct WebClient: Sendable {
-    /// For everything: name, connection, handshake, request and answer.
+    /// Covers the name lookup, connection, handshake, request and response.
     package static let timeoutDefault: Duration = .seconds(10)
     package static let bodyBytesMaxDefault = 1 << 20
     package static let redirectsMax = 3
@@ -20,9 +23,9 @@ package struct WebClient: Sendable {
     private let now: @Sendable () -> Int64
 
     /// - Parameters:
-    ///   - anchors: the CAs of the servers: `TrustAnchors.ofSystem()`, to be made once, or those that were given.
-    ///   - bodyBytesMax: the longest answer that is taken.
-    ///   - now: Unix seconds, for the times in certificates.
+    ///   - anchors: The trusted CAs, either configured ones or `TrustAnchors.ofSystem()`, which should be created once.
+    ///   - bodyBytesMax: The maximum size of a response body.
+    ///   - now: Returns Unix seconds, for checking certificate validity.
     package init(
         loop: EventLoop, anchors: TrustAnchors, proxies: ProxySettings = .direct,
         timeout: Duration = Self.timeoutDefault,
@@ -37,7 +40,7 @@ package struct WebClient: Sendable {
         self.now = now
     }
 
-    /// The content of an answer with status 200; any other is an error.
+    /// Returns the body of a 200 response. Any other status is an error.
     package func get(_ url: WebURL, accept: String = "application/json") async throws(WebClientError) -> [UInt8] {
         let response = try await send(.get, url, fields: [.accept: accept])
         guard response.status == .ok else { throw .status(response.status.code) }
@@ -59,7 +62,7 @@ package struct WebClient: Sendable {
         }
     }
 
-    /// Sends `application/x-www-form-urlencoded`; the answer may have any status but a redirect's.
+    /// Posts an `application/x-www-form-urlencoded` form. Returns a response with any status except a redirect.
     package func post(
         _ form: [(name: String, value: String)], to url: WebURL, fields: HTTPFields = [:]
     ) async throws(WebClientError) -> ClientResponse {
@@ -69,12 +72,12 @@ package struct WebClient: Sendable {
         return try await send(.post, url, fields: fields, body: .bytes(Array(PercentEncoding.form(form).utf8)))
     }
 
-    /// The answer may have any status but a redirect's.
+    /// Returns a response with any status except a redirect.
     package func send(
         _ method: HTTPRequest.Method, _ url: WebURL, fields: HTTPFields = [:], body: ClientRequest.Body = .none
     ) async throws(WebClientError) -> ClientResponse {
         let response = try await response(method, url, fields: fields, body: body)
-        // Not modified, 304, is the answer to a question that is not asked here.
+        // 304 Not Modified needs no exception, because this client sends no conditional requests.
         guard response.status.kind != .redirection else { throw .redirected(status: response.status.code) }
         return response
     }
@@ -124,7 +127,7 @@ package struct WebClient: Sendable {
     }
 }
 
-/// Judges the server of one request, and remembers what was wrong: the handshake only says that something was.
+/// Verifies the server of one request and records why it was rejected, because the handshake error omits the reason.
 private final class ServerJudge: Sendable {
     private let anchors: TrustAnchors
     private let host: String

@@ -2,33 +2,34 @@ package import Crypto
 package import EventLoop
 package import TLS
 
-/// Why a server of others gave no answer that can be used. The texts hold nothing of what it sent but its status.
+/// Why an external server returned no usable response. The descriptions include nothing from the response except its
+/// status.
 package enum WebClientError: Error, Equatable, Sendable {
-    /// Its certificate does not prove it to be the one that was to be reached. Nothing was sent.
+    /// The server's certificate was rejected. The request was not sent.
     case certificate(ServerCertificateFlaw)
-    /// There was no secure connection, for another reason. Nothing was sent.
+    /// The TLS handshake failed for another reason. The request was not sent.
     case tls(TLSError)
-    /// There was no connection: no such name, refused, silent. Nothing was sent.
+    /// The name did not resolve, or the connection was refused or timed out. The request was not sent.
     case unreachable(EventLoopError)
-    /// The whole answer was not there in time.
+    /// The complete response did not arrive in time.
     case timedOut(after: Duration)
     case connectionLost
     case tooLarge(bytesMax: Int)
-    /// The answer is not HTTP.
+    /// The response is not valid HTTP.
     case malformedResponse(HTTPParseError)
-    /// It sends elsewhere, where nobody follows.
+    /// The server returned a redirect, and this request does not follow redirects.
     case redirected(status: Int)
     /// A redirect leads to another origin, or there are too many.
     case redirectNotFollowed
     case compressed
-    /// Another status than the one that was needed.
+    /// The response has an unexpected status.
     case status(Int)
-    /// The request cannot be written as HTTP.
+    /// The request cannot be encoded as HTTP.
     case invalidRequest
 }
 
 extension WebClientError {
-    /// Whether the server may only be away or busy, so that the same question is worth asking again.
+    /// Whether the server may only be offline or busy, so that a retry can succeed.
     package var mayPass: Bool {
         switch self {
         case .unreachable, .timedOut, .connectionLost: true
@@ -39,7 +40,7 @@ extension WebClientError {
 }
 
 extension WebClientError: CustomStringConvertible {
-    /// To follow the server's name and a colon.
+    /// Worded to follow the server's name and a colon.
     package var description: String {
         switch self {
         case .certificate(.otherName):

@@ -1,19 +1,20 @@
 internal import EventLoop
 internal import Notation
 
-/// Where a server of others is: `https://HOST[:PORT][/PATH][?QUERY]`, and `http://` only on this machine.
+/// The URL of an external server: `https://HOST[:PORT][/PATH][?QUERY]`. `http://` is allowed only for loopback
+/// addresses.
 package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     package static let bytesMax = 2_048
 
-    /// Over TLS. Otherwise the host is this machine.
+    /// True for HTTPS. If false, the host is a loopback address.
     package let isSecure: Bool
     /// Without brackets, and in lower case.
     package let host: String
     package let port: UInt16
-    /// Path and query, as a request names them.
+    /// The request target, which consists of the path and the query.
     package let target: String
 
-    /// No user information, for a password does not belong there, and no fragment.
+    /// Rejects a fragment. Also rejects user information, because a password does not belong in a URL.
     package init(_ text: String) throws(WebURLFlaw) {
         guard text.utf8.count <= Self.bytesMax else { throw .tooLong }
         guard let parts = URLParts(text) else { throw .noScheme }
@@ -62,16 +63,16 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
     }
 }
 
-/// Why a text is no URL to ask.
+/// Why a string is not a usable URL.
 package enum WebURLFlaw: Error, Equatable, Sendable, CustomStringConvertible {
     case tooLong
     case noScheme
     case noHost
     case badPath
-    /// `http` to another machine: anybody on the way could answer.
+    /// The URL uses `http` for another machine, so anyone on the network path could forge the response.
     case clearText
 
-    /// To follow the name of a field.
+    /// Worded to follow the name of a field.
     package var description: String {
         switch self {
         case .tooLong: "must be at most \(WebURL.bytesMax) bytes long"

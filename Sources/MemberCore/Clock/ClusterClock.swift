@@ -1,38 +1,41 @@
 import Instants
 import Raft
 
-/// The cluster's time, as one member carries it on its steady clock (docs/consensus.md §5).
+/// The cluster's time, as one member keeps it on its monotonic clock (docs/consensus.md §5).
 ///
-/// Wall clocks only correct it, and only as far as more than half of all voters' agree: one of several is never more than
-/// half. A value: both clocks and what others report come in, none is read. Times are Unix milliseconds. What is kept of
-/// them is their offset from the steady clock, which stays while time passes.
+/// Wall clocks only correct it, and only as far as a majority of all voters' clocks agree. One clock among several is
+/// never a majority.
+///
+/// This is a pure value: the caller supplies both clocks and the peers' reports. Times are Unix milliseconds. They are
+/// stored as offsets from the monotonic clock, which stay constant as time passes.
 struct ClusterClock: Sendable {
-    /// Of an older report the steady clock is the better judge.
+    /// Older reports are ignored, because the monotonic clock is more reliable than they are.
     static let reportAgeMax: Int64 = 1_000
-    /// Who is heard seldom, or no more, goes on dating tokens for as long as it may accept any.
+    /// A member that reports rarely, or has become unreachable, can issue tokens for as long as it can accept them.
     static let issuerAgeMax: Int64 = 6_000
-    /// Further off than this, time is not corrected but in doubt.
+    /// A larger error is not corrected by slewing. It puts the time in doubt.
     static let farMilliseconds: Int64 = 5_000
-    /// What clocks still say after this is taken; it outlasts a glitch.
+    /// A large correction is accepted once the clocks have agreed on it for this long, which outlasts a glitch.
     static let doubtMilliseconds: Int64 = 10_000
-    /// So far apart the clocks of a cluster may be that starts without NTP.
+    /// The maximum clock skew with which a cluster can start without NTP.
     static let spanMilliseconds: Int64 = 60_000
-    /// Correcting takes ten times as long as what is corrected, which hides leap seconds.
+    /// A correction takes ten times as long as the error that it corrects, which smooths out leap seconds.
     static let slewDivisor: Int64 = 10
-    /// Who starts waits so long for reports of voters that may be away.
+    /// How long a starting member waits for reports from voters that may be offline.
     static let patienceMilliseconds: Int64 = 1_000
-    /// A time that is told was so long on its way, and may have been corrected since.
+    /// The allowance for a reported time's transit delay and for corrections since it was sent.
     static let toldLagMilliseconds: Int64 = 300
-    /// How far a time that is told may lie outside of what clocks allow: reports take time.
+    /// How far a reported time may be outside the range of the voters' clocks, to allow for transit delay.
     static let toldToleranceMilliseconds: Int64 = 1_000
-    /// 2026-01-01. A clock from before this program was made was never set: it counts neither as a clock nor as a voter.
+    /// 2026-01-01. A clock that shows a date before this software existed was never set. It is ignored, and its voter
+    /// does not count toward the majority.
     static let earliestMilliseconds: Int64 = 1_767_225_600_000
     private static let latestMilliseconds: Int64 = 253_402_300_799_999
 
     private struct Heard {
         let at: Int64
         let wall: Int64
-        /// Nil when the sender does not know the time, or does not tell.
+        /// The sender's cluster time, or nil if the sender does not know or report it.
         let told: Int64?
     }
 
@@ -43,12 +46,12 @@ struct ClusterClock: Sendable {
 
     let member: MemberID
     private let startedAt: Int64
-    /// Nil: unknown.
+    /// Nil while the time is unknown.
     private var offset: Int64?
     private var doubt: Doubt?
     private var slewedAt: Int64
     private var heard: [MemberID: Heard] = [:]
-    /// The newest of each member, however old.
+    /// The last cluster time that each member reported, regardless of its age.
     private var told: [MemberID: Int64] = [:]
     private var isToldLater = false
 
@@ -60,7 +63,8 @@ struct ClusterClock: Sendable {
 
     var isKnown: Bool { offset != nil && doubt == nil }
 
-    /// The offset from the steady clock, in milliseconds, also while the time is in doubt; nil when it was never known.
+    /// The offset from the monotonic clock in milliseconds, even while the time is in doubt. Nil if the time is not
+    /// set.
     var carriedOffset: Int64? { offset }
 
     /// The cluster's time, nil when this member does not know it.
@@ -68,7 +72,8 @@ struct ClusterClock: Sendable {
         doubt == nil ? offset.map { instant.milliseconds + $0 } : nil
     }
 
-    /// The second up to which a revocation of all that was issued until now must reach: nobody can have dated anything later.
+    /// Returns the latest second that any member can have used as an issue time. A revocation of all tokens issued so
+    /// far must cover this second.
     func latestIssueSeconds(at instant: MonotonicInstant) -> Int64? {
         latest(at: instant).map { ($0 + Self.toldLagMilliseconds) / 1_000 }
     }
@@ -81,17 +86,18 @@ struct ClusterClock: Sendable {
         }.filter { $0 <= limit }.reduce(now, max)
     }
 
-    /// A report has just come.
+    /// Records a report that has just arrived.
     ///
     /// - Parameters:
-    ///   - wall: the sender's wall clock.
-    ///   - time: the cluster's time, if the sender tells it.
+    ///   - wall: The sender's wall clock.
+    ///   - time: The cluster's time, if the sender reports it.
     mutating func heard(wall: Int64, time: Int64?, from member: MemberID, at instant: MonotonicInstant) {
         let steady = instant.milliseconds
         let now = time.map { Self.clamped($0) - steady }
         if let now {
-            // Time does not leap: this machine stood still and none of its clocks noticed, or more than half of them were set.
-            // Unless it leaps to where this member is: then the report before was long on its way.
+            // The cluster's time does not normally jump. Either this machine was paused and none of its clocks noticed,
+            // or a majority of the clocks were set. The exception is a jump to this member's own time, which means that
+            // the previous report was delayed.
             let isCarried = isKnown && offset.map { now - $0 <= Self.toldToleranceMilliseconds } ?? false
             if let earlier = told[member], now - earlier > Self.farMilliseconds, !isCarried { isToldLater = true }
             told[member] = now
@@ -99,18 +105,18 @@ struct ClusterClock: Sendable {
         heard[member] = Heard(at: steady, wall: Self.clamped(wall) - steady, told: now)
     }
 
-    /// Forgets all members but these.
+    /// Forgets the members for which `isKnown` returns false.
     mutating func keep(where isKnown: (MemberID) -> Bool) {
         heard = heard.filter { isKnown($0.key) }
         told = told.filter { isKnown($0.key) }
     }
 
-    /// To be called several times a second.
+    /// Call this several times per second.
     ///
     /// - Parameters:
-    ///   - wall: this machine's wall clock.
-    ///   - voters: all of them, within reach or not.
-    /// - Returns: true when others' time leapt ahead, so that this machine may have stood still.
+    ///   - wall: This machine's wall clock.
+    ///   - voters: All voters, including unreachable ones.
+    /// - Returns: True if other members' time jumped ahead, so that this machine may have been paused.
     mutating func tick(wall: Int64, voters: [MemberID], at instant: MonotonicInstant) -> Bool {
         let steady = instant.milliseconds
         let bounds = Bounds(
@@ -139,7 +145,8 @@ struct ClusterClock: Sendable {
         }
     }
 
-    /// Of the times told the latest, since who stood still is behind; else the middle of what clocks allow.
+    /// Returns the initial offset. It uses the latest plausible reported time, because a member that was paused is
+    /// behind. Without such a report, it uses the middle of the range of the voters' clocks.
     private func begin(_ bounds: Bounds, _ steady: Int64) -> Int64? {
         let times = recent(steady).compactMap(\.told)
         let possible = times.filter { time in
@@ -160,7 +167,7 @@ struct ClusterClock: Sendable {
         let gap = wanted - offset
         if gap.magnitude <= Self.farMilliseconds {
             let step = max(0, steady - slewedAt) / Self.slewDivisor
-            // What is too little for a millisecond adds up.
+            // Let elapsed time accumulate until it allows a step of at least one millisecond.
             if step > 0 || steady < slewedAt { slewedAt = steady }
             self.offset = offset + max(-step, min(step, gap))
             doubt = nil
@@ -176,10 +183,11 @@ struct ClusterClock: Sendable {
         self.doubt = nil
     }
 
-    /// A peer may write anything.
+    /// A peer can report any value.
     private static func clamped(_ time: Int64) -> Int64 { min(max(time, 0), latestMilliseconds) }
 
-    /// More than half of all voters' clocks are not before its lower bound, and more than half not after its upper one.
+    /// The range that the voters' clocks allow. A majority of all voters' clocks are at or after its lower bound, and a
+    /// majority are at or before its upper bound.
     private struct Bounds {
         /// Nil when too few clocks are known.
         let range: ClosedRange<Int64>?

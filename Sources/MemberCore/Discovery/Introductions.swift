@@ -1,19 +1,19 @@
 import Raft
 
-/// What members that this one knows tell it about who else is one, in one round of asking (docs/consensus.md §10). A pure value.
+/// The rosters that known members return in one round of discovery (docs/consensus.md §10). A pure value.
 ///
-/// A key that this member takes from them lets its holder speak to it in the log. So not one word alone counts, but what all say
-/// who can be asked, and only of those who have a right to know.
+/// Accepting a key from a roster allows its owner to send Raft messages to this member. A key is therefore accepted
+/// only if all qualified responders list it.
 struct Introductions {
-    /// Asked in one round.
+    /// The maximum number of members that are queried in one round.
     static let tellersMax = 8
 
-    /// Who listens, and whom it knows by itself.
+    /// The member that receives the rosters, and the peers that it already knows.
     struct Listener {
         let id: MemberID
         let publicKey: [UInt8]
         let appliedIndex: LogIndex
-        /// In the newest configuration that it has.
+        /// The voters in its newest configuration.
         let voters: [MemberID]
         let peers: [Peer]
     }
@@ -21,7 +21,7 @@ struct Introductions {
     private(set) var rosters: [MemberID: PeerRoster] = [:]
     private var asked: Set<MemberID> = []
 
-    /// By any teller, believed or not.
+    /// The members that any roster lists, whether or not that roster is trusted.
     var named: Set<MemberID> { Set(rosters.values.flatMap { $0.members.map(\.id) }) }
 
     mutating func ask(_ tellers: [MemberID]) {
@@ -29,17 +29,23 @@ struct Introductions {
         asked = Set(tellers)
     }
 
-    /// Unasked nobody is listened to.
+    /// Ignores unsolicited rosters.
     mutating func heard(_ roster: PeerRoster, from teller: MemberID) {
         if asked.contains(teller) { rosters[teller] = roster }
     }
 
-    /// The members that the listener does not know, and may listen to from now on.
+    /// Returns the members that the listener does not know yet and may accept from now on.
     ///
-    /// A teller must be a member by the listener's own state; know the listener by its key, and itself, and no less of the log;
-    /// and have proved its state current, as no removed member can. While nobody has, for want of a leader, those who tell must
-    /// with the listener be a majority of the voters that it knows: without one of them no later voters came to be.
-    /// And all who tell must name the newcomer.
+    /// A responder qualifies if all of these conditions hold:
+    /// - It is a member according to the listener's state.
+    /// - Its roster lists both itself and the listener with the expected keys.
+    /// - It has applied at least as much of the log as the listener.
+    /// - Its state is confirmed to be up to date, which is impossible for a removed member.
+    ///
+    /// Without a leader, no responder may meet the last condition. The responders and the listener must then form a
+    /// majority of the voters that the listener knows, because no later voter can have been added without one of them.
+    ///
+    /// All qualified responders must list a new member.
     func newcomers(to listener: Listener) -> [Peer] {
         let known = Dictionary(listener.peers.map { ($0.id, $0.publicKey) }, uniquingKeysWith: { first, _ in first })
         let sound = rosters.filter { teller, roster in

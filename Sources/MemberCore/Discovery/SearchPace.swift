@@ -1,20 +1,21 @@
 import Instants
 import Raft
 
-/// How often a member that finds no leader turns to others (docs/consensus.md §10). A pure value.
+/// Limits how often a member without a leader contacts other members (docs/consensus.md §10). A pure value.
 struct SearchPace {
     private static let roundPeriod: Duration = .milliseconds(500)
     private static let choicePeriod: Duration = .seconds(5)
 
     private var nextRound, nextChoice: MonotonicInstant?
 
-    /// Whether to ask who the members are. The first time is a period after the leader was missed.
+    /// Returns true if it is time to request rosters. The first round is one period after the leader was lost.
     mutating func admitsRound(with backoff: BackoffFactor, now: MonotonicInstant) -> Bool {
         if let nextRound, now < nextRound { return false }
         return exchange(&nextRound, with: now + backoff.stretch(Self.roundPeriod)) != nil
     }
 
-    /// Whether a replica that hears nobody is to dial other guides. A few begin at once, many one after the other.
+    /// Returns true if a replica that cannot reach any member should dial different ones. Replicas start immediately in
+    /// a small cluster, and are staggered in a large one.
     mutating func admitsChoice(by member: MemberID, with backoff: BackoffFactor, now: MonotonicInstant) -> Bool {
         let place = backoff == .usual ? 0 : 1 + Int(member.low % UInt64(backoff.factor - 1))
         let turn = nextChoice ?? now + Self.choicePeriod * place
@@ -22,6 +23,6 @@ struct SearchPace {
         return now >= turn
     }
 
-    /// The next silence is a new one.
+    /// Resets the schedule for the next loss of contact.
     mutating func heardSomebody() { nextChoice = nil }
 }

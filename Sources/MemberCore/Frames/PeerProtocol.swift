@@ -1,8 +1,9 @@
-/// What members speak among themselves, chosen by ALPN on the common port.
+/// The protocol between members, negotiated by ALPN on the shared port.
 package enum PeerProtocol: String, CaseIterable, Sendable {
-    /// Whoever dialled, both sides speak.
+    /// Both sides send frames, regardless of which one dialed.
     case bothWays = "credence-peer/4"
-    /// Only the side that dialled does; the other may say why it closes. The one that older members know.
+    /// Only the dialing side sends frames. The other side may only send a close reason. Older members support only this
+    /// protocol.
     case oneWay = "credence-peer/3"
 
     /// The preferred one first.

@@ -1,22 +1,22 @@
 package import Raft
 import TrustStore
 
-/// Whom a member knows, as it tells one that finds no leader.
+/// The list of known members that a member sends to a peer without a leader.
 package struct PeerRoster: Equatable, Sendable {
-    /// What the sender has applied.
+    /// The sender's applied index.
     package let index: LogIndex
-    /// The sender's state was proved current as it told this.
+    /// Whether the sender's state was confirmed to be up to date when it sent the roster.
     package let isCurrent: Bool
-    /// The sender and the reader among them.
+    /// Includes the sender and the recipient.
     package let members: [Peer]
 
     static let addressesMax = 4
     static let nameBytesMax = MemberName.lengthMax
     static let keyBytesMax = 4_096
-    /// Of all members together: with usual keys 1,024 of them take a tenth of it.
+    /// The limit for all members together. With typical keys, 1,024 members use a tenth of it.
     static let membersBytesMax = 2 << 20
 
-    /// As many as have room; the first ones are the most useful to know.
+    /// Keeps as many members as fit. Pass the most useful ones first.
     package init(index: LogIndex, isCurrent: Bool, members: [Peer]) {
         self.index = index
         self.isCurrent = isCurrent
@@ -74,7 +74,7 @@ extension PeerRoster {
 }
 
 extension FrameFieldReader {
-    /// Each of the form that the cluster takes.
+    /// Returns nil unless every address is a valid member address.
     mutating func addresses() -> [String]? {
         guard let count = byte(), Int(count) <= StateLimits.addressesMax else { return nil }
         var addresses: [String] = []

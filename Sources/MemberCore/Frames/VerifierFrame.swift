@@ -1,23 +1,25 @@
 import Raft
 import TrustStore
 
-/// What a frame from a verifier counts for. A verifier runs beside somebody's service, and whoever takes that machine
-/// has its key: so it may follow the log and say how far it is, and nothing that it says moves anybody else.
+/// Decides how a frame from a verifier is handled. A verifier runs alongside an application, and anyone who compromises
+/// that machine has its key. It may therefore follow the log and report its progress, but must not be able to influence
+/// other members.
 enum VerifierFrame: Equatable {
-    /// As from any replica.
+    /// The frame is handled as if it came from any replica.
     case heard
-    /// It has met an unknown key of this issuer. The reader asks in its own name, and no more often than for any token.
+    /// The verifier has seen an unknown key from this issuer. The recipient requests a fetch in its own name, with the
+    /// same rate limit as for any token.
     case wantsKeys(issuer: String)
     case ignored
 
-    /// No default: a new kind of frame must choose.
+    /// The switch has no default case, so that each new frame type needs an explicit decision.
     ///
-    /// - Parameter term: the reader's. A later one would depose a leader.
+    /// - Parameter term: The recipient's term. A message with a later term would depose a leader.
     init(_ frame: PeerFrame, term: Term) {
         switch frame {
         case .raft(let message): self = message.term <= term && Self.follows(message.body) ? .heard : .ignored
         case .status, .connectivity, .rosterAsked, .relayAsked: self = .heard
-        // The last use of a credential never decides about access.
+        // The last-used time of a credential never affects access decisions.
         case .use(.report): self = .heard
         case .proposal(let encoded):
             let question = (try? TrustStore.Proposal(decoding: encoded))?.change as? AskForIssuerKeys

@@ -1,33 +1,35 @@
 import Instants
 import Raft
 
-/// When each member was first known to have applied an entry, for the newest of them.
+/// Records, for recent entries, when each member was first known to have applied them.
 struct AppliedTimes {
     private struct Mark {
         let index: LogIndex
         let at: MonotonicInstant
-        /// The same in the cluster's time, in milliseconds; nil when that was not known.
+        /// The same instant in the cluster's time, in milliseconds. Nil if that time was unknown.
         let time: Int64?
     }
 
-    /// Of each member in a small cluster, and of all together in a large one; up to twice as many are held.
+    /// The number of marks to keep per member, and in total for a large cluster. Up to twice as many are held before
+    /// trimming.
     static let keptMax = 4_096
     static let keptOfAllMax = 65_536
 
     var count: Int { marks.values.reduce(0) { $0 + $1.count } }
 
     private var marks: [MemberID: [Mark]] = [:]
-    /// Of each batch that this member applied: its last entry, and the time that the leader gave it.
+    /// The last index and the leader's timestamp of each batch that this member applied.
     private var stamps: [(index: LogIndex, milliseconds: Int64)] = []
     private let own: MemberID
 
-    /// - Parameter index: what the member has applied when it starts.
+    /// - Parameter index: The member's applied index at startup.
     init(of own: MemberID, applied index: LogIndex, at start: MonotonicInstant) {
         self.own = own
         marks[own] = [Mark(index: index, at: start, time: nil)]
     }
 
-    /// No earlier than this member applied the entry. Of one that is not kept, the oldest that is says so.
+    /// Returns an upper bound for when this member applied the entry. For an entry that is older than all marks, the
+    /// oldest mark is that bound.
     func latestApplying(of index: LogIndex) -> MonotonicInstant? {
         guard let marks = marks[own] else { return nil }
         return Self.place(of: index, in: marks, by: \.index).map { marks[$0].at }
@@ -50,7 +52,8 @@ struct AppliedTimes {
         if stamps.count >= 2 * Self.keptMax { stamps.removeFirst(Self.keptMax) }
     }
 
-    /// Nil where it was before the oldest that is kept, which may be any time, and where it was not yet.
+    /// Returns when the member was first known to have applied the entry. Returns nil if it has not yet, or if the
+    /// entry is not newer than the oldest mark, so that the time is unknown.
     func first(_ index: LogIndex, by member: MemberID) -> (at: MonotonicInstant, time: Int64?)? {
         guard let marks = marks[member], let place = Self.place(of: index, in: marks, by: \.index), place > 0 else {
             return nil
@@ -62,7 +65,7 @@ struct AppliedTimes {
         Self.place(of: index, in: stamps, by: \.index).flatMap { $0 > 0 ? stamps[$0].milliseconds : nil }
     }
 
-    /// The first that is as far as `index`.
+    /// Returns the position of the first element whose key is at least `index`.
     private static func place<Element>(of index: LogIndex, in list: [Element], by key: (Element) -> LogIndex) -> Int? {
         var (low, high) = (0, list.count)
         while low < high {

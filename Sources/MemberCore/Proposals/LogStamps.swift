@@ -1,16 +1,17 @@
 import Raft
 import TrustStore
 
-/// The times that a leader gives to entries, in Unix milliseconds. Expiry is judged by them, so they never run
-/// backwards in the log, but behind an entry that sets the time. A pure value.
+/// Assigns the leader's timestamps to entries, in Unix milliseconds. Expiry depends on them, so they never decrease in
+/// the log, except after a `SetTime` entry. A pure value.
 struct LogStamps {
     private var newest: Int64 = 0
-    /// The newest since this leader put a `SetTime` into the log; nil when there is none that is not applied yet.
+    /// The newest timestamp since this leader appended a `SetTime`. Nil if no such entry is waiting to be applied.
     private var sinceSetting: (term: Term, newest: Int64)?
 
-    /// Nil while a new leader's log is dated far ahead and not all applied: it may hold an entry that sets the time.
+    /// Returns nil while a new leader's log is timestamped far in the future and not fully applied, because the log may
+    /// contain a `SetTime` entry.
     ///
-    /// - Parameter applied: the stamp and the term of the last entry that is applied.
+    /// - Parameter applied: The timestamp and term of the last applied entry.
     mutating func next(now: Int64, term: Term, applied: (stamp: Int64, term: Term)) -> Int64? {
         if let since = sinceSetting, since.term == term {
             sinceSetting?.newest = max(now, since.newest)
@@ -21,8 +22,8 @@ struct LogStamps {
         return newest
     }
 
-    /// From this entry on the log's time is the new one, also before it is applied. One that would not set it back
-    /// will be refused, and must date nothing.
+    /// Uses the new time from this entry on, even before it is applied. An entry that would not set the time back will
+    /// be rejected, and must not affect any timestamp.
     mutating func proposed(_ setting: SetTime, in term: Term) {
         guard setting.seconds >= 0, setting.seconds <= newest / 1_000 - SetTime.aheadSecondsMin else { return }
         sinceSetting = (term, setting.seconds * 1_000)

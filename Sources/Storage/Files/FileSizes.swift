@@ -1,12 +1,12 @@
 import EventLoop
 
-/// What files take, and what is left beside them, in bytes.
+/// File sizes and free space, in bytes.
 package enum FileSizes {
-    /// Of a database with what SQLite has beside it; zero for one that is not there.
+    /// Returns the size of a database including its WAL, or zero if it does not exist.
     package static func bytes(ofDatabase path: String) -> UInt64 {
         ["", "-wal"].reduce(0) { $0 + ((try? FileFacts(of: path + $1).byteCount) ?? 0) }
     }
 
-    /// For this process, where the file is. Nil when the file system does not tell.
+    /// Returns the space available to this process on the file's file system, or nil if it cannot be determined.
     package static func free(besides path: String) -> UInt64? { (try? FileSystemSpace(of: path))?.available }
 }

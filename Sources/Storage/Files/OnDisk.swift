@@ -1,6 +1,6 @@
 import EventLoop
 
-/// Work on files, whose failure is said of the one at `path`.
+/// Runs file operations and converts a failure to a `StorageError` for `path`.
 func onDisk<Value>(_ path: String, _ work: () throws -> Value) throws(StorageError) -> Value {
     do {
         return try work()

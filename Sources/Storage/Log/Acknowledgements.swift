@@ -1,19 +1,19 @@
 import Raft
 
-/// What this member has acknowledged of its log, known apart from the log: the ack mark, and the journal of what was appended
-/// since (docs/consensus.md §2).
+/// Records, outside the log, which entries this member has acknowledged. It consists of the ack mark and the journal of
+/// entries appended since that mark (docs/consensus.md §2).
 final class Acknowledgements {
     private let markFile: AckMarkFile
     private let journal: LogJournal?
-    /// The journal's, until the mark is written again.
+    /// The mark that the journal implies. It is cleared when the mark file is written.
     private var journaled: AckMark?
-    /// What the journal held when it was opened; until then too.
+    /// The records that the journal contained when it was opened. They are cleared when the mark file is written.
     private var found: [JournalRecord] = []
 
     var mark: AckMark? { journaled ?? markFile.content?.mark }
     /// Term and vote are never in the journal.
     var hardState: HardState? { markFile.content?.hardState }
-    /// The log's file may lack, on the disk, entries that were acknowledged.
+    /// Whether acknowledged entries may not yet be durable in the log file.
     var reliesOnJournal: Bool { journaled != nil }
 
     init(logPath: String, isSpaceShort: Bool) throws(StorageError) {
@@ -25,7 +25,8 @@ final class Acknowledgements {
         journaled = found.last?.mark
     }
 
-    /// What a power cut has taken from a log that ends at `tail`, as far as the journal has it without a gap.
+    /// Returns the entries after `tail` that the log lost in a power failure, as far as the journal has them without a
+    /// gap.
     func entriesLost(after tail: LogTail) -> [Entry] {
         var (tail, lost) = (tail, [Entry]())
         for record in found where record.mark.position.index > tail.position.index {
@@ -36,9 +37,10 @@ final class Acknowledgements {
         return lost
     }
 
-    /// With one sync, and before the log's own. False, with nothing written, when the journal does not take them.
+    /// Makes the entries durable with one sync, before the log itself is synced. Writes nothing and returns false if
+    /// the journal cannot take them.
     ///
-    /// - Parameter entries: all that were appended since the last acknowledgement, up to `tail`.
+    /// - Parameter entries: All entries that were appended since the last acknowledgement, up to `tail`.
     func keep(_ entries: [Entry], through tail: LogTail, in term: Term) throws(StorageError) -> Bool {
         guard let journal, let first = entries.first, mark?.position.index == first.index.previous else { return false }
         let record = JournalRecord(markSequence: markFile.sequence, term: term, entries: entries, chain: tail.chain)
@@ -47,13 +49,14 @@ final class Acknowledgements {
         return true
     }
 
-    /// Only after the log's sync.
+    /// Call this only after the log has been synced.
     func write(_ mark: AckMark, _ hardState: HardState) throws(StorageError) {
         let content = AckMarkFile.Content(mark: mark, hardState: hardState)
-        // The same again, when all that the journal holds was cut off: only a new mark makes its records void.
+        // If all journaled entries were truncated, the content is unchanged. It is still written, because only a new
+        // mark invalidates the journal's records.
         guard content != markFile.content || reliesOnJournal else { return }
         try markFile.write(content)
-        // The file had lost marks, and has not caught up with the journal by this one.
+        // The mark file had lost marks, and this write has not moved its sequence number past the journal's.
         if found.contains(where: { $0.markSequence >= markFile.sequence }) { try journal?.erase() }
         journal?.beginAnew()
         (journaled, found) = (nil, [])

@@ -1,26 +1,27 @@
 import Crypto
 import Raft
 
-/// Entries that were appended in one go, as the journal holds them.
+/// The journal's record of entries that were appended together.
 ///
-/// Its bytes are big-endian numbers of 64 bits: magic, length, `markSequence`, `term`, the first index; then `chain`; for each entry
-/// its term, kind and length, and its payload; and a SHA-256 of all that.
+/// The encoding starts with five big-endian 64-bit numbers: magic, length, `markSequence`, `term` and the first index.
+/// They are followed by `chain`, then each entry's term, kind, length and payload, and finally a SHA-256 of all
+/// preceding bytes.
 struct JournalRecord: Equatable {
-    /// Of the ack mark that it goes on from. A later mark makes it void.
+    /// The sequence number of the ack mark that this record continues from. A later mark invalidates the record.
     let markSequence: UInt64
-    /// The member's, when it acknowledged.
+    /// The member's term when it acknowledged the entries.
     let term: Term
-    /// At least one, without a gap.
+    /// One or more consecutive entries.
     let entries: [Entry]
-    /// At the last of them.
+    /// The chain hash at the last entry.
     let chain: [UInt8]
 
-    /// No UTF-8 has its first byte, so nothing that a caller puts into a command can pass for a record.
+    /// The first byte never occurs in UTF-8, so data that a caller puts in a command cannot be mistaken for a record.
     private static let magic: UInt64 = 0xff43_5245_444a_4e31  // 0xff, "CREDJN1"
     private static let headBytes = 5 * 8 + LogChain.byteCount
     private static let entryHeadBytes = 3 * 8
 
-    /// What the mark would say had it been written.
+    /// The ack mark that would have been written for these entries.
     var mark: AckMark { AckMark(position: entries.last?.position ?? .zero, term: term) }
 
     var byteCount: Int {
@@ -47,7 +48,7 @@ struct JournalRecord: Equatable {
         bytes += hash.finalize()
     }
 
-    /// Those that a log lacks which ends at `tail`; nil unless they go on from there.
+    /// Returns the entries after `tail`, or nil if they do not continue its chain.
     func entries(after tail: LogTail) -> [Entry]? {
         let missing = entries.drop { $0.index <= tail.position.index }
         return missing.reduce(tail.chain) { LogChain.link($1, after: $0) } == chain ? Array(missing) : nil
@@ -55,10 +56,10 @@ struct JournalRecord: Equatable {
 }
 
 extension JournalRecord {
-    /// Magic and length.
+    /// The size of the magic and length fields.
     static let announcementBytes = 2 * 8
 
-    /// Nil unless a record may begin with these bytes.
+    /// Returns the record's length, or nil if the bytes cannot be the start of a record.
     static func length(announcedBy bytes: ArraySlice<UInt8>) -> Int? {
         var rest = bytes
         guard rest.takeNumber() == magic, let length = rest.takeNumber(atMost: UInt64(Int32.max)),
@@ -67,7 +68,7 @@ extension JournalRecord {
         return Int(length)
     }
 
-    /// Nil unless these are exactly one whole record.
+    /// Returns nil unless the bytes are exactly one intact record.
     init?(decoding bytes: [UInt8]) {
         let body = bytes.dropLast(SHA256.byteCount)
         guard Self.length(announcedBy: body) == bytes.count,

@@ -1,18 +1,20 @@
 import EventLoop
 import Raft
 
-/// What was appended to the log since the ack mark was written (docs/consensus.md §2). One sync of this file stands for two, the
-/// log's and then the mark's.
+/// Stores the entries that were appended to the log since the ack mark was written (docs/consensus.md §2). One sync of
+/// this file replaces two syncs, of the log and then of the mark.
 ///
-/// Each record is there twice, in blocks of its own. After a power cut one whole copy is enough to put its entries back, so none
-/// promises what is nowhere; and one damaged copy cannot make an acknowledged record look like one that was never finished.
-/// The file has its full length from the start, and is written from its beginning again after each mark.
+/// Each record is written twice, in separate blocks. After a power failure, one intact copy is enough to restore its
+/// entries, so a record never acknowledges entries that are stored nowhere. One damaged copy cannot make an
+/// acknowledged record look like an incomplete write.
+///
+/// The file is preallocated, and writing restarts at its beginning after each mark.
 final class LogJournal {
-    /// Below it an upgrade may be taken back, to a program that would miss what is only here.
+    /// Below this level, a member may be downgraded to a version that would miss entries that are only in the journal.
     static let featureLevel: Int64 = 2
     static let fileBytes = 1 << 20
     static let blockBytes = 4_096
-    /// A longer batch is left to log and mark: here it would be written twice more, and soon fill the file.
+    /// A larger batch uses the log and the mark instead. The journal would write it two more times and soon fill up.
     static let recordBytesMax = 64 << 10
 
     private let path: String
@@ -20,9 +22,9 @@ final class LogJournal {
     /// Where the next record goes.
     private var end = 0
 
-    /// Nil when there is none and no space for one: the log does without.
+    /// Returns nil if there is no journal and no space to create one. The log then works without it.
     ///
-    /// - Parameter isNew: what a file of that name holds is of another log.
+    /// - Parameter isNew: True for a new log. An existing file then belongs to another log and is removed.
     static func open(path: String, isNew: Bool, isSpaceShort: Bool) throws(StorageError) -> LogJournal? {
         do throws(StorageError) {
             return try onDisk(path) {
@@ -51,8 +53,8 @@ final class LogJournal {
         self.file = file
     }
 
-    /// Those of the newest mark, from this one on, of which a copy is whole; oldest first. That is a later mark when the mark's own
-    /// file has lost it.
+    /// Returns the records that have an intact copy and belong to the newest mark at or after `sequence`, oldest first.
+    /// That mark is later than `sequence` if the mark file has lost a write.
     func records(sinceMark sequence: UInt64) throws(StorageError) -> [JournalRecord] {
         var (newest, found) = (sequence, [JournalRecord]())
         let bytes = try onDisk(path) { try RedundantBlocks(of: file, byteCount: Self.fileBytes).bytes }
@@ -71,7 +73,7 @@ final class LogJournal {
         return JournalRecord(decoding: Array(bytes.prefix(length)))
     }
 
-    /// Durable when this returns true. False, with nothing written, when it does not fit.
+    /// The record is durable when this returns true. Writes nothing and returns false if the record does not fit.
     func append(_ record: JournalRecord) throws(StorageError) -> Bool {
         let length = record.byteCount
         let padding = (Self.blockBytes - length % Self.blockBytes) % Self.blockBytes
@@ -85,7 +87,7 @@ final class LogJournal {
         return true
     }
 
-    /// Once a new mark is on the disk.
+    /// Call this once a new mark is durable.
     func beginAnew() { end = 0 }
 
     func erase() throws(StorageError) {

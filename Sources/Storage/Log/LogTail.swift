@@ -6,7 +6,7 @@ struct LogTail: Sendable, Equatable {
     var chain = LogChain.start
 }
 
-/// What the log begins after.
+/// The position and configuration that precede the first entry of the log.
 struct StoredBase: Sendable, Equatable {
     var tail = LogTail()
     var configuration = Configuration.empty

@@ -1,11 +1,11 @@
 import CSQLite
 import Glibc
 
-/// SQLite's extended result code and its message, which never holds a value that was bound.
+/// SQLite's extended result code and message. The message never contains a bound value.
 struct SQLiteError: Error {
     let code: CInt
     let message: String
-    /// The kernel's reason was a full disk or a used-up quota.
+    /// True if the kernel reported a full disk or an exceeded quota.
     var lacksSpace: Bool = false
 
     // Macros that Swift does not import.
@@ -16,10 +16,10 @@ struct SQLiteError: Error {
 
 /// Owns one connection to an SQLite file, and the statements that were compiled for it. One thread at a time uses it.
 @safe package final class Database {
-    /// So many compiled statements are kept for the next time; a store has fewer than half as many.
+    /// The maximum number of cached statements. A store uses fewer than half as many.
     static let keptStatementsMax = 256
 
-    /// To count its memory, SQLite would take one lock for all threads at each allocation.
+    /// Disables memory statistics, for which SQLite would take a global lock at each allocation.
     private static let configured = credence_sqlite_keep_no_statistics()
 
     private var handle: OpaquePointer?
@@ -28,7 +28,7 @@ struct SQLiteError: Error {
     /// The length of the WAL after the last commit, in pages.
     private(set) var walPageCount = 0
 
-    /// - Parameter path: of a file that exists, or a URI that begins with `file:`.
+    /// - Parameter path: The path of an existing file, or a URI that begins with `file:`.
     package init(path: String, isReadOnly: Bool) throws {
         _ = Self.configured
         let access = isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE
@@ -57,7 +57,7 @@ struct SQLiteError: Error {
         unsafe handle = nil
     }
 
-    /// Any number of statements without parameters, for what is done seldom.
+    /// Executes any number of statements without parameters. They are not cached, so use this for rare operations.
     func executeScript(_ sql: String) throws {
         try checkTransaction()
         try check(unsafe sqlite3_exec(handle, sql, nil, nil, nil))
@@ -77,7 +77,7 @@ struct SQLiteError: Error {
         return rows
     }
 
-    /// The rows of one statement, read one at a time. The statement is the cursor's alone for as long as that lives.
+    /// Returns a cursor over the rows of one statement. The cursor has exclusive use of the statement for its lifetime.
     func cursor(_ sql: String, _ values: [SQLValue] = []) throws -> Cursor {
         let statement = try takeStatement(sql)
         let cursor = Cursor(of: statement, in: self)
@@ -85,7 +85,7 @@ struct SQLiteError: Error {
         return cursor
     }
 
-    /// To be executed for many rows: it is looked up once.
+    /// Returns a cursor for executing a statement many times with a single cache lookup.
     func repeated(_ sql: String) throws -> Cursor { Cursor(of: try takeStatement(sql), in: self) }
 
     private func takeStatement(_ sql: String) throws -> Statement {
@@ -93,7 +93,7 @@ struct SQLiteError: Error {
         return try keptStatements.removeValue(forKey: sql) ?? compile(sql)
     }
 
-    /// Without regard to case, as statements name tables: one flipped bit in a name must not hide its rows.
+    /// Ignores case, as SQL statements do, so that one flipped bit in a table's name cannot hide its rows.
     func tableExists(_ name: String) throws -> Bool {
         let sql = "SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = ? COLLATE NOCASE"
         return try firstRow(sql, [.string(name)]) != nil
@@ -102,7 +102,7 @@ struct SQLiteError: Error {
     /// How many rows the last statement changed.
     var changedRowCount: Int { Int(unsafe sqlite3_changes64(handle)) }
 
-    /// All of `work` or nothing of it. All that it reads is of one moment.
+    /// Runs `work` atomically. All of its reads see the same snapshot.
     func transaction(writes: Bool, _ work: () throws -> Void) throws {
         try execute(writes ? "BEGIN IMMEDIATE" : "BEGIN")
         isInTransaction = true
@@ -128,7 +128,7 @@ struct SQLiteError: Error {
         unsafe sqlite3_file_control(handle, "main", SQLITE_FCNTL_PERSIST_WAL, &flag)
     }
 
-    /// The bytes that the database would have as a file.
+    /// Returns the database in its file format.
     func serialized() throws -> [UInt8] {
         var count: sqlite3_int64 = 0
         guard let start = unsafe sqlite3_serialize(handle, "main", &count, 0) else {
@@ -138,7 +138,7 @@ struct SQLiteError: Error {
         return unsafe Array(UnsafeBufferPointer(start: start, count: Int(count)))
     }
 
-    /// What a commit does with `synchronous=FULL`. Only in WAL mode, and once the file has been read.
+    /// Syncs the WAL, as a commit does with `synchronous=FULL`. Requires WAL mode, and that the file has been read.
     func syncWriteAheadLog() throws {
         let file = unsafe file(SQLITE_FCNTL_JOURNAL_POINTER)
         let code = unsafe file?.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? SQLITE_IOERR
@@ -155,7 +155,8 @@ struct SQLiteError: Error {
         guard code == SQLiteError.syncFailed || code == SQLiteError.truncateFailed else {
             return SQLiteError(code: code, message: message)
         }
-        // The WAL may have lost pages, which a checkpoint would copy unseen. The next opening looks at their checksums.
+        // The WAL may have lost pages, which a checkpoint would copy without noticing. The next open verifies their
+        // checksums.
         if code == SQLiteError.syncFailed { _ = unsafe credence_sqlite_close_without_checkpoint(handle) }
         let reasons = [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER].map(lastErrno).filter { $0 != 0 }
         let lacksSpace = !reasons.isEmpty && reasons.allSatisfy { $0 == ENOSPC || $0 == EDQUOT }
@@ -169,7 +170,7 @@ struct SQLiteError: Error {
         return number
     }
 
-    /// Some errors end the transaction, a full disk among them. Whoever went on then would write outside of it.
+    /// Some errors, such as a full disk, abort the transaction. A caller that continued would write outside of it.
     func checkTransaction() throws {
         guard isInTransaction, unsafe sqlite3_get_autocommit(handle) != 0 else { return }
         throw SQLiteError(code: SQLITE_ABORT, message: "an earlier error aborted the transaction")

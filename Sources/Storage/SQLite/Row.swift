@@ -1,4 +1,4 @@
-/// What a column holds, or a parameter is given.
+/// The value of a column or a statement parameter.
 package enum SQLValue: Equatable {
     case integer(Int64)
     case real(Double)
@@ -7,13 +7,14 @@ package enum SQLValue: Equatable {
     case blob([UInt8])
     case null
 
-    /// For what is never negative: indexes, terms, counts.
+    /// For values that are never negative, such as indexes, terms and counts.
     package static func counter(_ number: some BinaryInteger) -> SQLValue { .integer(Int64(clamping: number)) }
 
     package static func string(_ text: String?) -> SQLValue { text.map { .text(Array($0.utf8)) } ?? .null }
 }
 
-/// Columns read without trust: damage may have turned a number into text, so each is nil unless it is what was asked.
+/// A row whose column types are not trusted, because corruption can turn a number into text. Each accessor returns nil
+/// unless the column has the requested type.
 package struct Row {
     let values: [SQLValue]
 

@@ -3,7 +3,7 @@ import CSQLite
 /// Owns one compiled statement.
 @safe final class Statement {
     let sql: String
-    /// It may do its work while it is compiled.
+    /// A pragma may take effect during compilation, so it must not be cached.
     let isPragma: Bool
     fileprivate let handle: OpaquePointer?
 
@@ -15,7 +15,7 @@ import CSQLite
 
     deinit { unsafe sqlite3_finalize(handle) }
 
-    /// What it returns repeats the error of the last step, which was thrown then.
+    /// Ignores the result code, which only repeats the error that the last step has already thrown.
     func reset() { unsafe sqlite3_reset(handle) }
 
     /// - Returns: SQLite's result code.
@@ -30,7 +30,7 @@ import CSQLite
         return SQLITE_OK
     }
 
-    /// Of bytes that lie anywhere. Those of an empty span lie nowhere, which SQLite would take for NULL.
+    /// Binds bytes from any buffer. An empty span may have a null pointer, which SQLite would bind as NULL.
     func bind(_ bytes: Span<UInt8>, asText: Bool, to parameter: CInt) -> CInt {
         guard !bytes.isEmpty else { return bind(asText ? .text([]) : .blob([]), to: parameter) }
         return unsafe bytes.withUnsafeBytes { bytes in
@@ -53,11 +53,11 @@ import CSQLite
     }
 }
 
-/// A statement that runs. Until it has reached its end or is let go, it holds the file as it was when it began.
+/// A running statement. It holds a snapshot of the database until it finishes or is released.
 final class Cursor {
     private let statement: Statement
     private let database: Database
-    /// One more step would begin the statement anew.
+    /// Prevents another step, which would restart the statement.
     private var hasEnded = false
 
     init(of statement: Statement, in database: Database) {
@@ -76,17 +76,17 @@ final class Cursor {
         return !hasEnded
     }
 
-    /// Runs the statement anew, to its end.
+    /// Resets the statement and runs it to completion.
     func execute(_ values: [SQLValue]) throws {
         try execute { try database.check(statement.bind(values)) }
     }
 
-    /// The same of a statement whose one parameter is the key of a collection's row.
+    /// Runs a statement whose only parameter is the key of a collection's row.
     func execute(key: Span<UInt8>) throws {
         try execute { try database.check(statement.bind(key, asText: true, to: 1)) }
     }
 
-    /// The same with a whole row of a collection.
+    /// Runs a statement whose parameters are a complete row of a collection.
     func execute(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws {
         try execute {
             try database.check(statement.bind(key, asText: true, to: 1))
@@ -108,9 +108,9 @@ final class Cursor {
         return Row(values: (0..<(unsafe sqlite3_column_count(statement.handle))).map(value))
     }
 
-    /// Lends the columns of the row that `advance` has reached, where they lie: without a copy and without trust.
+    /// Passes the columns of the current row to `body` without copying them or verifying the checksum.
     ///
-    /// - Returns: nil when they are not two texts and a blob, which is how every row of a collection was stored.
+    /// - Returns: Nil unless the columns are two strings and a blob, as in every row of a collection.
     func withKeyValueChecksum<Result>(
         _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>, _ checksum: Span<UInt8>) throws -> Result
     ) rethrows -> Result? {
@@ -120,7 +120,8 @@ final class Cursor {
         return try unsafe body(key.span, value.span, checksum.span)
     }
 
-    /// As `bytes`, with one search for the column in place of three. No lock guards the value: one thread uses the connection.
+    /// Like `bytes(_:)`, but with one column lookup instead of three. The value needs no lock, because only one thread
+    /// uses the connection.
     private func bytes(_ column: CInt, ofType type: CInt) -> UnsafeBufferPointer<UInt8>? {
         let value = unsafe sqlite3_column_value(statement.handle, column)
         guard unsafe sqlite3_value_type(value) == type else { return nil }
@@ -140,7 +141,8 @@ final class Cursor {
         }
     }
 
-    /// Valid until the cursor moves. Asked for as a blob even of a text: then the bytes are those stored.
+    /// The result is valid until the cursor moves. Text is also read as a blob, so that SQLite returns the stored
+    /// bytes.
     private func bytes(_ column: CInt) -> UnsafeBufferPointer<UInt8> {
         let start = unsafe sqlite3_column_blob(statement.handle, column)?.assumingMemoryBound(to: UInt8.self)
         let count = Int(unsafe sqlite3_column_bytes(statement.handle, column))

@@ -1,8 +1,9 @@
 import Raft
 import TrustStore
 
-/// The bundles of one collection, each under the index of the entry that made its first row. A row lies in the last bundle that begins
-/// at its origin or before, or else in the collection's own table: those of before feature level 2 stay there.
+/// The bundles of one collection, each keyed by the index of the entry that created its first row. A row is stored in
+/// the last bundle that starts at or before its origin, or else in the collection's own table. Rows from before feature
+/// level 2 remain in that table.
 struct BundleTable {
     let collection: StateCollection
     let name: String
@@ -15,15 +16,15 @@ struct BundleTable {
         name = collection.rawValue + "_bundles"
     }
 
-    /// Of a collection whose rows may lie in bundles in this file. The tables and the format come together, and either counts: one
-    /// flipped bit must not hide the rows.
+    /// Returns nil unless this file can have bundles for the collection. The tables and the format marker are written
+    /// together, and either one is sufficient, so that one flipped bit cannot hide the rows.
     init?(of collection: StateCollection, in db: Database) throws {
         guard StateCollection.withOrigins.contains(collection) else { return nil }
         self.init(collection)
         guard try db.tableExists(name) || FileHeader.hasBundles(db) else { return nil }
     }
 
-    /// From here on the file has a format that a program refuses which would miss these rows.
+    /// Also changes the file's format, so that a version that cannot read bundles rejects the file.
     static func createAll(_ db: Database) throws {
         for table in all {
             try db.executeScript(
@@ -46,7 +47,7 @@ struct BundleTable {
         }
     }
 
-    /// The rows of the sound bundles that may hold one of these origins.
+    /// Reads the rows of the intact bundles that may contain one of these origins.
     func read(
         _ db: Database, around origins: ClosedRange<LogIndex>,
         each body: (_ key: Span<UInt8>, _ value: Span<UInt8>) -> Void
@@ -60,13 +61,14 @@ struct BundleTable {
         }
     }
 
-    /// Where a row of this origin would lie. The bundle is nil before the first, and for one that is damaged.
+    /// Finds the bundle that would contain a row with this origin. The bundle is nil if it is damaged, or if the origin
+    /// precedes the first bundle.
     func find(_ origin: LogIndex, in db: Database) throws -> (origins: Range<LogIndex>, bundle: RowBundle?) {
         let place = [SQLValue.counter(origin.rawValue)]
         let row = try db.firstRow(
             "SELECT \(Self.columns) FROM \(name) WHERE first <= ? ORDER BY first DESC LIMIT 1", place)
         let next = try db.firstRow("SELECT min(first) FROM \(name) WHERE first > ?", place)?.counter(0)
-        // Neither is believed beyond the origin itself: damage may have put the keys out of order.
+        // Clamp both bounds so that the range contains the origin, because corruption may have reordered the keys.
         let first = LogIndex(min(row?.counter(0) ?? 0, origin.rawValue))
         let end = max(LogIndex(min(next ?? .max, LogIndex.max.rawValue)), origin.next)
         guard let bytes = row.flatMap(checkedBytes) else { return (first..<end, nil) }
@@ -80,7 +82,7 @@ struct BundleTable {
         return bytes
     }
 
-    /// That of a row whose key is the first index in decimal digits.
+    /// Computes the checksum as for a row whose key is the first index in decimal.
     private func checksum(_ first: UInt64, _ bytes: [UInt8]) -> [UInt8] {
         var checksums = RowChecksum(table: name)
         let key = String(first)
@@ -90,7 +92,7 @@ struct BundleTable {
 
     // MARK: Writing
 
-    /// - Parameter isNew: it never takes the place of another, which might be a damaged one.
+    /// - Parameter isNew: If true, the bundle never replaces an existing one, which might be damaged.
     func put(_ bundle: RowBundle, at first: LogIndex, isNew: Bool, in db: Database) throws {
         let bytes = bundle.encoded
         try db.execute(

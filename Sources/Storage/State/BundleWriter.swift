@@ -1,15 +1,15 @@
 import Raft
 import TrustStore
 
-/// Writes rows of one collection into its bundles, within one transaction. Which rows lie together does not depend on where
-/// transactions end, so members that have applied the same have the same bundles.
+/// Writes rows of one collection to its bundles, within one transaction. The grouping of rows does not depend on
+/// transaction boundaries, so members that have applied the same entries have the same bundles.
 ///
-/// A damaged bundle is left as it is, for a scrub or a start to find.
+/// A damaged bundle is left unchanged, so that a scrub or the next startup detects it.
 final class BundleWriter {
-    /// One bundle while it is changed.
+    /// A bundle that is being modified.
     private final class Draft {
         let origins: Range<LogIndex>
-        /// Nil where there is none that could be read.
+        /// Nil if the bundle does not exist or cannot be read.
         var bundle: RowBundle?
         var isNew = false
         var isChanged = false
@@ -20,14 +20,14 @@ final class BundleWriter {
         }
     }
 
-    /// Rows come at one end and mostly go at the other.
+    /// Rows are added at the newest end and mostly removed at the oldest end.
     private static let draftsMax = 2
 
     private let table: BundleTable
     private let db: Database
-    /// No two have an origin in common.
+    /// The origin ranges of the drafts do not overlap.
     private var drafts: [Draft] = []
-    /// Of the last row that was added.
+    /// The origin of the last row that was added.
     private var newestOrigin: LogIndex?
 
     init(_ collection: StateCollection, in db: Database) throws {
@@ -36,7 +36,8 @@ final class BundleWriter {
         self.db = db
     }
 
-    /// A row that the entry at `origin` makes; no earlier than any before. Those of one entry stay together.
+    /// Adds a row that the entry at `origin` creates. Origins must not decrease. The rows of one entry stay in one
+    /// bundle.
     func add(key: Span<UInt8>, value: Span<UInt8>, origin: LogIndex) throws {
         var draft = try draft(for: origin)
         if draft.bundle == nil || (draft.bundle?.isFull == true && origin != newestOrigin) {
@@ -50,24 +51,24 @@ final class BundleWriter {
         newestOrigin = origin
     }
 
-    /// Nil removes. False, and nothing has happened, when the row lies in no bundle.
+    /// A nil value removes the row. Changes nothing and returns false if the row is not in a bundle.
     func change(key: Span<UInt8>, to value: Span<UInt8>?, origin: LogIndex) throws -> Bool {
         let draft = try draft(for: origin)
         guard draft.bundle?.change(key: key, to: value) == true else { return false }
         draft.isChanged = true
-        // The origins of one that goes belong to the one before.
+        // The origin range of a removed bundle passes to the preceding bundle.
         if draft.bundle?.isEmpty == true {
             try close { $0 === draft || $0.origins.upperBound == draft.origins.lowerBound }
         }
         return true
     }
 
-    /// Before the transaction ends.
+    /// Call this before the transaction ends.
     func finish() throws { try close { _ in true } }
 
     private func draft(for origin: LogIndex) throws -> Draft {
         if let draft = drafts.first(where: { $0.origins.contains(origin) }) { return draft }
-        // The table must know of it to say where the one before ends.
+        // Save new bundles first, because the table needs them to determine where the preceding bundle ends.
         for draft in drafts where draft.isNew { try save(draft) }
         if drafts.count == Self.draftsMax {
             let oldest = drafts.map(\.origins.lowerBound).min()

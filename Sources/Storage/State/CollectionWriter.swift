@@ -7,7 +7,7 @@ final class CollectionWriter {
     private let insertion: Cursor
     private let deletion: Cursor
     private var checksums: RowChecksum
-    /// From the first row with an origin on.
+    /// Created for the first row that has an origin.
     private var bundles: BundleWriter?
 
     init(_ collection: StateCollection, in db: Database) throws {
@@ -19,7 +19,7 @@ final class CollectionWriter {
         checksums = RowChecksum(table: table)
     }
 
-    /// Nil removes.
+    /// A nil value removes the row.
     func change(key: Span<UInt8>, to value: Span<UInt8>?, origin: RowOrigin?) throws {
         if let origin {
             let bundles = try bundles ?? BundleWriter(collection, in: db)
@@ -32,6 +32,6 @@ final class CollectionWriter {
         try insertion.execute(key: key, value: value, checksum: checksum.span)
     }
 
-    /// Before the transaction ends.
+    /// Call this before the transaction ends.
     func finish() throws { try bundles?.finish() }
 }

@@ -1,19 +1,19 @@
 package import TrustStore
 
-/// Changes of the state on their way to the storage thread, in one run of bytes. Handed over as they are made, each would be counted
-/// and freed by another processor than the one that made it, which costs more than to write it.
+/// State changes for the storage thread, packed into one buffer. Individual changes would each be reference-counted and
+/// freed on a different CPU than the one that allocated them, which costs more than writing them.
 package struct PackedChanges: Sendable {
     private struct Row {
         let collection: StateCollection
         let keyBytes: Int
-        /// Nil removes.
+        /// Nil if the row is removed.
         let valueBytes: Int?
         let origin: RowOrigin?
     }
 
     private var bytes: [UInt8] = []
     private var rows: [Row] = []
-    /// Every entry changes the one row of `meta`, and only the last of those changes counts.
+    /// Every entry changes the single row of `meta`, so only the last change is kept.
     private var meta: StateChange?
 
     package init() {}
@@ -22,7 +22,7 @@ package struct PackedChanges: Sendable {
 
     package var count: Int { rows.count }
 
-    /// For so many entries of the usual size.
+    /// Reserves capacity for `count` entries of typical size.
     package mutating func reserve(entries count: Int) {
         bytes.reserveCapacity(count * Self.entryBytesUsual)
         rows.reserveCapacity(count * Self.entryRowsUsual)
@@ -52,7 +52,8 @@ package struct PackedChanges: Sendable {
         meta = later.meta ?? meta
     }
 
-    /// In their order, but for that of `meta`. Without a value a row is to be removed.
+    /// Calls `body` for each change in order, with the change of `meta` last. A nil value means that the row is
+    /// removed.
     func read(each body: (StateCollection, _ key: Span<UInt8>, _ value: Span<UInt8>?, RowOrigin?) throws -> Void)
         rethrows
     {

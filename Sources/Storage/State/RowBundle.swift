@@ -1,17 +1,19 @@
-/// Rows that were made one after the other, stored as one. Each is written as what differs from the one before, which of a
-/// revocation is little more than its token's id.
+/// Consecutively created rows that are stored as one value. Each row is delta-encoded against the previous one. For a
+/// revocation, the difference is little more than the token ID.
 ///
-/// A row's text is its value, and then its key unless the value contains that. It is written as the length of the value, the place and
-/// length of the key, and pairs until the text is whole: how many bytes are as in the text before at the same place, and how many
-/// follow, with those bytes. Numbers are unsigned LEB128.
+/// A row's text is its value, followed by its key unless the value contains the key. The encoding starts with the
+/// value's length and the key's offset and length. Pairs of counts follow until the text is complete. The first count
+/// is the number of bytes that match the previous text at the same offset. The second is the number of literal bytes
+/// that follow the pair. Numbers are unsigned LEB128.
 struct RowBundle {
-    /// About one page of the file. The last bundle is written again with each transaction.
+    /// A full bundle takes about one database page. Each transaction rewrites the last bundle.
     static let fullRows = 128
     static let fullBytes = 32 << 10
-    /// Of all its texts, since a few bytes can repeat a row of any length. The rows of one entry take some megabytes at most.
+    /// Limits the total decoded size, because a few bytes can repeat a row of any length. The rows of one entry take a
+    /// few megabytes at most.
     static let bytesMax = 32 << 20
 
-    /// Within a text.
+    /// The positions of the value and the key within a row's text.
     private struct Layout {
         let valueCount: Int
         let key: Range<Int>
@@ -19,7 +21,7 @@ struct RowBundle {
         var textCount: Int { max(valueCount, key.upperBound) }
     }
 
-    /// Also of rows that were replaced or removed.
+    /// Also contains the texts of rows that were replaced or removed.
     private var texts: [UInt8] = []
     private var rows: [(text: Range<Int>, layout: Layout)] = []
     private var byteCount = 0
@@ -33,7 +35,7 @@ struct RowBundle {
         rows.append(keep(key: key, value: value))
     }
 
-    /// Nil removes. False, and nothing has happened, when there is no row of that key.
+    /// A nil value removes the row. Changes nothing and returns false if no row has that key.
     mutating func change(key: Span<UInt8>, to value: Span<UInt8>?) -> Bool {
         guard let place = place(of: key) else { return false }
         byteCount -= rows[place].text.count
@@ -58,9 +60,9 @@ struct RowBundle {
         return (text, Layout(valueCount: value.count, key: keyStart..<keyStart + key.count))
     }
 
-    // MARK: As bytes
+    // MARK: Encoding
 
-    /// Fewer equal bytes than this take less space as they are than as a further pair.
+    /// A shorter match takes less space as literal bytes than as another pair.
     private static let sameCountMin = 3
 
     var encoded: [UInt8] {
@@ -95,7 +97,7 @@ struct RowBundle {
         }
     }
 
-    /// Nil unless these bytes are whole rows.
+    /// Returns nil unless the bytes consist of complete rows.
     init?(decoding bytes: Span<UInt8>) {
         var reader = Reader()
         texts.reserveCapacity(Self.fullBytes)
@@ -107,7 +109,8 @@ struct RowBundle {
         byteCount = texts.count
     }
 
-    /// False, after the rows that came before, when these bytes are not whole rows.
+    /// Returns false if the bytes do not consist of complete rows. `body` has then been called for the rows before the
+    /// error.
     static func read(_ bytes: Span<UInt8>, each body: (_ key: Span<UInt8>, _ value: Span<UInt8>) throws -> Void)
         rethrows -> Bool
     {
@@ -120,13 +123,13 @@ struct RowBundle {
         return true
     }
 
-    /// The bytes are a parameter, since a type that held them could be kept nowhere.
+    /// The bytes are passed to each call, because a type that stored a `Span` would be non-escapable.
     private struct Reader {
-        /// Four bytes of a number hold 256 MiB.
+        /// A number has at most four bytes, which is enough for 256 MiB.
         private static let numberBitsMax = 28
 
         private(set) var position = 0
-        /// Of the last row; the next is written over it.
+        /// The text of the last row. The next row overwrites it.
         private(set) var text: [UInt8] = []
         private var bytesLeft = RowBundle.bytesMax
 

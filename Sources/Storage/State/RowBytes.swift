@@ -1,6 +1,6 @@
-/// Rows come by the million, so their bytes are copied and compared many at a time.
+/// Bulk copy and comparison helpers, for processing millions of rows.
 extension [UInt8] {
-    /// - Returns: where they lie now.
+    /// - Returns: The range of the appended bytes.
     @discardableResult mutating func append(_ more: Span<UInt8>) -> Range<Int> {
         unsafe more.withUnsafeBufferPointer { unsafe append(contentsOf: $0) }
         return count - more.count..<count
@@ -17,7 +17,7 @@ extension [UInt8] {
 }
 
 extension Span<UInt8> {
-    /// The first place from `start` on where the two differ, or one has ended.
+    /// Returns the first offset from `start` at which the spans differ or one of them ends.
     func endOfSame(as other: Span<UInt8>, from start: Int) -> Int {
         let end = Swift.min(count, other.count)
         var place = start
@@ -26,7 +26,8 @@ extension Span<UInt8> {
         return place
     }
 
-    /// Nil also for a part of less than eight bytes, which is not worth a search.
+    /// Returns the first offset of `part`. Returns nil if it is absent, or shorter than eight bytes and not worth a
+    /// search.
     func firstPlace(of part: Span<UInt8>) -> Int? {
         guard part.count >= 8, part.count <= count else { return nil }
         let beginning = part.word(at: 0)
@@ -38,7 +39,7 @@ extension Span<UInt8> {
 
     @inline(__always)
     private func word(at place: Int) -> UInt64 {
-        // Bounds-checked; marked because loading any type from bytes is, and every bit pattern is a `UInt64`.
+        // Safe: the load is bounds-checked, and every bit pattern is a valid `UInt64`.
         unsafe bytes.unsafeLoadUnaligned(fromByteOffset: place, as: UInt64.self)
     }
 }

@@ -1,15 +1,15 @@
 import Glibc
 import Synchronization
 
-/// One piece of work beside the caller's own.
+/// Runs one job on a separate thread, concurrently with the caller.
 package final class SideThread {
     private let work: () -> Void
     /// Nil once the work is known to be done.
     private var thread: pthread_t?
     private let hasWorked = Atomic(false)
 
-    /// - Parameter work: the caller leaves what it touches alone until `join`, which must be called. Where the machine
-    ///   gives no further thread, it is done before this returns.
+    /// - Parameter work: The caller must call `join`, and must not access the job's data until then. If no thread can
+    ///   be created, the job runs before this initializer returns.
     package init(_ work: @escaping () -> Void) {
         self.work = work
         var thread = pthread_t()

@@ -1,23 +1,23 @@
 import EventLoop
 import TrustStore
 
-/// Makes a state of stored rows. One batch is read into it on a second thread while the caller fetches the next. The caller
-/// checks his rows for as long as he would have to wait, and the thread checks the rest; the bytes that are read are those that
-/// were checked. A state of less than one batch needs no thread.
+/// Builds a state from stored rows. A second thread loads one batch while the caller fetches the next. The caller
+/// verifies checksums for as long as it would otherwise wait, and the thread verifies the rest. The bytes that are
+/// loaded are the same bytes that were verified. A state smaller than one batch needs no thread.
 struct StateLoading: ~Copyable {
     static let batchBytes = 1 << 20
-    /// Rows may be empty.
+    /// The row count needs its own limit, because rows may be empty.
     static let batchRows = 16_384
 
     private struct Batch {
-        /// Of each row its key, its value and its checksum.
+        /// The key, value and checksum of each row.
         var bytes: [UInt8] = []
-        /// One without a checksum was checked with its bundle.
+        /// A row without a checksum was verified as part of its bundle.
         var rows: [(key: Range<Int>, value: Range<Int>, checksum: Range<Int>?)] = []
-        /// Each has the rows from there on, up to those of the next.
+        /// Each collection has the rows from its `firstRow` up to that of the next collection.
         var collections: [(collection: StateCollection, firstRow: Int)] = []
 
-        /// The rows before this one fit their checksums.
+        /// The rows before this index match their checksums.
         var firstUnchecked = 0
 
         private var runs: [(collection: StateCollection, rows: Range<Int>)] {
@@ -26,7 +26,7 @@ struct StateLoading: ~Copyable {
             }
         }
 
-        /// Stops before a row that does not fit.
+        /// Stops before a row that does not match its checksum.
         mutating func check(while goesOn: () -> Bool) { firstUnchecked = endOfChecked(while: goesOn) }
 
         private func endOfChecked(while goesOn: () -> Bool) -> Int {
@@ -61,14 +61,14 @@ struct StateLoading: ~Copyable {
         }
     }
 
-    /// Belongs to the thread while there is one.
+    /// Owned by the side thread while that thread runs.
     private final class Reader {
         var loader = TrustStateLoader()
         /// Empty until `finish`.
         var state = TrustState()
-        /// The first.
+        /// The first error.
         var failure: StorageError?
-        /// Changes places with the one that is being filled, since new memory costs more than the copying.
+        /// Swapped with the batch that is being filled, because allocating new memory costs more than the copying.
         var batch = Batch()
 
         /// Leaves the batch empty.
@@ -80,7 +80,7 @@ struct StateLoading: ~Copyable {
             batch.firstUnchecked = 0
         }
 
-        /// With the last batch.
+        /// Loads the last batch and builds the state.
         func finish(file: String) {
             read(file: file)
             guard failure == nil else { return }
@@ -99,17 +99,17 @@ struct StateLoading: ~Copyable {
 
     deinit { thread?.join() }
 
-    /// Whose rows come next.
+    /// Sets the collection of the rows that follow.
     mutating func begin(_ collection: StateCollection) { batch.collections.append((collection, batch.rows.count)) }
 
-    /// - Throws: what was wrong with an earlier row.
+    /// - Throws: An error from an earlier row.
     mutating func add(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws(StorageError) {
         let row = (batch.bytes.append(key), batch.bytes.append(value), batch.bytes.append(checksum))
         batch.rows.append(row)
         try handOverIfFull()
     }
 
-    /// The same for a row of a bundle that fits its checksum.
+    /// Adds a row from a bundle whose checksum has been verified.
     mutating func add(checkedKey key: Span<UInt8>, value: Span<UInt8>) throws(StorageError) {
         let (key, value) = (batch.bytes.append(key), batch.bytes.append(value))
         batch.rows.append((key, value, nil))
@@ -131,7 +131,8 @@ struct StateLoading: ~Copyable {
         if thread == nil {
             reader.finish(file: file)
         } else {
-            // A new thread takes over the memory of those that read the rows, and so makes the state where these have waited.
+            // A new thread inherits the allocator arena of the threads that loaded the rows, so the state reuses the
+            // memory that buffered them.
             SideThread { [reader, file] in reader.finish(file: file) }.join()
             returnFreeMemory()
         }

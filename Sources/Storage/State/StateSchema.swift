@@ -2,10 +2,11 @@ import Crypto
 import Raft
 import TrustStore
 
-/// The tables of state.db: one per collection of the trust store, each row with its own checksum, and those of `BundleTable`.
+/// The tables of state.db: one per collection of the trust store, with a checksum for each row, and those of
+/// `BundleTable`.
 enum StateSchema {
     static func create(_ db: Database, clusterID: String) throws {
-        // No member id: a copy of this file is a snapshot, and must not be able to start as its member.
+        // The member ID is omitted. A copy of this file is a snapshot, and must not be able to start as its member.
         try FileHeader.write(db, ["cluster_id": clusterID])
         try db.executeScript(
             """
@@ -24,8 +25,8 @@ enum StateSchema {
             """)
     }
 
-    /// Those of the first files of this format. A file without a later one is older; one without any of these
-    /// is damaged, and must not pass for one that holds nothing.
+    /// The collections that every file of this format has. A file that lacks a later collection is only older. A file
+    /// that lacks one of these is corrupt, and must not be treated as empty.
     private static let firstCollections: Set = [
         "meta", "cluster", "members", "join_tokens", "signing_keys", "revoked_tokens", "broad_revocations",
         "named_tokens", "certificates", "add_tokens",
@@ -82,7 +83,7 @@ enum StateSchema {
         for writer in writers { try writer.finish() }
     }
 
-    /// Every row is checked; a flipped bit in a revocation would otherwise bring its token back to life.
+    /// Verifies every row, because a flipped bit in a revocation would make its token valid again.
     static func checkRows(_ db: Database, file: String, each: (StateCollection) -> Void = { _ in }) throws {
         for collection in StateCollection.allCases {
             var checksums = RowChecksum(table: collection.rawValue)
@@ -96,7 +97,7 @@ enum StateSchema {
         }
     }
 
-    /// For whoever compares each with its checksum himself.
+    /// Reads rows without verifying them. The caller must verify each checksum.
     static func uncheckedRows(
         _ db: Database, of collection: StateCollection, file: String,
         _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>, _ checksum: Span<UInt8>) throws -> Void
@@ -112,7 +113,7 @@ enum StateSchema {
         .corrupt(file: file, index: nil, what: "a row of \(collection.rawValue) fails its checksum")
     }
 
-    /// What became of the commands in a range of the log, as far as it is remembered, each as the text of its `encodedJSON`.
+    /// Returns the stored outcomes of the commands in a range of the log, each as the bytes of its `encodedJSON`.
     static func outcomes(_ db: Database, in range: ClosedRange<LogIndex>) throws -> [LogIndex: [UInt8]] {
         let table = StateCollection.requests.rawValue
         let rows = try db.cursor(
