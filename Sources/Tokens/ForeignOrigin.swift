@@ -1,14 +1,14 @@
 package import JOSE
 package import TrustStore
 
-/// What a token of a trusted issuer is worth here, by what the issuer's record said when its signature was checked.
+/// The access that a token of a trusted issuer has, according to the issuer's record when the signature was checked.
 package struct ForeignOrigin: Sendable {
     /// The issuer's name.
     package let issuer: String
     let key: IssuerKeyName
-    /// Whether it is meant for the cluster.
+    /// Whether the token has an audience that is configured for the issuer.
     let isMeant: Bool
-    /// Nil when no rule of the issuer fits, which is worth nothing.
+    /// Nil if no rule of the issuer matches. The token then grants nothing.
     package let grant: IssuerGrant?
 
     init(_ claims: JWTClaims, of record: IssuerRecord, signedBy key: IssuerKeyName) {
@@ -18,34 +18,35 @@ package struct ForeignOrigin: Sendable {
         grant = record.grant(for: claims.object)
     }
 
-    /// Subjects are the issuer's own, and so must be told from everybody else's.
+    /// Prefixes the subject with the issuer's name, because subjects are unique only within one issuer.
     static func subject(_ claims: JWTClaims, of record: IssuerRecord) -> String {
         "\(record.name):\(record.subject(of: claims) ?? "")"
     }
 
-    /// The end of a session is remembered for so long only.
+    /// Whether the token has a session and a lifetime longer than a sign-out is stored.
     static func outlivesItsSession(_ claims: JWTClaims) -> Bool {
         claims.object["sid"] != nil && (claims.expiresAt ?? 0) - (claims.issuedAt ?? 0) > Revoke.sessionSecondsMax
     }
 
-    /// What the provider says of somebody who has left (OpenID Connect Back-Channel Logout 1.0 §2.4) is signed like a token, and is none.
+    /// A logout token (OpenID Connect Back-Channel Logout 1.0 §2.4) is signed like other tokens, but is not a
+    /// credential.
     static func isLogout(_ claims: JWTClaims) -> Bool { claims.object["events"] != nil }
 }
 
 extension VerifiedToken {
-    /// By which people are called; the subject is often a number.
+    /// Claims that identify a person in readable form. The subject is often only a number.
     private static let claimsOfPeople = ["email", "preferred_username", "name"]
     private static let projectsClaim = "projects"
 
     private var comesFromIssuer: Bool { issuerRevocationName != nil }
 
-    /// The projects that the rules for its issuer restrict it to; empty: not restricted to any.
+    /// The projects that the issuer's rules restrict the token to. Empty means unrestricted.
     package var projects: [String] {
         if let foreign { return foreign.grant?.projects ?? [] }
         return comesFromIssuer ? claims[Self.projectsClaim]?.arrayValue?.compactMap(\.stringValue) ?? [] : []
     }
 
-    /// What a token that is made from one of a trusted issuer says of its holder too.
+    /// The claims about the user that are copied to a token derived from a trusted issuer's token.
     package var claimsKept: JSONObject {
         var kept = JSONObject()
         guard comesFromIssuer else { return kept }

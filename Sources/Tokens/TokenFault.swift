@@ -1,25 +1,26 @@
-/// What is wrong with a genuine token, in as much detail as an explanation needs. Whoever only asks gets the reason.
+/// Why a token with a valid signature is rejected, in enough detail for an explanation. Other callers get only
+/// `reason`.
 enum TokenFault: Equatable {
-    // Its claims, whenever it is used.
+    // Invalid claims. These faults do not depend on when the token is used.
     case missing([String])
     case scopesDiffer
     case idNotRevocable
-    /// One of the lists that say what it was made from.
+    /// A lineage claim, such as `parent_jti`, is malformed.
     case unreadableLine(String)
     case unreadableParentTime
     case unreadableTrace
     case unreadableClientCertificate
-    /// Of a trusted issuer.
+    /// These apply only to tokens of a trusted issuer.
     case logoutToken, subjectNotRevocable, outlivesSession
 
-    // Whom it comes from.
+    // Origin.
     case ofAnotherIssuer
     case clientRefused(String, RejectionReason)
     case parentKeyGone(String)
     case parentClientGone(String)
     case parentSignerRefused(String, RejectionReason)
 
-    // The time.
+    // Validity period.
     case certificateNotValid, expired, early, datedAhead
 
     // Revocations.
@@ -27,14 +28,14 @@ enum TokenFault: Equatable {
     /// A principal in its trace is revoked with its descendants.
     case ancestorRevoked
     case refusedByList(certificate: String, RejectionReason)
-    /// The role through which it was issued is removed or narrower now.
+    /// The role through which the token was issued has been removed or narrowed.
     case roleChanged
 
-    // What the one who asks needs.
+    // Requirements of the caller.
     case bindingNotMet, audienceNotMeant, scopeNotPermitted
-    /// It was made with the certificate of somebody who is restricted, and so permits nothing.
+    /// The token was created with a restricted certificate, so it grants no scopes.
     case makerRestricted(String)
-    /// A trusted issuer's token, for which no rule gives anything.
+    /// The token is from a trusted issuer and matches none of its rules.
     case noRuleMet
 }
 

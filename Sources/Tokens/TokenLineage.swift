@@ -1,27 +1,28 @@
 internal import JOSE
 internal import TrustStore
 
-/// What a token of the cluster was made from, as it says itself: revoke, retire or remove any of that, and it ends too.
+/// The tokens, keys and clients that a cluster token was derived from, according to its claims. If any of them is
+/// revoked, retired or removed, the token is rejected too.
 package struct TokenLineage: Sendable {
-    /// The ids of the tokens, the first first.
+    /// The IDs of the parent tokens, oldest first.
     package private(set) var tokenIDs: [String] = []
-    /// The ids of the keys that signed those, in the same order.
+    /// The IDs of the keys that signed the parent tokens, in the same order.
     package private(set) var keyIDs: [String] = []
-    /// The ids of the clients that got or signed those: fingerprints, or ids of clients with a secret.
+    /// The clients that obtained or signed the parent tokens, as certificate fingerprints or OAuth client IDs.
     package private(set) var clients: [String] = []
-    /// When the oldest of those was issued; nil for a token that was made from none, or does not say.
+    /// When the oldest parent token was issued. Nil if the token has no parent or does not state the time.
     package private(set) var issuedAt: Int64?
 
-    /// The trusted issuer whose token was the first, by his name here.
+    /// The name of the trusted issuer that issued the oldest parent token.
     var issuer: String? { keyIDs.first.flatMap(IssuerKeyName.init)?.issuer }
 
     init() {}
 
-    /// Of an identity provider's word of somebody, which it renews without asking him: it comes from when he signed in (OpenID Connect
-    /// Core 1.0 §2). So whoever was revoked has to do that again.
+    /// The lineage of an identity provider's token. The provider renews such tokens without user interaction, so they
+    /// count as issued at the sign-in time (OpenID Connect Core 1.0 §2). A revoked user therefore has to sign in again.
     init(ofSignIn claims: JWTClaims) { issuedAt = claims.object["auth_time"]?.integerValue }
 
-    /// What a token says that it came from must be readable, or it would outlive that.
+    /// Malformed lineage claims are faults. If they were ignored, the token could outlive its revoked parents.
     init(_ claims: borrowing JWTClaims, faults: inout [TokenFault]) {
         tokenIDs = Self.line("parent_jti", claims, &faults)
         keyIDs = Self.line("parent_kid", claims, &faults)

@@ -1,5 +1,5 @@
-/// Everything that is replicated: a line for each thing, with the records that it is stored in and the changes that make, change and
-/// remove them. Who adds one writes a file for it and a line here.
+/// Lists every replicated resource, with the records that store it and the changes that create, update and remove it.
+/// To add a resource, define it in its own file and add a line here.
 enum Registry {
     struct Thing: Sendable {
         let rows: [any Row.Type]
@@ -52,9 +52,9 @@ enum Registry {
         Thing(RequestRecord.self),
     ]
 
-    /// By the name of their kind.
+    /// Keyed by the name of the kind.
     static let changes = Dictionary(uniqueKeysWithValues: things.flatMap(\.changes).map { ($0.kind.name, $0) })
-    /// By the name of their collection.
+    /// Keyed by the name of the collection.
     static let rows = Dictionary(uniqueKeysWithValues: things.flatMap(\.rows).map { ($0.collection.rawValue, $0) })
 }
 

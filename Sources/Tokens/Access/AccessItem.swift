@@ -11,14 +11,14 @@ package struct AccessItem: Sendable, Equatable {
         case importedKey = "imported_key"
         case member, role
 
-        /// Other people's credentials depend on these, so a revocation reports them and does not remove them.
+        /// Other users' credentials depend on these kinds, so a revocation reports them and does not remove them.
         package var isShared: Bool { [.authority, .issuer, .importedKey, .member, .role].contains(self) }
     }
 
     package enum Standing: String, Sendable { case works, revoked, expired }
 
     package let kind: Kind
-    /// The fingerprint, `jti` or id by which it is revoked.
+    /// The fingerprint, `jti` or ID that is used to revoke the item.
     package let id: String
     package let name: String
     /// The subject of a token.
@@ -29,9 +29,9 @@ package struct AccessItem: Sendable, Equatable {
     package let createdBy: String
     let trace: IssuanceTrace
     package var expiresAt: Int64?
-    /// True for a descendant of the holder, false for one of the holder's own credentials.
+    /// True for a descendant of the principal, false for one of the principal's own credentials.
     package var isMade = false
-    /// True for one of the holder's own credentials that the holder also issued.
+    /// True for one of the principal's own credentials that the principal also issued.
     var isSelfIssued: Bool = false
     /// True if its record was deleted. Other software accepts such a certificate until it is in the cluster's CRL.
     package var isDeleted: Bool = false

@@ -5,23 +5,24 @@ internal import Notation
 internal import Synchronization
 internal import TrustStore
 
-/// The certificate of a client that got a token because an authority admitted it. It has no entry, so the token brings it, and
-/// is good only as long as the client would be let in with it.
+/// The certificate of a client that obtained a token because a trusted CA issued that certificate. The certificate has
+/// no trust store entry, so the token carries it in a claim. The token is valid only while the certificate is accepted.
 package final class AuthorityClient: Sendable {
     static let claim = "client_certificate"
-    /// The client's own, and what it sent to lead to the authority.
+    /// The limit counts the client's certificate and the intermediates that it sent.
     static let certificatesMax = 4
 
     let certificate: Certificate
     private let sent: [Certificate]
-    /// Whether the token speaks for the client, and so permits no more than it may do itself.
+    /// True if the token was issued directly to the client as its subject. The token then grants no more than the
+    /// client's certificate does.
     private let isOwnGrant: Bool
-    /// The path found last, and among which authorities.
+    /// Caches the most recent certification path and the set of CAs that it was built from.
     private let found = Mutex<(set: AuthoritySet, path: VouchedPath)?>(nil)
 
-    /// Nil where there is no such claim.
+    /// Returns nil if the token has no `client_certificate` claim.
     ///
-    /// - Parameter client: that got the token.
+    /// - Parameter client: The fingerprint of the client that obtained the token.
     init?(_ claims: borrowing JWTClaims, client: String?) throws(RejectionReason) {
         guard let value = claims.object[Self.claim] else { return nil }
         let texts = value.arrayValue?.compactMap(\.stringValue) ?? []
@@ -34,14 +35,15 @@ package final class AuthorityClient: Sendable {
         isOwnGrant = claims.subject == certificate.fingerprint && claims.object["parent_jti"] == nil
     }
 
-    /// What the token says of its client, without the authorities that every member knows; nil when that is too much.
+    /// Builds the claim from the client's chain. Trusted CAs are omitted, because every member has them. Returns nil if
+    /// more than `certificatesMax` certificates remain.
     package static func claim(_ certificate: Certificate, sent: [Certificate], in view: TokenView) -> JSON? {
         let certificates = [certificate] + sent.filter { view.state.authorities[$0.fingerprint] == nil }
         guard certificates.count <= certificatesMax else { return nil }
         return .strings(certificates.map { Base64URL.encode($0.der) })
     }
 
-    /// Why a token with these scopes is refused with its client.
+    /// The reason to reject a token of this client that has these scopes, or nil if there is none.
     func refusal(of scopes: ScopeSet, in view: TokenView, at now: Int64) -> RejectionReason? {
         do throws(RejectionReason) {
             let record = try CertificateVerifier.vouched(

@@ -2,24 +2,24 @@ internal import Crypto
 internal import HashTreeCollections
 package import TrustStore
 
-/// What the removal of an authority would give to others: by its conditions, its CRL and its revocation it also holds back, and
-/// what it holds back must not come free because it goes.
+/// The access that clients would gain if a trusted CA were removed. A CA also restricts access through its conditions,
+/// its CRL and its revocation. Removing the CA must not lift those restrictions.
 package struct AuthorityRemoval: Sendable {
-    /// Authorities that would admit its clients in its place, and for more, or without its CRL.
+    /// CAs that would accept this CA's clients in its place, with more access or without its CRL.
     package var successors: [String] = []
-    /// Authorities that it issued, and that would be bound by nothing above them any more.
+    /// Trusted CAs that this CA issued, and that would lose the restrictions of the CAs above them.
     package var freed: [String] = []
-    /// Trusted certificates that only its CRL refuses, since it names them.
+    /// Trusted certificates that are rejected only because this CA's CRL lists them.
     package var revokedEntries: [String] = []
-    /// Trusted certificates that are refused only because its CRL is past its nextUpdate.
+    /// Trusted certificates that are rejected only because this CA's CRL is past its nextUpdate time.
     package var overdueEntries: [String] = []
-    /// `Certificate.issuerName` of one that is revoked: whoever it issued stays refused under that name.
+    /// The `Certificate.issuerName` of the CA if it is revoked. Certificates issued under that name remain rejected.
     package var revokedName: String?
 
-    /// Whether somebody could do more afterwards.
+    /// Whether the removal would give any client more access.
     package var givesMore: Bool { !successors.isEmpty || !freed.isEmpty || !overdueEntries.isEmpty }
 
-    /// Those whom its CRL revokes stay so.
+    /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
         revokedEntries.map {
             Revoke(
@@ -31,14 +31,14 @@ package struct AuthorityRemoval: Sendable {
 }
 
 extension TokenView {
-    /// Looks at every trusted certificate, so it is nothing for a loop that has others to answer.
+    /// Scans every trusted certificate, so it must not run on an event loop that serves requests.
     package func removal(ofAuthority fingerprint: String, at now: Int64) -> AuthorityRemoval {
         var removal = AuthorityRemoval()
         let authorities = keys.authorities
         let above = authorities.certificates(from: fingerprint)
         guard let own = above.first else { return removal }
         if revocation(ofCertificate: fingerprint) != nil {
-            // Members of the first version know no such name.
+            // Members at feature level 1 cannot store a revoked CA name.
             removal.revokedName = state.featureLevel >= 2 ? own.issuerName : nil
         } else {
             let hasList = state.revocationList(ofAuthority: fingerprint) != nil

@@ -4,11 +4,11 @@ internal import JOSE
 internal import Notation
 internal import TrustStore
 
-/// Goes through a client's certificate as the verifier does, and says what it found. The verdict is the verifier's own.
+/// Repeats the verifier's checks on a client certificate and reports each result. The verdict comes from the verifier.
 package enum CertificateExplainer {
     /// - Parameters:
-    ///   - sent: what its holder sends besides.
-    ///   - now: the cluster's time, as this member knows it.
+    ///   - sent: The intermediate certificates that the client sends.
+    ///   - now: The cluster time as this member knows it.
     package static func explain(_ certificate: Certificate, sent: [Certificate], in view: TokenView, now: Int64)
         -> CertificateExplanation
     {
@@ -30,7 +30,7 @@ package enum CertificateExplainer {
             walk.checkRights(record)
         } catch {
             walk.explanation.reason = error
-            // Whatever the walk does not know is told as the verifier says it.
+            // If no step has failed, report the verifier's reason unchanged.
             if !walk.hasFailed { walk.add(.revocation, .fail, "rejected: \(error.rawValue)") }
             walk.add(.rights, .skipped, "an earlier check failed")
         }
@@ -39,7 +39,8 @@ package enum CertificateExplainer {
         return walk.explanation
     }
 
-    /// What keeps a certificate out, in one line for a log. Strangers cause it, so no list is gone through for a hint.
+    /// A one-line log message that says why a certificate is rejected. Unauthenticated clients can trigger this, so it
+    /// does not search the trust store for a hint.
     package static func refusal(of certificate: Certificate, sent: [Certificate], in view: TokenView, now: Int64)
         -> String?
     {
@@ -48,7 +49,7 @@ package enum CertificateExplainer {
     }
 }
 
-/// One explanation under way.
+/// The state of an explanation while it is being built.
 private struct CertificateWalk {
     let certificate: Certificate
     let sent: [Certificate]
@@ -138,7 +139,8 @@ private struct CertificateWalk {
 
     private var issuer: String { certificate.issuerCommonName.map(QuotedText.quoted) ?? "an unnamed CA" }
 
-    /// A renewed certificate that nobody told the cluster of is what this mostly is.
+    /// A hint if another trusted certificate has the same name. The usual cause is a renewal that was not registered
+    /// with the cluster.
     private var namesake: String? {
         guard looksForNamesakes, let name = certificate.subjectCommonName,
             let record = view.state.certificates(named: name).first
@@ -161,7 +163,7 @@ private struct CertificateWalk {
                 hint: "renew that CA certificate and add it with `credence authority add`")
             skip([.revocation, .crl])
         case .isAuthority?:
-            // What `openssl req -x509` makes unless it is told otherwise.
+            // `openssl req -x509` creates a self-signed CA certificate by default.
             let own =
                 certificate.isSelfSigned
                 ? "to trust this certificate directly, run `credence trust add-certificate FILE`; " : ""
@@ -186,7 +188,7 @@ private struct CertificateWalk {
         }
     }
 
-    /// The verifier looks at all of the path; what it found is told here.
+    /// Runs the verifier on the whole certification path and reports its result.
     private mutating func checkPath() {
         do throws(RejectionReason) {
             _ = try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
@@ -221,7 +223,7 @@ private struct CertificateWalk {
         add(.rights, .pass, rights)
     }
 
-    /// What OpenSSL's words mean for whoever issues certificates.
+    /// Translates an OpenSSL error message into advice for the person who issues the certificates.
     private func hint(for reason: String, depth: Int) -> String? {
         let known: [(String, String)] = [
             (

@@ -1,6 +1,6 @@
 package import JOSE
 
-/// Every check of a client's certificate in its order, for the operator whose client is refused.
+/// The result of each check on a client certificate, in order. It helps an operator find out why a client is rejected.
 package struct CertificateExplanation: Sendable, Equatable {
     package enum Check: String, Sendable, CaseIterable {
         case list, authority, validity, revocation, crl, rights, freshness
@@ -9,13 +9,13 @@ package struct CertificateExplanation: Sendable, Equatable {
     package struct Step: Sendable, Equatable {
         package let check: Check
         package let outcome: Explanation.Outcome
-        /// What was compared with what.
+        /// The values that were compared.
         package let detail: String
-        /// The likely mistake and what to do, where one is recognised.
+        /// The likely mistake and how to fix it, if one is recognized.
         package let hint: String?
     }
 
-    /// The verifier's; nil for a certificate that is accepted.
+    /// The verifier's reason for rejection. Nil if the certificate is accepted.
     package internal(set) var reason: RejectionReason?
     package internal(set) var steps: [Step] = []
 
@@ -34,7 +34,7 @@ package struct CertificateExplanation: Sendable, Equatable {
         return .object(object)
     }
 
-    /// With the last check: whether the member that explains is current enough to accept anybody.
+    /// Appends the last check: whether this member's state is fresh enough to accept any client.
     package func judged(byMemberFresh isFresh: Bool, ageMilliseconds: Int64?) -> CertificateExplanation {
         var judged = self
         let age =

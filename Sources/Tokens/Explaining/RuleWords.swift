@@ -3,7 +3,7 @@ internal import JOSE
 internal import Notation
 internal import TrustStore
 
-/// The words for what `TokenRules` finds, with what was compared with what.
+/// Describes each result of `TokenRules` in words, including the values that were compared.
 struct RuleWords: CheckListener {
     let token: VerifiedToken
     var walk: ExplainerWalk
@@ -24,7 +24,7 @@ struct RuleWords: CheckListener {
         return true
     }
 
-    /// What follows from the fault, which is told so: "DETAIL; WHAT" and what to do.
+    /// Records a failed step with the rejection reason that corresponds to the fault.
     private mutating func fail(_ check: Explanation.Check, _ fault: TokenFault, _ detail: String, hint: String? = nil) {
         walk.fail(check, fault.reason, detail, hint: hint)
     }
@@ -93,7 +93,7 @@ struct RuleWords: CheckListener {
     }
 
     private mutating func tellOrigin(_ fault: TokenFault?) {
-        // That of a certificate's token is told before its key.
+        // For a certificate-signed token, the issuer step is reported earlier, before the key step.
         if let foreign = token.foreign {
             return walk.pass(
                 .issuer, "iss \(ExplainerWalk.shown(token.issuer)) is the trusted issuer \(foreign.issuer)")
@@ -237,7 +237,7 @@ struct RuleWords: CheckListener {
             hint: hint)
     }
 
-    // MARK: - What the one who asks needs
+    // MARK: - Requirements of the caller
 
     private mutating func tellBinding(_ fault: TokenFault?) {
         switch token.binding {
@@ -300,10 +300,10 @@ struct RuleWords: CheckListener {
 
 extension RuleWords {
     private static let claimsShownMax = 32
-    /// No rule is about these.
+    /// Standard claims that rules do not normally match on. They are omitted from the explanation.
     private static let claimsOfEveryToken: Set<String> = ["iss", "aud", "exp", "iat", "nbf", "jti"]
 
-    /// Whoever writes a rule wants to see what there is.
+    /// Reports that no rule matches. Lists the token's claims to help the operator write a rule.
     private mutating func tellNoRule(_ foreign: ForeignOrigin) {
         let rules = view.state.issuers[foreign.issuer]?.rules ?? []
         let claims = ClaimPath.all(in: token.claims).filter { !Self.claimsOfEveryToken.contains($0.path.description) }
@@ -326,7 +326,7 @@ extension RuleWords {
 // MARK: - Times
 
 extension RuleWords {
-    /// In seconds this is the year 5138: whoever writes more meant milliseconds.
+    /// As seconds, this is the year 5138. A larger value is assumed to be in milliseconds.
     private static let secondsPlausibleMax: Int64 = 100_000_000_000
 
     private mutating func tellTimes(_ fault: TokenFault?) {

@@ -3,16 +3,16 @@ internal import JOSE
 internal import Raft
 internal import TrustStore
 
-/// What would be refused is not made: whoever gets it would look for the fault in vain.
+/// The minter does not issue a token that is already revoked, because its recipient could not tell why it is rejected.
 extension TokenMinter {
-    /// - Parameter claims: of a token that the cluster is about to sign.
+    /// - Parameter claims: The claims of a token that the cluster is about to sign.
     static func checkIsAlive(_ claims: JSONObject, keyID: String, in view: TokenView, at now: Int64) throws(MintError) {
         guard !view.state.broadRevocations.isEmpty, let parsed = try? JWTClaims(parsing: JSON.object(claims).encoded())
         else { return }
         try check(parsed, by: .cluster(keyID: keyID, version: .zero), id: parsed.tokenID ?? "", in: view, at: now)
     }
 
-    /// - Parameter token: signed with an imported key.
+    /// - Parameter token: A token signed with an imported key.
     static func checkIsAlive(
         _ token: [UInt8], _ claims: JSON, by key: ImportedKeyRecord, in view: TokenView, at now: Int64
     ) throws(MintError) {
@@ -24,8 +24,8 @@ extension TokenMinter {
             in: view, at: now)
     }
 
-    /// The cluster's own imported key, if a revocation of everything or of its subject has ended it: its tokens do not say when they were
-    /// issued, so the key's age tells. Throws while a new key would be as dead.
+    /// The ID of the cluster's own imported key, if a revocation of all tokens or of the key's subject covers it. Its
+    /// tokens have no issue time, so the age of the key is used instead. Throws while a new key would be covered too.
     package static func deadImportedKey(in view: TokenView, now: Int64) throws(MintError) -> String? {
         let own = view.state.clusterImportedKey
         let subject: String? = own.map { RevocationTarget.name(ofSubject: VerifiedToken.importedSubject(keyID: $0.id)) }
@@ -47,7 +47,7 @@ extension TokenMinter {
         throw .dead(reason, until: reason == .certificateRevoked ? nil : end(of: token, in: view))
     }
 
-    /// The second up to which what is issued to its subject is revoked.
+    /// The latest cutoff, in Unix seconds, of the revocations that apply to the token's subject.
     private static func end(of token: VerifiedToken, in view: TokenView) -> Int64? {
         [token.subjectRevocationName, RevocationTarget.nameOfEverything].compactMap {
             view.state.broadRevocations[$0]?.target.before

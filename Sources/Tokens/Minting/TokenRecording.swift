@@ -2,13 +2,13 @@ internal import HashTreeCollections
 internal import JOSE
 package import TrustStore
 
-/// What the cluster remembers of tokens that it makes: those that were given a name, and all that administer. Whoever leaves
-/// must not leave behind a token in no list.
+/// The cluster stores a record of every named token and every admin token. Otherwise a departing user could keep an
+/// admin token that no list shows.
 extension MintRequest {
-    /// Of administrators' tokens without a name of their own.
+    /// The name under which an unnamed admin token is stored.
     package static let administratorName = "administrator"
 
-    /// Nil for a token that nobody needs to find again.
+    /// Nil for a token that is not stored.
     package var recordName: String? {
         name ?? (ScopeSet(scopes).permits(ScopeSet.administration) ? Self.administratorName : nil)
     }
@@ -27,8 +27,8 @@ extension TokenDraft {
 }
 
 extension MintedToken {
-    /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope, and while the cluster
-    /// has members of version 0.1.0, which keep no record of such tokens.
+    /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope, and while the
+    /// cluster has members of version 0.1.0, which keep no record of such tokens.
     package func nodeTokenRecord(in view: TokenView) -> RecordToken? {
         guard view.state.featureLevel >= 2, scopes.contains(ScopeSet.administration) else { return nil }
         return RecordToken(
@@ -36,7 +36,7 @@ extension MintedToken {
             issuedAt: issuedAt, expiresAt: expiresAt)
     }
 
-    /// The audit entry of a token that is not stored. Nil unless the setting `audit_tokens` asks for one.
+    /// The audit entry of a token that is not stored. Nil unless the setting `audit_tokens` requires one.
     package func auditEntry(in view: TokenView) -> NoteIssuedToken? {
         guard view.state.settings.auditTokens == ClusterSettings.auditAll else { return nil }
         return NoteIssuedToken(

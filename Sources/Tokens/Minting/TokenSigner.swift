@@ -3,10 +3,10 @@ internal import JOSE
 internal import Raft
 internal import TrustStore
 
-/// Whom a token asks to be judged by. This chooses the key, and proves nothing.
+/// The signer that a token claims to have. It is unverified and only selects the verification key.
 enum AskedSigner {
     case cluster(keyID: String)
-    /// Claims are read before the signature is checked where they say whose it must be.
+    /// These cases parse the claims before the signature is checked, because the claims identify the signer.
     indirect case certificate(JWTClaims)
     indirect case issuer(IssuerRecord, JWTClaims)
     case imported
@@ -20,7 +20,7 @@ enum AskedSigner {
         } else {
             guard let claims = try? view.claims(jws.payload) else { throw keyID == nil ? .malformed : .unknownKey }
             if let issuer = claims.issuer.flatMap(view.state.issuer(of:)) {
-                // What verifies by a secret could be signed with any text that everybody can read, a public key among them.
+                // Reject HMAC algorithms. An attacker could use any public value, such as a public key, as the secret.
                 guard !algorithm.isSymmetric else { throw .algorithmMismatch }
                 self = .issuer(issuer, claims)
                 return
@@ -34,7 +34,7 @@ enum AskedSigner {
         }
     }
 
-    /// Where they were read already.
+    /// The claims, if they were parsed to identify the signer.
     var claims: JWTClaims? {
         switch self {
         case .certificate(let claims), .issuer(_, let claims): claims
@@ -43,15 +43,16 @@ enum AskedSigner {
     }
 }
 
-/// Whose key signed a token.
+/// The owner of the key that signed a token.
 enum TokenSigner {
     case cluster(keyID: String, version: LogIndex)
-    /// - strangeKeyID: the `kid` that the token carries, which names no key of the cluster.
+    /// - strangeKeyID: The token's `kid`, which does not identify any key of the cluster.
     indirect case certificate(TrustedCertificateRecord, validity: ClosedRange<Int64>, strangeKeyID: String?)
     case imported(keyID: String, version: LogIndex)
     indirect case issuer(IssuerRecord, IssuerKeyName, keyID: String?)
 
-    /// What a token is revoked by: `jti` where the cluster gave it, and a hash where it is the signer's own word.
+    /// The ID that is used to revoke the token. It is the `jti` if the cluster issued the token. Otherwise it is a
+    /// hash, because the signer could choose any `jti`.
     func tokenID(_ claims: JWTClaims, _ jws: JWSCompact, _ token: Span<UInt8>) -> String {
         switch self {
         case .cluster: claims.tokenID ?? ""
@@ -62,7 +63,8 @@ enum TokenSigner {
 }
 
 extension TokenView {
-    /// The key that has to have signed, if it is in force now and for that algorithm, and whose it is.
+    /// Returns the signer and its verification key. Throws unless the key is currently in effect and matches the
+    /// algorithm.
     func signer(
         _ asked: AskedSigner, of jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>, at now: Int64,
         cache: SharedSignatureCache? = nil

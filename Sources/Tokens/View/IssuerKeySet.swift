@@ -5,11 +5,11 @@ internal import Notation
 internal import Raft
 internal import TrustStore
 
-/// The public keys of a trusted issuer, ready for use.
+/// The parsed public keys of a trusted issuer.
 struct IssuerKeySet: Sendable {
-    /// Of the record that they were made from.
+    /// The version of the issuer record that the keys were parsed from.
     let version: LogIndex
-    /// By the bytes that the record has.
+    /// Keyed by the SPKI bytes in the record.
     private let keys: [[UInt8]: PublicKey]
 
     init(_ record: IssuerRecord) {
@@ -22,8 +22,8 @@ struct IssuerKeySet: Sendable {
     subscript(key: IssuerKey) -> PublicKey? { keys[key.publicKey] }
 }
 
-/// A key of an issuer, as tokens name it that were made from what it signed: good until the issuer withdraws the key, or is removed, or
-/// gives less than it did.
+/// Identifies an issuer's key in tokens derived from a token that the key signed. The name is valid until the issuer
+/// removes the key, the issuer is removed, or the access that it grants is reduced.
 struct IssuerKeyName: Sendable, Equatable {
     let issuer: String
     private let narrowedVersion: LogIndex
@@ -35,7 +35,7 @@ struct IssuerKeyName: Sendable, Equatable {
         hash = Base64URL.encode(SHA256.hash(key.publicKey))
     }
 
-    /// Nil for the name of a key of another kind.
+    /// Returns nil if the string identifies another kind of key.
     init?(_ text: String) {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
         guard parts.count == 3, let version = UInt64(parts[1]) else { return nil }
@@ -59,14 +59,16 @@ extension TokenView {
         let found = record.keys(named: header.keyID, for: algorithm)
         guard found.count > 1, IssuerFeatures.areEnabled(in: state) else { return found }
         let identified = found.filter { key in
-            // AD FS uses the thumbprint as the kid. Kubernetes uses the hash of the key, which a PEM file does not state.
+            // AD FS uses the thumbprint as the kid. Kubernetes uses the hash of the key, which a PEM file does not
+            // state.
             header.thumbprints.contains { key.thumbprints.contains($0) || key.keyID == $0 }
                 || key.keyID == nil && header.keyID == Base64URL.encode(SHA256.hash(key.publicKey))
         }
         return identified.isEmpty ? found : identified
     }
 
-    /// The candidate that signed the token. If none did, the first one, so that the caller's own check of the signature fails.
+    /// The candidate that signed the token. If none did, the first one, so that the caller's own check of the signature
+    /// fails.
     func issuerKey(
         of record: IssuerRecord, for jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>,
         cache: SharedSignatureCache?
@@ -110,14 +112,15 @@ extension TokenView {
         }
     }
 
-    /// Claims with scopes only where they are the cluster's.
+    /// Parses the claims. Scopes are not parsed for a token of a trusted issuer, which gets its scopes from rules.
     func claims(_ payload: [UInt8]) throws(JWTClaimsError) -> JWTClaims {
         try JWTClaims(parsing: payload) { issuer in state.issuers.isEmpty || issuer.flatMap(state.issuer(of:)) == nil }
     }
 }
 
 extension RejectionReason {
-    /// Whether an issuer's token may be valid under a key that has not been fetched yet. Some issuers reuse a `kid` for a new key.
+    /// Whether an issuer's token may be valid under a key that has not been fetched yet. Some issuers reuse a `kid` for
+    /// a new key.
     package var suggestsNewIssuerKey: Bool {
         self == .unknownKey || self == .badSignature || self == .algorithmMismatch
     }

@@ -1,12 +1,13 @@
 internal import HashTreeCollections
 internal import TrustStore
 
-/// Whether those who got a token, or one that it was made from, are clients yet: what a client got goes with it.
+/// Checks that the clients that obtained a token or its parents are still trusted. Removing a client invalidates its
+/// tokens.
 extension TokenView {
-    /// Who of those that got a token, or one that it was made from, is refused, and why.
+    /// The first rejected client among those that obtained the token or its parents, and the reason.
     func clientRefusal(of token: VerifiedToken, at now: Int64) -> (client: String, reason: RejectionReason)? {
         if let client = token.client, Fingerprint.isValid(client), !isClient(client) {
-            // An entry wins over authorities, also one that says no.
+            // A trust store entry takes precedence over trusted CAs, even if the entry rejects the client.
             guard let admitted = token.authorityClient, state.certificateEntry(presented: client) == nil else {
                 return (client, .unknownCertificate)
             }
@@ -18,22 +19,24 @@ extension TokenView {
         return nil
     }
 
-    /// A client gets nothing beyond its scopes, and keeps nothing when it loses some.
+    /// A token must stay within its client's current scopes. It is rejected if the client loses one that the token has.
     private func refusal(ofClient id: String, scopes: ScopeSet) -> RejectionReason? {
         guard let client = state.oauthClients[id] else { return .unknownClient }
         let permitted = ScopeSet(client.scopes)
         return scopes.names.allSatisfy(permitted.permits) ? nil : .insufficientScope
     }
 
-    /// Whether a client that a token was made through is one yet.
+    /// Whether a client through which a token was obtained is still a client of the cluster.
     func isClient(_ id: String) -> Bool {
         state.certificateEntry(presented: id)?.type == .client
             || (OAuthClientID.isValid(id) && state.oauthClients[id] != nil)
     }
 
-    /// The certificate that a token's scopes come from, when it permits nothing now: what was made with it permits no more than
-    /// it does itself. It signed the first token of the line, or got that with `client_credentials`, and is its subject then. A
-    /// client that exchanged somebody else's token gave it none of its scopes.
+    /// The certificate that the token's scopes come from, if that certificate is restricted. A token grants no more
+    /// than the certificate that it was created with.
+    ///
+    /// That certificate either signed the first token of the lineage, or obtained it with `client_credentials` and is
+    /// its subject. A client that only exchanged another principal's token contributed no scopes.
     func restrictedMaker(of token: VerifiedToken) -> String? {
         let (subject, lineage) = (token.subject, token.lineage)
         if let signer = lineage.keyIDs.first(where: isRestricted(signer:)) { return signer }
@@ -41,7 +44,7 @@ extension TokenView {
         return isOwnGrant && isRestricted(signer: subject) ? subject : nil
     }
 
-    /// Whether a key is that of a certificate which permits nothing now (`CertificateToken.scopes`).
+    /// Whether the key belongs to a restricted certificate, which grants no scopes (`CertificateToken.scopes`).
     private func isRestricted(signer id: String) -> Bool {
         state.certificateEntry(presented: id)?.isRestricted ?? false
     }

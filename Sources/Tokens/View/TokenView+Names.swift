@@ -4,30 +4,32 @@ internal import Notation
 package import Raft
 internal import TrustStore
 
-/// The names by which programs know the cluster, and find its documents.
+/// The URLs that clients use to identify the cluster and to fetch its public documents.
 extension TokenView {
-    /// Where a program finds keys and status lists: at the issuer, unless that is still the founder's address and no member has it any
-    /// more. Then at the member that is asked.
+    /// The base URL of the JWKS and the status lists. It is normally the issuer URL. If that is still the first
+    /// member's address and no member has that address, the address of `member` is used.
     package func documentsURL(at member: MemberID) -> String? {
         guard let cluster = state.cluster else { return nil }
         guard cluster.foundingIssuer == nil, !isOwnAddress(cluster.issuer) else { return cluster.issuer }
         return state.members[member]?.addresses.first.map { "https://\($0)" } ?? cluster.issuer
     }
 
-    /// Whether an audience names this cluster: its issuer, a former one or the address of a member, alone or with this path.
+    /// Whether an audience identifies this cluster. It may be the issuer URL, a previous issuer URL or a member's
+    /// address, with or without `path`.
     func isOwnName(_ audience: String, path: String) -> Bool {
         let place = audience.hasSuffix(path) ? String(audience.dropLast(path.count)) : audience
         return TokenRules.isIssued(by: state.cluster, place) || isOwnAddress(place)
     }
 }
 
-/// A status list names itself by the address that tokens give for it (IETF Token Status List, §5.1). So its path tells which of the
-/// cluster's names that begins with: none for the one of its founding, a hash of the others.
+/// A status list's subject must equal the URL that tokens give for it (IETF Token Status List, §5.1). The path
+/// therefore identifies the base URL. It has no tag for the cluster's first issuer URL, and a hash as the tag for any
+/// other URL.
 package struct StatusListName: Sendable, Equatable {
     package let number: Int64
     private let tag: String?
 
-    /// Of a path's last part; nil for one that can be no list's.
+    /// Parses the last segment of a path. Returns nil if it is not a valid status list name.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
         guard let digits = parts.first,
@@ -44,7 +46,7 @@ package struct StatusListName: Sendable, Equatable {
 
     var path: String { StatusList.path(number) + (tag.map { "." + $0 } ?? "") }
 
-    /// The name of the cluster that it begins with; nil for one that is none of its names.
+    /// The base URL of the list. Nil if the tag matches none of the cluster's URLs.
     func url(in state: TrustState) -> String? {
         guard let cluster = state.cluster else { return nil }
         guard let tag else { return cluster.foundingIssuer ?? cluster.issuer }

@@ -2,7 +2,8 @@ internal import Crypto
 internal import HashTreeCollections
 package import TrustStore
 
-/// What is said against certificates by name, wherever one speaks: over TLS, by a token, or as what a token is bound to.
+/// Revocations of individual certificates. They apply to TLS connections, to tokens that the certificate signed, and to
+/// tokens that are bound to it.
 extension TokenView {
     /// The revocation of a certificate, or of one that it was renewed from.
     func revocation(ofCertificate fingerprint: String) -> BroadRevocationRecord? {
@@ -12,9 +13,9 @@ extension TokenView {
             ?? revocation(beforeRenewalsOf: fingerprint)
     }
 
-    /// For lists: by name, or by its issuer's CRL.
+    /// Whether the certificate is revoked, either directly or by its issuer's CRL. Used in listings.
     package func isRevoked(_ record: TrustedCertificateRecord) -> Bool {
-        // Whom a list names does not change with the time.
+        // Whether a CRL lists a certificate does not depend on the time, so any time can be passed.
         revocation(ofCertificate: record.fingerprint) != nil
             || listRefusal(ofEntry: record, at: record.createdAt) == .certificateRevoked
     }
@@ -30,8 +31,8 @@ extension TokenView {
         }.first
     }
 
-    /// The certificates whose connections must close, given those whose entry is gone or that were revoked. A renewal
-    /// closes none, and a revocation closes those of the entry's other certificate too.
+    /// The certificates whose connections must close, given those that were revoked or lost their entry. A renewal
+    /// closes no connections. A revocation also closes the connections of the entry's other certificates.
     package func certificatesToDisconnect(after distrusted: Set<String>) -> Set<String> {
         Set(
             distrusted.flatMap { fingerprint -> [String] in
@@ -41,8 +42,8 @@ extension TokenView {
             })
     }
 
-    /// Whether authorities have nothing to say of a certificate, since its entry did, or of all that one issued which is no
-    /// authority any more.
+    /// Whether trusted CAs must not accept this path. That is the case if the certificate was superseded or had its own
+    /// trust store entry, or if the path contains a CA that was revoked and then removed.
     func isBarred(_ path: VouchedPath, leaf fingerprint: String) -> Bool {
         if state.issuedCertificates[fingerprint]?.isSuperseded == true { return true }
         if let twin = path.leafTwin, state.issuedCertificates[twin]?.isSuperseded == true { return true }

@@ -3,11 +3,11 @@ internal import HashTreeCollections
 package import Raft
 package import TrustStore
 
-/// The commands by which a trusted certificate goes, or another one takes its place, with what must outlive it: the bounds that
-/// its entry set against an authority, and those of a renewal.
+/// Builds the commands that remove or replace a trusted certificate. Two restrictions must outlive the entry: a trusted
+/// CA must not accept the old certificate, and the limits on renewal still apply.
 ///
-/// Members of the first version do not know of such bounds. While a cluster has one, a certificate that an authority could admit
-/// is revoked by name before its entry goes.
+/// Members at feature level 1 cannot store these restrictions. At that level, a certificate that a trusted CA could
+/// accept is revoked before its entry is removed.
 extension TokenView {
     private var hasSuccession: Bool { state.featureLevel >= 2 }
 
@@ -19,8 +19,8 @@ extension TokenView {
             + [removal]
     }
 
-    /// Removing an entry that renews revokes its certificates, which puts them into the cluster's CRL. The current one
-    /// comes first, so that no renewal can follow.
+    /// Removing a renewable entry revokes its certificates, which adds them to the cluster's CRL. The current
+    /// certificate is revoked first, so that no renewal can follow.
     private func revocations(ofRenewing record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change]
     {
         guard record.isRenewable || record.history != nil, version.map({ $0 == record.version }) ?? true else {
@@ -31,7 +31,7 @@ extension TokenView {
         }
     }
 
-    /// - Parameter isRenewal: when the holder asks himself.
+    /// - Parameter isRenewal: True if the certificate's owner requests the replacement.
     package func replacement(of record: TrustedCertificateRecord, by new: Certificate, isRenewal: Bool)
         -> ChangeCertificate.Replacement
     {
@@ -42,9 +42,10 @@ extension TokenView {
         return replacement
     }
 
-    /// What goes before a replacement.
+    /// The commands that must precede a replacement or removal.
     ///
-    /// - Parameter version: that the entry must have; one that it had before refuses the change, and then nothing goes before it.
+    /// - Parameter version: The version that the entry must have. With an older version the change is rejected, so no
+    ///   commands are returned.
     package func precaution(for record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
         guard version.map({ $0 >= record.version }) ?? true, !hasSuccession, !state.authorities.isEmpty,
             revocation(ofCertificate: record.fingerprint) == nil, admissibleUntil(record) != nil
@@ -56,12 +57,13 @@ extension TokenView {
         ]
     }
 
-    /// Whether a holder who is no administrator may put this certificate in place of his own, by its end.
+    /// Whether the expiry of `new` allows an owner who is not an administrator to renew their certificate with it.
     package static func mayRenew(_ record: TrustedCertificateRecord, by new: Certificate, at now: Int64) -> Bool {
         (record.renewal?.allowance ?? allowance(renewing: record))?.permits(endingAt: new.notAfterAt, now: now) ?? false
     }
 
-    /// Whether a request shows that its maker holds the key of a new certificate, and wants it in place of this very old one.
+    /// Whether a CSR proves possession of the new certificate's key, and names the old certificate as the one to
+    /// replace.
     package static func proves(_ request: CertificateRequest, keyIn new: Certificate, renewing fingerprint: String)
         -> Bool
     {
@@ -75,8 +77,8 @@ extension TokenView {
             ? .spanning(seconds: certificate.notAfterAt - certificate.notBeforeAt) : .until(certificate.notAfterAt)
     }
 
-    /// Until when an authority could admit an entry's certificate; nil when nobody but its holder signed it. The cluster's
-    /// own CA is no authority, but one may have signed its key.
+    /// The time until which a trusted CA could accept the entry's certificate. Nil if the certificate is self-signed.
+    /// The cluster CA is not a trusted client CA, but a trusted CA may have cross-signed its key.
     private func admissibleUntil(_ record: TrustedCertificateRecord) -> Int64? {
         guard let certificate = try? Certificate(der: record.certificate), !certificate.isSelfSigned else { return nil }
         if state.authorities.isEmpty, isOurs(certificate) { return nil }

@@ -1,35 +1,35 @@
 import HashTreeCollections
 package import Raft
 
-/// What to make of certificates whose issuer's revocation list is past its `nextUpdate`, or not there.
+/// How to treat certificates whose issuer's CRL is missing or past its `nextUpdate` time.
 package enum OverduePolicy: String, Sendable, Hashable, CaseIterable, FieldValue {
-    /// They are not trusted until a newer list comes.
+    /// Reject them until a newer CRL is stored.
     case refuse
-    /// They are trusted as the last list says.
+    /// Check them against the last stored CRL.
     case warn
 }
 
-/// A CA certificate to trust: who shows a client certificate issued under it is trusted without an entry of his own. Whoever proposes
-/// it has parsed it, and judged its key and its extensions.
+/// Adds a trusted client CA. A client certificate issued by it is trusted without its own trust store entry. The
+/// proposer has already parsed the CA certificate and validated its key and extensions.
 package struct NewAuthority: AppliedChange {
     static let kind = ChangeKind("add_authority", event: "authority-created")
     var recordsTrace: Bool { true }
 
-    /// Lower hexadecimal SHA-256 of the DER, 64 digits: its only name.
+    /// The SHA-256 of the DER, as 64 lowercase hexadecimal digits. It is the CA's only identifier.
     package var fingerprint = ""
     /// DER.
     package var certificate: [UInt8] = []
-    /// Of those it admits; so are the two below.
+    /// The type, restriction and projects apply to the clients that this CA accepts.
     package var type = TrustedCertificateType.client
     package var isRestricted = false
     package var projects: [String] = []
-    /// For people.
+    /// Display name.
     package var name = ""
     package var summary = ""
     package var overdue = OverduePolicy.refuse
-    /// Where the leader fetches the CRL (`RevocationListURL`); nil when it is imported by hand.
+    /// The URL from which the leader fetches the CRL (`RevocationListURL`). Nil if the CRL is imported manually.
     package var listURL: String?
-    /// How often; nil for the default.
+    /// The interval between CRL fetches. Nil means the default.
     package var listRefreshSeconds: Int64?
 
     init() {}
@@ -70,7 +70,8 @@ package struct NewAuthority: AppliedChange {
         guard step.state.authorities[fingerprint] == nil else {
             throw CommandRefusal(.authorityExists, "this authority is trusted already")
         }
-        // It certifies members, present and former, and every certificate that it issued has an entry of its own.
+        // The cluster CA signs the certificates of current and removed members, which must not become clients. Each
+        // client certificate that it issues has its own entry.
         guard step.state.cluster?.caCertificate != certificate,
             step.state.cluster?.formerAuthority?.certificate != certificate
         else {
@@ -86,13 +87,13 @@ package struct NewAuthority: AppliedChange {
     }
 }
 
-/// Its validity period, its constraints and its key are inside `certificate`, and judged each time by those who use it.
+/// A trusted client CA. Its validity period, constraints and key are in `certificate` and are checked on each use.
 package struct AuthorityRecord: Sendable, Equatable {
     var authority = NewAuthority()
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
-    /// The entry that stored the record.
+    /// The index of the log entry that last stored the record.
     package var version = LogIndex.zero
 
     package var fingerprint: String { authority.fingerprint }
@@ -125,7 +126,7 @@ extension AuthorityRecord: TableRow {
     }
 }
 
-/// New values of some members of an authority; the others stay as they are. Its certificate and its type never change.
+/// Updates a trusted CA. Nil fields are left unchanged. The certificate and the type cannot be changed.
 package struct ChangeAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_authority", event: "authority-updated")
 
@@ -135,9 +136,9 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
     package var isRestricted: Bool?
     package var projects: [String]?
     package var overdue: OverduePolicy?
-    /// Empty: the CRL is no longer fetched.
+    /// An empty string stops CRL fetching.
     package var listURL: String?
-    /// 0: the default.
+    /// 0 restores the default.
     package var listRefreshSeconds: Int64?
     package var expectedVersion: LogIndex?
 
@@ -196,7 +197,7 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_authority", event: "authority-deleted")
 
     package var fingerprint = ""
-    /// Given of one that is revoked: nobody admits its clients afterwards.
+    /// The issuer name of the CA, set if the CA is revoked. No other CA accepts its clients after the removal.
     package var name: String?
     package var expectedVersion: LogIndex?
 
@@ -215,7 +216,7 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
-    /// Its lists go with it.
+    /// Also deletes the CA's CRLs.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let record = step.state.authorities[fingerprint] else { throw Self.noSuchAuthority }
         try checkVersion(record.version)

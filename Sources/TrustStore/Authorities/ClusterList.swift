@@ -1,17 +1,18 @@
-/// The CRL of the cluster's own CA, as the leader signed it once: every member serves these very bytes. As a change it publishes them.
+/// The CRL of the cluster CA. The leader signs it once, and every member serves the same bytes. The type is also the
+/// change that publishes the CRL.
 package struct ClusterListRecord: AppliedChange {
     static let kind = ChangeKind("publish_cluster_list", event: "crl-published")
 
-    /// Its CRL number: one more than that of the list before it.
+    /// The CRL number, which is one higher than that of the previous CRL.
     package var number: Int64 = 0
     /// Unix seconds.
     package var thisUpdateAt: Int64 = 0
     package var nextUpdateAt: Int64 = 0
-    /// Of what it revokes, so that a leader sees whether it still says what it should.
+    /// A hash of the revoked entries. The leader uses it to detect that the CRL is out of date.
     package var hash: [UInt8] = []
     package var count: Int64 = 0
     package var der: [UInt8] = []
-    /// The same list by the former CA, in an overlap.
+    /// The same CRL signed by the previous CA, during the overlap of a CA rotation.
     package var formerDER: [UInt8]?
 
     init() {}
@@ -29,7 +30,7 @@ package struct ClusterListRecord: AppliedChange {
         self.formerDER = formerDER
     }
 
-    /// Both are in one entry of the log.
+    /// The size of both CRLs, which must fit in one log entry.
     package var byteCount: Int { der.count + (formerDER?.count ?? 0) }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -50,7 +51,7 @@ package struct ClusterListRecord: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
 
-    /// Two leaders that signed at the same time made two lists of one number; the first to be applied is the one.
+    /// Two leaders may concurrently sign CRLs with the same number. Only the first one to be applied is accepted.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let held = step.state.clusterList
         guard number == (held?.number ?? 0) + 1, thisUpdateAt >= held?.thisUpdateAt ?? 0 else {

@@ -2,20 +2,21 @@ import HashTreeCollections
 import Notation
 package import Raft
 
-/// What a CRL says of itself.
+/// The metadata of a CRL.
 package struct RevocationListContents: Sendable, Equatable, Record {
-    /// Lower hexadecimal without leading zeros; nil when the authority does not number its lists.
+    /// The CRL number in lowercase hexadecimal without leading zeros. Nil if the CA does not number its CRLs.
     package var number: String?
     /// Unix seconds.
     package var thisUpdateAt: Int64 = 0
     package var nextUpdateAt: Int64 = 0
     /// SHA-256 of its DER.
     package var hash: [UInt8] = []
-    /// Serial numbers in it.
+    /// The number of serial numbers in the CRL.
     package var count: Int64 = 0
-    /// It says nothing of the authority's CAs.
+    /// True if the CRL covers only end-entity certificates and not subordinate CAs.
     package var isForUsersOnly = false
-    /// URLs where it is published. Of a certificate that names others it says nothing: its issuer keeps several lists.
+    /// The URLs of the CRL's distribution points. The CRL does not cover a certificate that names only other
+    /// distribution points, because its issuer then maintains several CRLs.
     package var points: [String] = []
 
     package static let pointsMax = 16
@@ -37,7 +38,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         self.points = points
     }
 
-    /// Members of before feature level 2 know no lists but those that speak of all that their issuer issued.
+    /// Members below feature level 2 support only CRLs that cover all certificates of their issuer.
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("number", &number, shown: true)
         visit("this_update_at", &thisUpdateAt, .time)
@@ -64,7 +65,7 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         }
     }
 
-    /// Whether it may take the place of `other`: an older list would bring revoked certificates back.
+    /// Whether this CRL may replace `other`. An older CRL would make revoked certificates valid again.
     package func mayFollow(_ other: RevocationListContents) -> Bool {
         guard thisUpdateAt >= other.thisUpdateAt else { return false }
         guard let former = other.number else { return true }
@@ -74,16 +75,16 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     }
 }
 
-/// What is known of one CRL besides its serial numbers. It comes in many entries of the log: until the last one says that
-/// it is whole, the one before it stays in force.
+/// A stored CRL, without its serial numbers. A CRL is uploaded in many log entries. The previous CRL stays in effect
+/// until the last entry commits the new one.
 package struct RevocationListRecord: Sendable, Equatable {
-    /// The entry that began it, which names it.
+    /// The index of the log entry that began the upload. It identifies the CRL.
     package var index = LogIndex.zero
-    /// Of the authority that signed it.
+    /// The fingerprint of the CA that signed the CRL.
     package var authority = ""
     package var contents = RevocationListContents()
     package var isInForce = false
-    /// The last entry that was about it.
+    /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0
     package var createdBy = ""
 
@@ -107,11 +108,11 @@ extension RevocationListRecord: TableRow {
     }
 }
 
-/// Begins to store a CRL. The entry's index names it from then on.
+/// Begins the upload of a CRL. The index of this log entry becomes the CRL's ID.
 package struct BeginRevocationList: AppliedChange {
     static let kind = ChangeKind("begin_revocation_list", event: "crl-begun")
 
-    /// Fingerprint.
+    /// The fingerprint of the CA.
     package var authority = ""
     package var contents = RevocationListContents()
 
@@ -129,7 +130,7 @@ package struct BeginRevocationList: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", authority) }
 
-    /// One list of an authority is on its way at a time: a new one takes the place of one that was given up.
+    /// A CA has at most one upload in progress. A new upload replaces an abandoned one.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard step.state.authorities[authority] != nil else { throw RemoveAuthority.noSuchAuthority }
         try step.checkFollows(contents, of: authority)
@@ -149,16 +150,16 @@ package struct BeginRevocationList: AppliedChange {
     }
 }
 
-/// Some of the serial numbers of one CRL: all of one length, packed and strictly ascending. As a change it adds them to a list that
-/// is on its way.
+/// A chunk of the serial numbers of one CRL. They all have the same length, and are packed in strictly ascending order.
+/// The type is also the change that appends the chunk to an upload in progress.
 package struct RevokedSerialsRecord: AppliedChange {
     static let kind = ChangeKind("add_revoked_serials", event: "crl-continued")
 
-    /// Of the list.
+    /// The ID of the CRL.
     package var list = ""
-    /// From 0, without gaps.
+    /// The chunk number. Chunks are numbered from 0 without gaps.
     package var sequence: Int64 = 0
-    /// Octets of each.
+    /// The length of each serial number in bytes.
     private var octets: Int64 = 1
     package var bytes: [UInt8] = []
 
@@ -178,7 +179,7 @@ package struct RevokedSerialsRecord: AppliedChange {
 
     func serial(at position: Int) -> ArraySlice<UInt8> { bytes[position * length..<(position + 1) * length] }
 
-    /// Whether all of it, and the first after `other`'s last, is in order: by length, then by octets.
+    /// Whether the serial numbers ascend and follow the last one of `other`. They are ordered by length, then by bytes.
     func follows(_ other: RevokedSerialsRecord?) -> Bool {
         for position in 1..<max(1, count)
         where !serial(at: position - 1).lexicographicallyPrecedes(serial(at: position)) { return false }
@@ -231,7 +232,7 @@ extension RevokedSerialsRecord: Row {
     func put(into state: inout TrustState) { state.revokedSerials[list, default: RevokedSerials()].insert(self) }
 }
 
-/// Puts a list in force that has come whole.
+/// Activates a CRL whose upload is complete.
 package struct CommitRevocationList: AppliedChange {
     static let kind = ChangeKind("commit_revocation_list", event: "crl-updated")
 
@@ -245,7 +246,7 @@ package struct CommitRevocationList: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
 
-    /// From this entry on the list is in force, and the one before it is not.
+    /// The new CRL replaces the previous one atomically, at this log entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var list = try step.pendingList(id)
         guard (step.state.revokedSerials[id]?.count ?? 0) == list.contents.count else {
@@ -260,7 +261,7 @@ package struct CommitRevocationList: AppliedChange {
     }
 }
 
-/// One that is on its way and was given up.
+/// Removes an abandoned upload.
 package struct RemoveRevocationList: AppliedChange {
     static let kind = ChangeKind("remove_revocation_list", event: "crl-dropped")
 
@@ -282,7 +283,7 @@ package struct RemoveRevocationList: AppliedChange {
 }
 
 extension Step {
-    /// With their serial numbers.
+    /// Removes the matching CRLs and their serial numbers.
     mutating func forgetLists(where isGone: (RevocationListRecord) -> Bool) {
         // Sorted, because the order of a hash map differs from process to process.
         for id in state.revocationLists.values.filter(isGone).map(\.id).sorted() {

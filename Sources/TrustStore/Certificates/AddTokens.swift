@@ -1,6 +1,7 @@
 import HashTreeCollections
 
-/// A promise that whoever knows a secret may add one certificate to the store, once, under these conditions.
+/// Creates an enrollment token. Anyone who knows its secret may add one certificate to the trust store, with the
+/// restrictions given here.
 package struct NewAddToken: AppliedChange {
     static let kind = ChangeKind("add_add_token", event: "certificate-token-created")
     var recordsTrace: Bool { true }
@@ -8,13 +9,13 @@ package struct NewAddToken: AppliedChange {
     package var id = ""
     /// SHA-256 of the secret.
     package var secretHash: [UInt8] = []
-    /// Of the entry that it makes.
+    /// The name of the trust store entry that the token creates.
     package var name = ""
     package var isRestricted = false
     package var projects: [String] = []
     /// Nil for a token that does not expire.
     package var expiresAt: Int64?
-    /// The secret under the cluster's data key, so that administrators can look the token up until it is used.
+    /// The secret, encrypted with the cluster's data key, so that administrators can view the token until it is used.
     package var sealedSecret: [UInt8]?
 
     init() {}
@@ -44,7 +45,7 @@ package struct NewAddToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates") }
 
-    /// See `AddJoinToken`.
+    /// Whether the secret, if any, is encrypted with the current data key. See `AddJoinToken`.
     private func isSealed(in step: Step) -> Bool {
         sealedSecret?.starts(with: step.state.cluster?.dataKeyID ?? []) ?? true
     }
@@ -143,13 +144,14 @@ package struct RemoveAddToken: AppliedChange {
     }
 }
 
-/// The use of an add token: it goes and the certificate comes, in one entry, so of many uses one succeeds.
+/// Redeems an enrollment token. One log entry removes the token and adds the certificate, so only one of several
+/// concurrent attempts succeeds.
 package struct RedeemAddToken: AppliedChange {
     static let kind = ChangeKind("redeem_add_token", event: "certificate-created")
 
     /// SHA-256 of the secret.
     package var secretHash: [UInt8] = []
-    /// Of the certificate that the caller proved to hold.
+    /// The fingerprint of the certificate whose key the caller has proved to possess.
     package var fingerprint = ""
     /// DER.
     package var certificate: [UInt8] = []
@@ -173,10 +175,11 @@ package struct RedeemAddToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 
-    /// The token and the certificate are judged before either is touched, so a refusal spends no token.
+    /// Validates the token and the certificate before changing either, so a rejected attempt does not consume the
+    /// token.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let token = step.state.addTokens.values.first(where: { Step.isEqual($0.secretHash, secretHash) }) else {
-            // The first answer to the same use was lost on its way.
+            // This is a retry of a successful attempt whose response was lost.
             if let known = step.state.certificates[fingerprint], let hash = known.tokenHash,
                 Step.isEqual(hash, secretHash)
             {

@@ -1,15 +1,15 @@
 import HashTreeCollections
 
-/// A certificate that the proposer signed with the cluster's CA: on record and trusted in the same entry.
+/// Records and trusts, in one log entry, a certificate that the proposer signed with the cluster CA.
 package struct IssueCertificate: AppliedChange {
     static let kind = ChangeKind("issue_certificate", event: "certificate-issued")
     var recordsTrace: Bool { true }
 
     package var entry = NewCertificate()
-    /// The octets of its INTEGER.
+    /// The content octets of the serial number's ASN.1 INTEGER.
     package var serial: [UInt8] = []
     package var expiresAt: Int64 = 0
-    /// The lifetime of each renewed certificate. Nil if the holder cannot renew.
+    /// The lifetime of each renewed certificate. Nil if the owner cannot renew.
     package var renewsForSeconds: Int64?
 
     init() {}
@@ -57,22 +57,24 @@ package struct IssueCertificate: AppliedChange {
     }
 }
 
-/// A client certificate that the cluster's own CA signed. Kept until it has expired, also when nobody trusts it any more:
-/// a revocation names it by its fingerprint, and the cluster's CRL by its serial number.
+/// A client certificate signed by the cluster CA. The record is kept until after the certificate expires, even if it is
+/// not trusted. It maps the fingerprint in a revocation to the serial number that the cluster's CRL needs.
 package struct IssuedCertificateRecord: Sendable, Equatable {
     package var fingerprint = ""
-    /// The octets of its INTEGER.
+    /// The content octets of the serial number's ASN.1 INTEGER.
     package var serial: [UInt8] = []
     package var subject = ""
     package var expiresAt: Int64 = 0
     package var issuedAt: Int64 = 0
     package var issuedBy = ""
-    /// True after a renewal replaced it. A trusted CA must not admit it once its entry no longer does.
+    /// True after a renewal replaced the certificate. A trusted CA must not accept it once its entry stops accepting
+    /// it.
     package var isSuperseded = false
     /// Links the certificate to its issuer after its trust store entry is removed.
     package var trace = IssuanceTrace()
 
-    /// A revoked certificate stands in one list more after its end (RFC 5280 §3.3); this is longer than any list holds.
+    /// How long the record is kept after the certificate expires. A revoked certificate must appear in one more CRL
+    /// after its expiry (RFC 5280 §3.3), and this period is longer than the lifetime of any CRL.
     package static let keptSeconds: Int64 = 8 * 86_400
 }
 
@@ -95,11 +97,11 @@ extension IssuedCertificateRecord: TableRow {
     }
 }
 
-/// The records of issued certificates that expired some time ago.
+/// Deletes the records of issued certificates and removed members whose retention period has passed.
 package struct ForgetIssuedCertificates: AppliedChange {
     static let kind = ChangeKind("forget_issued_certificates", event: "certificates-forgotten")
 
-    /// As many as one entry may touch; the rest by the next one.
+    /// The maximum number of certificate records that one log entry deletes. The next entry continues with the rest.
     static let countMax = 1_000
 
     package init() {}

@@ -1,12 +1,13 @@
-/// What an entry carries on that its own holder renewed: the certificates before it, and the time that he was given.
+/// The renewal state of an entry whose owner replaced the certificate: the previous certificates and the allowed
+/// lifetime.
 ///
-/// A holder may put a new key in place of an old one. He gets no more by it: what is said against a certificate is said
-/// against all that came from it, and the last one ends when the first one was to end.
+/// An owner may replace their key, but gains no access by doing so. Revoking a certificate also revokes all of its
+/// renewals, and each renewal must stay within the allowance of the first certificate.
 package struct Renewal: Sendable, Equatable, Record {
     package enum Allowance: Sendable, Equatable {
-        /// Unix seconds. Somebody else signed the first certificate, and said when it ends.
+        /// Renewals must expire by this time, in Unix seconds, which is the expiry of the first certificate.
         case until(Int64)
-        /// The holder signed the first one himself, and was trusted for as long as it spans: so may each of the others.
+        /// The first certificate was self-signed and had this lifetime. Each renewal may be valid for as long.
         case spanning(seconds: Int64)
 
         package func permits(endingAt end: Int64, now: Int64) -> Bool {
@@ -17,14 +18,14 @@ package struct Renewal: Sendable, Equatable, Record {
         }
     }
 
-    /// Fingerprints, the first one first.
+    /// The fingerprints of the previous certificates, oldest first.
     package var former: [String] = []
     package var allowance = Allowance()
 
-    /// More are not remembered: then the first and the newest are.
+    /// Beyond this limit, only the first fingerprint and the most recent ones are kept.
     package static let formerMax = 16
 
-    /// After one renewal more, of the certificate `fingerprint`.
+    /// The state after the certificate `fingerprint` is renewed.
     func followed(by fingerprint: String) -> Renewal {
         var former = former
         if former.count >= Self.formerMax { former.remove(at: 1) }

@@ -1,30 +1,30 @@
 import HashTreeCollections
 package import Raft
 
-/// What a trusted certificate is for. The certificates of members are not in the store: members are.
+/// The purpose of a trusted certificate. Member certificates are stored in member records, not in the trust store.
 package enum TrustedCertificateType: String, Sendable, Hashable, CaseIterable, FieldValue {
-    /// Speaks for its holder, over TLS and by tokens signed with its key.
+    /// Authenticates its owner, over mTLS and through tokens signed with its key.
     case client
-    /// Reads the metrics, over TLS only.
+    /// Can only read metrics, and only over mTLS.
     case metrics
 }
 
-/// A certificate to trust. Whoever proposes it has parsed it, and judged its key and its times.
+/// Adds a certificate to the trust store. The proposer has already parsed it and validated its key and validity period.
 package struct NewCertificate: AppliedChange {
     static let kind = ChangeKind("add_certificate", event: "certificate-created")
     var recordsTrace: Bool { true }
 
-    /// Lower hexadecimal SHA-256 of the DER, 64 digits: its only name.
+    /// The SHA-256 of the DER, as 64 lowercase hexadecimal digits. It is the certificate's only identifier.
     package var fingerprint = ""
     /// DER.
     package var certificate: [UInt8] = []
     package var type = TrustedCertificateType.client
-    /// For people; two entries may share a name.
+    /// Display name. Two entries may have the same name.
     package var name = ""
     package var summary = ""
-    /// True for a holder who administers nothing and uses the named projects only.
+    /// True if the owner has no administrative access and can use only `projects`.
     package var isRestricted = false
-    /// Of a restricted one; none means no project.
+    /// The projects that a restricted certificate can use. Empty means none.
     package var projects: [String] = []
 
     init() {}
@@ -56,8 +56,8 @@ package struct NewCertificate: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult { try trust(in: &step) }
 
-    /// - Parameter inviter: who made the add token that brings it.
-    /// - Parameter trace: the trace of that add token.
+    /// - Parameter inviter: The creator of the enrollment token that adds the certificate.
+    /// - Parameter trace: The trace of that enrollment token.
     func trust(
         in step: inout Step, tokenHash: [UInt8]? = nil, invitedBy inviter: String? = nil, trace: IssuanceTrace? = nil,
         roleID: String? = nil
@@ -74,29 +74,29 @@ package struct NewCertificate: AppliedChange {
     }
 }
 
-/// A certificate whose holder the cluster believes, whoever issued it.
+/// A trust store entry. The certificate is trusted regardless of who issued it.
 ///
-/// Its validity period is inside `certificate`, and judged each time by those who use it.
+/// Its validity period is in `certificate` and is checked on each use.
 package struct TrustedCertificateRecord: Sendable, Equatable {
     var entry = NewCertificate()
-    /// The add token that brought it; nil when an administrator added it. Who redeems the same token with the same
-    /// certificate again has missed the answer, and gets it.
+    /// The secret hash of the enrollment token that added the certificate. Nil if an administrator added it. It lets a
+    /// client that missed the response redeem the same token with the same certificate again.
     package var tokenHash: [UInt8]?
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
     package var previousNames: [String] = []
-    /// The entry that stored the record as it is. Changes with every change of it, and with nothing else.
+    /// The index of the log entry that last changed the record. It does not change unless the record does.
     package var version = LogIndex.zero
-    /// Nil for a certificate that somebody entitled put here.
+    /// Nil unless the owner has replaced the certificate that was originally trusted.
     package var renewal: Renewal?
-    /// A new day does not change `version`.
+    /// Updating this does not change `version`.
     package var lastUsedOn: UTCDay?
-    /// The lifetime of each certificate that the holder may get from the cluster CA. Nil if it may get none.
+    /// The lifetime of each certificate that the owner may get from the cluster CA. Nil if the owner may get none.
     package var renewsForSeconds: Int64?
     /// Nil until the cluster CA has renewed the certificate.
     package var history: RenewalHistory?
-    /// The entry's current fingerprint, if this record stands for its previous certificate. Not stored.
+    /// The entry's current fingerprint, if this record represents its previous certificate. Not stored.
     package internal(set) var successor: String?
     /// The role through which it was issued or enrolled. The entry outlives that role.
     package var roleID: String?
@@ -109,7 +109,7 @@ package struct TrustedCertificateRecord: Sendable, Equatable {
     package var isRestricted: Bool { entry.isRestricted }
     package var projects: [String] { entry.projects }
 
-    /// What stands for an entry where an authority admits a certificate that has none.
+    /// A synthetic entry for a certificate that a trusted CA accepts and that has no entry of its own.
     package init(admitted entry: NewCertificate, by authority: AuthorityRecord) {
         self.entry = entry
         createdAt = authority.createdAt
@@ -149,18 +149,18 @@ extension TrustedCertificateRecord: TableRow {
     }
 }
 
-/// New values of some members of a trusted certificate's entry; the others stay as they are. Its type never changes.
+/// Updates a trust store entry. Nil fields are left unchanged. The type cannot be changed.
 package struct ChangeCertificate: AppliedChange {
     static let kind = ChangeKind("change_certificate", event: "certificate-updated")
 
-    /// The certificate that takes the entry over. The former one is trusted no more, from the same moment.
+    /// The new certificate of the entry. The previous certificate stops being trusted at the same moment.
     package struct Replacement: Sendable, Equatable, Record {
         package var fingerprint = ""
         /// DER.
         package var certificate: [UInt8] = []
-        /// Until when an authority could admit the former certificate; nil when nobody but its holder issued it.
+        /// The time until which a trusted CA could accept the previous certificate. Nil if no CA could.
         package var formerUntil: Int64?
-        /// Given when the holder of the former certificate renews it himself; what holds if it was renewed before stays.
+        /// Set if the owner renews their own certificate. An allowance from an earlier renewal takes precedence.
         package var allowance: Renewal.Allowance?
 
         init() {}
@@ -183,7 +183,7 @@ package struct ChangeCertificate: AppliedChange {
     }
 
     package var fingerprint = ""
-    /// The version that the change was decided by; another one by then refuses it. Nil changes whatever is there.
+    /// The change is rejected if the entry has a different version. Nil skips the check.
     package var expectedVersion: LogIndex?
     package var name: String?
     package var summary: String?
@@ -222,8 +222,7 @@ package struct ChangeCertificate: AppliedChange {
 
     var recordsTrace: Bool { replacement != nil && replacement?.allowance == nil }
 
-    /// A change to what is there already changes nothing, the version included: no cached signature and no ETag of
-    /// somebody else goes stale over it.
+    /// An update that changes nothing keeps the version, so cached signatures and other clients' ETags stay valid.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former = try step.certificate(fingerprint, expecting: expectedVersion)
         var record = former
@@ -234,7 +233,7 @@ package struct ChangeCertificate: AppliedChange {
         record.previousNames = PreviousNames.updated(
             former.previousNames, renaming: former.name, to: record.name, in: step.state)
         if let replacement, replacement.fingerprint != former.fingerprint {
-            // Otherwise a holder could shed the fingerprints by which the entry can be revoked.
+            // Otherwise an owner could discard the fingerprints that are used to revoke the entry.
             guard replacement.allowance == nil || (!former.isRenewable && former.history == nil) else {
                 throw .invalid(
                     "certificate",
@@ -269,9 +268,9 @@ package struct RemoveCertificate: AppliedChange {
     static let kind = ChangeKind("remove_certificate", event: "certificate-deleted")
 
     package var fingerprint = ""
-    /// Another version than this by then refuses it; nil removes whatever is there.
+    /// The removal is rejected if the entry has a different version. Nil skips the check.
     package var expectedVersion: LogIndex?
-    /// When the certificate ends, if an authority could admit it until then; nil when nobody but its holder issued it.
+    /// The certificate's expiry, if a trusted CA could accept it until then. Nil if no CA could.
     package var until: Int64?
 
     init() {}
@@ -313,7 +312,8 @@ extension Step {
         return record
     }
 
-    /// An entry of a revoked certificate would only look like trust, and an add token would be spent on it.
+    /// Rejects duplicate and revoked certificates. An entry for a revoked certificate would be misleading, and would
+    /// waste an enrollment token.
     func checkMayBeTrusted(_ fingerprint: String) throws(CommandRefusal) {
         guard state.certificateEntry(everNamed: fingerprint) == nil else {
             throw CommandRefusal(.certificateExists, "Certificate already in trust store")
@@ -329,8 +329,8 @@ extension Step {
         if state.broadRevocations[name] != nil { remove(BroadRevocationRecord.self, name) }
     }
 
-    /// An entry says what its certificate may do, whatever an authority says. So it must not be the authority that says it
-    /// once the entry is gone.
+    /// Prevents trusted CAs from accepting a certificate whose entry is gone. The entry overrode the CAs, so removing
+    /// it must not give the certificate the access that a CA grants.
     fileprivate mutating func leave(_ fingerprint: String, until: Int64?) throws(CommandRefusal) {
         let now = now
         guard let until, until >= now else { return }

@@ -1,12 +1,12 @@
 import HashTreeCollections
 import JOSE
 
-/// All of the change or nothing of it.
+/// Updates cluster settings atomically.
 package struct ChangeSettings: AppliedChange {
     static let kind = ChangeKind("change_settings", event: "config-updated")
 
     var settings = SettingsChange()
-    /// Others than those expected by then refuse it.
+    /// The change is rejected if the current settings differ from these.
     var expected: ExpectedSettings?
 
     init() {}
@@ -21,7 +21,7 @@ package struct ChangeSettings: AppliedChange {
         visit("expected", &expected, since: 2)
     }
 
-    /// The values depend on each other, so they are judged together with those that stay.
+    /// The values are not checked here. They depend on each other, so `apply` checks them with the unchanged settings.
     func checkWhole() throws(CommandRefusal) {
         guard !settings.isEmpty else { throw .invalid("settings", "must name at least one setting") }
     }
@@ -56,10 +56,10 @@ package struct ChangeSettings: AppliedChange {
     }
 }
 
-/// A name that the cluster's tokens carried until another one took its place.
+/// A previous issuer URL of the cluster.
 package struct FormerIssuerRecord: Sendable, Equatable, Record {
     package var issuer = ""
-    /// When the last token that names it has ended.
+    /// The time by which every token with this issuer URL has expired.
     package var goodUntil: Int64 = 0
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -68,19 +68,19 @@ package struct FormerIssuerRecord: Sendable, Equatable, Record {
     }
 }
 
-/// The rule for an issuer: a place at which clients can ask, and where the documents of discovery are.
+/// Rules for the cluster's issuer URL, at which clients reach the cluster and fetch its discovery documents.
 enum Issuer {
     private static let scheme = "https://"
 
     static func isValid(_ text: String) -> Bool {
         guard text.hasPrefix(scheme) else { return false }
         let authority = text.dropFirst(scheme.count)
-        // `MemberAddress` wants a port.
+        // `MemberAddress` requires a port.
         let hasPort = authority.hasPrefix("[") ? !authority.hasSuffix("]") : authority.contains(":")
         return !authority.contains("%") && MemberAddress.isValid(hasPort ? String(authority) : "\(authority):443")
     }
 
-    /// Tokens that carry the former name are good until they end.
+    /// Tokens with the previous issuer URL remain valid until they expire.
     static func rename(_ cluster: inout ClusterRecord, to issuer: String, _ step: Step) throws(CommandRefusal) {
         try ClusterSetting.issuer.bounds.check(.string(issuer), "settings.issuer", in: cluster.settings)
         guard !issuer.isEmpty else { throw .invalid("settings.issuer", "must be \(ClusterSetting.issuer.bounds.text)") }

@@ -1,11 +1,10 @@
 package import Raft
 
-/// The cluster itself: its name, its authority, and the certificate all members show to clients.
+/// The cluster's name, its CA, and the server certificate that all members present to clients.
 ///
-/// The two keys are sealed under the cluster's data key before they get here; this target never
-/// sees them in clear.
+/// Both private keys are already encrypted with the cluster's data key. This module never sees them in plaintext.
 package struct ClusterRecord: Sendable, Equatable {
-    /// 32 lower hexadecimal digits.
+    /// 32 lowercase hexadecimal digits.
     package var id = ""
     package var name = ""
     /// The `iss` of every token the cluster mints.
@@ -13,31 +12,32 @@ package struct ClusterRecord: Sendable, Equatable {
     /// The cluster CA, DER.
     package var caCertificate: [UInt8] = []
     package var sealedCAKey: [UInt8] = []
-    /// The certificate towards clients and those above it, leaf first, DER.
+    /// The server certificate chain in DER, leaf first.
     package var serverCertificate: [[UInt8]] = []
     package var sealedServerKey: [UInt8] = []
-    /// An operator brought the certificate towards clients, so nobody else renews it.
+    /// True if an operator supplied the server certificate. The cluster does not renew such a certificate.
     package var isServerCertificateOperators = false
     package var settings = ClusterSettings()
-    /// The command that changed bound or policy of staleness last; zero when none has. A member that may not have
-    /// applied it may still go by the older ones.
+    /// The index of the last command that changed the staleness limit or policy, or zero if there is none. A member
+    /// that has not applied that command may still use the previous values.
     package var freshnessSince = LogIndex.zero
     package var createdAt: Int64 = 0
-    /// Of the data key in use; empty for the one the cluster was founded with. Whatever is sealed begins with it.
+    /// The ID of the current data key. Every encrypted value starts with it. Empty for the key created at bootstrap.
     package var dataKeyID: [UInt8] = []
-    /// When the data key came into use; nil for the first.
+    /// When the current data key was activated. Nil for the first key.
     package var dataKeySince: Int64?
-    /// When the CA came into use; nil for the first.
+    /// When the current CA was activated. Nil for the first CA.
     package var caSince: Int64?
     package var formerAuthority: FormerAuthorityRecord?
-    /// The newest last.
+    /// Oldest first.
     package var formerIssuers: [FormerIssuerRecord] = []
-    /// The first issuer, once there was another.
+    /// The first issuer URL. Nil until the issuer URL is changed.
     package var foundingIssuer: String?
 }
 
 extension ClusterRecord {
-    /// The CA that clients need for the certificate they see, as long as it is not an operator's own: in an overlap the former.
+    /// The CA that clients need to verify the server certificate, unless an operator supplied that certificate. During
+    /// the overlap of a CA rotation, this can be the previous CA.
     package var shownAuthority: [UInt8] {
         guard let formerAuthority, serverCertificate.last == formerAuthority.certificate else { return caCertificate }
         return formerAuthority.certificate

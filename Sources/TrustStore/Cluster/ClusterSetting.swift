@@ -1,7 +1,7 @@
 package import JOSE
 
-/// One thing an operator may tune for the whole cluster, under the name that programs and the command line use.
-/// What is known of a setting is here; its value and its default are a property of `ClusterSettings`.
+/// A cluster-wide setting. The raw value is its name in the API and on the command line. This type holds the setting's
+/// metadata, and `ClusterSettings` holds its value and default.
 package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case nbfLeewaySeconds = "nbf_leeway_seconds"
     case maxStalenessMilliseconds = "max_staleness_milliseconds"
@@ -19,18 +19,18 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case auditTokens = "audit_tokens"
     case trackUse = "track_use"
     case useReportSeconds = "use_report_seconds"
-    /// No part of `ClusterSettings`, but the cluster's own: each cluster has one from its founding on.
+    /// Stored in `ClusterRecord` and not in `ClusterSettings`, because each cluster gets its own value at bootstrap.
     case issuer
 
-    /// For people; without a full stop.
+    /// A description for users, without a trailing period.
     package var summary: String { facts.summary }
     package var bounds: SettingBounds { facts.bounds }
 
     private var facts: (bounds: SettingBounds, summary: String) {
         switch self {
         case .nbfLeewaySeconds: (.range(0...600), "Clock skew allowed when checking a token's nbf (not before) claim")
-        // Below two election timeouts every election would interrupt verification; above ten
-        // minutes a revocation is no promise any more.
+        // Below two election timeouts, every election would interrupt verification. Above ten minutes, revocations
+        // would take effect too late to be relied on.
         case .maxStalenessMilliseconds:
             (
                 .range(ClusterSettings.maxStalenessRange),
@@ -59,7 +59,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
                 "Interval between automatic rotations of a signing key pair; 0 disables automatic rotation"
             )
         case .votersMax: (.oneOf([1, 3, 5, 7]), "Maximum number of voters (1, 3, 5 or 7); other members are replicas")
-        // Below some election timeouts every restart would move votes around.
+        // Below a few election timeouts, every restart would cause a voter to be replaced.
         case .replaceAfterSeconds:
             (
                 .zeroOr(10...2_592_000),
@@ -103,7 +103,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
         }
     }
 
-    /// The feature level that brought it.
+    /// The feature level that introduced the setting.
     fileprivate var featureLevel: Int64 {
         switch self {
         case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
@@ -113,10 +113,10 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     }
 }
 
-/// Which values a setting of the cluster may have.
+/// The values that a cluster setting may have.
 package enum SettingBounds: Sendable, Equatable {
     case range(ClosedRange<Int64>)
-    /// 0 means something else than a number.
+    /// A value in the range, or 0, which has a special meaning.
     case zeroOr(ClosedRange<Int64>)
     /// From 1 to the value of another setting.
     case upTo(ClusterSetting)
@@ -132,7 +132,7 @@ package enum SettingBounds: Sendable, Equatable {
         }
     }
 
-    /// For people: `1 to 600`.
+    /// A description for users, such as `1 to 600`.
     package var text: String {
         func list(_ items: [String]) -> String {
             items.dropLast().joined(separator: ", ") + items.suffix(1).map { " or \($0)" }.joined()
@@ -148,7 +148,7 @@ package enum SettingBounds: Sendable, Equatable {
         }
     }
 
-    /// - Parameter settings: all of them, for a bound that is another setting.
+    /// - Parameter settings: All settings, needed when the bound is another setting.
     func check(_ value: JSON, _ field: String, in settings: ClusterSettings) throws(CommandRefusal) {
         switch (self, value) {
         case (.range(let range), .integer(let number)): try Check.range(number, range, field)
@@ -188,7 +188,7 @@ extension ClusterRecord {
     package subscript(setting: ClusterSetting) -> JSON { setting == .issuer ? .string(issuer) : settings[setting] }
 }
 
-/// New values of some settings; the others stay as they are.
+/// New values for some settings. The other settings are left unchanged.
 package struct SettingsChange: Sendable, Equatable, Record {
     package private(set) var values: [ClusterSetting: JSON] = [:]
 
@@ -196,7 +196,7 @@ package struct SettingsChange: Sendable, Equatable, Record {
 
     package init(_ values: [ClusterSetting: JSON]) { self.values = values }
 
-    /// A name that this version does not know is left for the reader's own refusal of unknown members.
+    /// Unknown setting names are left unread, so that the reader rejects them as unknown fields.
     package init(from reader: inout JSONObjectReader) throws(JSONFieldError) {
         var visit = FieldReader(reader)
         fields(&visit)
@@ -209,7 +209,7 @@ package struct SettingsChange: Sendable, Equatable, Record {
 
     package var isEmpty: Bool { values.isEmpty }
 
-    /// Members of every version read the type that a setting has, and stop at another.
+    /// Each setting must be encoded with its own JSON type. Members of every version stop at a value of another type.
     mutating func fields(_ visit: inout some FieldVisitor) {
         for setting in ClusterSetting.allCases {
             let name = setting.rawValue
@@ -247,7 +247,7 @@ package struct SettingsChange: Sendable, Equatable, Record {
     }
 }
 
-/// The settings that somebody had seen when he decided to change them.
+/// The settings that the caller read before requesting a change.
 package struct ExpectedSettings: Sendable, Equatable, Record {
     private var settings = ClusterSettings()
     private var issuer = ""

@@ -1,5 +1,5 @@
-/// What an operator may tune for the whole cluster; replicated, so every member obeys the same values. What each is for, and its
-/// bounds, stand with `ClusterSetting`.
+/// The values of the cluster-wide settings. They are replicated, so every member uses the same values. `ClusterSetting`
+/// has their descriptions and bounds.
 package struct ClusterSettings: Sendable, Equatable {
     package var nbfLeewaySeconds: Int64 = 5
     package var maxStalenessMilliseconds: Int64 = 5_000
@@ -28,12 +28,12 @@ package struct ClusterSettings: Sendable, Equatable {
     package static let maxStalenessRange: ClosedRange<Int64> = 1_000...600_000
 }
 
-/// What a member does that cannot prove that its knowledge is younger than `max_staleness`.
+/// What a member does when it cannot prove that its state is more recent than `max_staleness_milliseconds`.
 package enum StalenessPolicy: String, Sendable, Hashable, CaseIterable, FieldValue {
-    /// It answers `member_stale` and accepts nothing: a revocation takes effect in time, everywhere.
+    /// The member rejects all credentials with `member_stale`, so a revocation takes effect on every member in time.
     case refuse
-    /// It goes on accepting others' tokens from what it knew last, and says so in each answer. A revocation then takes
-    /// effect on a member that is cut off only when it is connected again.
+    /// The member keeps verifying tokens against its last known state, and adds a warning to each response. A
+    /// revocation takes effect on a partitioned member only after it reconnects.
     case serve
 }
 
@@ -49,7 +49,8 @@ extension ClusterSettings: Record {
         visit("key_rotation_seconds", &keyRotationSeconds)
         visit("voters_max", &votersMax)
         visit("replace_after_seconds", &replaceAfterSeconds)
-        // Members of the first version have no such member in their record, and states are compared by their bytes.
+        // These fields are omitted at their defaults. Members at feature level 1 do not have them, and states are
+        // compared byte for byte.
         visit("token_algorithm", &tokenAlgorithm, absent: Self.automatic)
         visit("forget_after_seconds", &forgetAfterSeconds, absent: 0)
         visit("api_audience", &apiAudience, absent: Self.audienceOptional)
@@ -59,7 +60,7 @@ extension ClusterSettings: Record {
     }
 
     func checkWhole() throws(CommandRefusal) {
-        // A bound that is another setting is worth something only once that one was looked at.
+        // Check relative bounds last, because they depend on another setting being valid.
         let isRelative = { (setting: ClusterSetting) in if case .upTo = setting.bounds { true } else { false } }
         for setting in ClusterSetting.allCases.filter({ !isRelative($0) }) + ClusterSetting.allCases.filter(isRelative)
         {

@@ -1,8 +1,8 @@
-/// The first command of every log: the cluster, its founder and its first keys, all or nothing.
+/// The first command of every log. It atomically creates the cluster, its first member and its first keys.
 package struct FoundCluster: AppliedChange {
     static let kind = ChangeKind("found_cluster", event: "cluster-founded")
 
-    /// 32 lower hexadecimal digits.
+    /// 32 lowercase hexadecimal digits.
     package var id = ""
     package var name = ""
     package var issuer = ""

@@ -1,7 +1,7 @@
 import JOSE
 import Raft
 
-/// The row that says how far the rows have come.
+/// The row that stores state-wide values, such as the index of the last applied command.
 struct MetaRecord: Sendable, Equatable {
     var version = FormatVersion()
     var lastCommandIndex = LogIndex.zero
@@ -54,7 +54,8 @@ extension MetaRecord: Row {
     }
 }
 
-/// From here on changes of this level may be in the log. Proposed by a leader that knows every member's binary.
+/// Allows changes of this feature level in the log. The leader proposes it once every member's binary supports the
+/// level.
 package struct RaiseFeatureLevel: AppliedChange {
     static let kind = ChangeKind("raise_feature_level", event: "cluster-feature-level-raised")
 

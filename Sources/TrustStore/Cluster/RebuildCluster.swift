@@ -1,27 +1,27 @@
 import HashTreeCollections
 import Raft
 
-/// The cluster goes on with one member, from what a backup or a survivor held. Made offline, where no majority could be asked;
-/// no running member proposes it.
+/// Restarts the cluster with a single member, from a backup or from a surviving member's state. The command is created
+/// offline, without a quorum. A running member never proposes it.
 package struct RebuildCluster: AppliedChange {
     static let kind = ChangeKind("rebuild_cluster", event: "cluster-rebuilt")
 
     package enum Origin: String, Sendable, CaseIterable, FieldValue {
         case backup
-        /// A member that had lost its majority.
+        /// A member that lost its quorum.
         case survivor
     }
 
     package var origin = Origin.backup
-    /// The only member from now on. A survivor presents itself as it was.
+    /// The only member of the rebuilt cluster. A survivor keeps its identity.
     package var member = NewMember()
-    /// Unix seconds: tokens issued in that second or earlier are revoked with it, because revocations may have been lost.
+    /// Tokens issued in this second (Unix time) or earlier are revoked, because revocations may have been lost.
     package var revokeBefore: Int64?
 
-    /// Places in status lists that are left out: as many tokens may have been recorded after the backup, and another token in
-    /// the place of one of them would be taken for it.
+    /// The number of status list indexes to skip. That many tokens may have been recorded after the backup, and a new
+    /// token that reused one of their indexes would be confused with the old token.
     static let statusIndexesSkipped: Int64 = 65_536
-    /// No certificate of a member holds for longer.
+    /// The maximum lifetime of a member certificate.
     static let leftBehindSeconds: Int64 = 366 * 86_400
 
     init() {}
@@ -40,8 +40,8 @@ package struct RebuildCluster: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
-    /// Everybody else is out, and so is whatever could still let somebody in: a join or an add token may have been used or
-    /// revoked in what was lost.
+    /// Removes all other members. Also removes all join and enrollment tokens, because they may have been used or
+    /// revoked in the lost log entries.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former = step.state.members[member.id]
         // Sorted, because the order of a hash map differs from process to process.
@@ -52,7 +52,7 @@ package struct RebuildCluster: AppliedChange {
         step.removeAll(AddTokenRecord.self)
         readmit(former?.publicKey ?? member.publicKey, &step)
         var record = former ?? MemberRecord(member, joinedAt: step.now, joinedIndex: step.index)
-        // Whatever was wished of it while there were others.
+        // Reset the role and any pending removal, which only made sense while there were other members.
         record.role = .automatic
         record.isLeaving = false
         record.version = step.index
@@ -67,8 +67,8 @@ package struct RebuildCluster: AppliedChange {
         return step.done(member.id.description)
     }
 
-    /// Its removal may be among the last entries of a survivor's own log. As long as it is remembered, the member refuses itself,
-    /// and the cluster's CRL names its certificate.
+    /// The last entries of a survivor's log may include its own removal. While that record exists, the member rejects
+    /// itself and the cluster's CRL lists its certificate.
     private func readmit(_ publicKey: [UInt8], _ step: inout Step) {
         step.removeAll(RemovedMemberRecord.self) { $0.id == member.id || $0.publicKey == publicKey }
     }

@@ -1,11 +1,11 @@
 import HashTreeCollections
 
-/// The CA that the cluster had before, as long as it is still of use: it issued the certificate that clients see, and signs
-/// a CRL for the certificates that it issued to them.
+/// The previous cluster CA during the overlap of a rotation. It may have issued the current server certificate, and it
+/// signs a CRL for the client certificates that it issued.
 package struct FormerAuthorityRecord: Sendable, Equatable, Record {
     /// DER.
     package var certificate: [UInt8] = []
-    /// Sealed under the cluster's data key.
+    /// Encrypted with the cluster's data key.
     package var sealedKey: [UInt8] = []
     /// Unix seconds.
     package var overlapEndsAt: Int64 = 0
@@ -17,21 +17,21 @@ package struct FormerAuthorityRecord: Sendable, Equatable, Record {
     }
 }
 
-/// A new CA of the cluster, which issues everything from then on. The one before it stays of use for `overlapSeconds`.
+/// Replaces the cluster CA. The new CA issues all further certificates. The previous CA stays in use for
+/// `overlapSeconds`.
 package struct RotateAuthority: AppliedChange {
     static let kind = ChangeKind("rotate_authority", event: "cluster-authority-rotated")
 
     /// DER.
     package var certificate: [UInt8] = []
-    /// Sealed under the cluster's data key.
+    /// Encrypted with the cluster's data key.
     package var sealedKey: [UInt8] = []
-    /// The CA in use, DER; another one by then refuses this.
+    /// The current CA in DER. The change is rejected if the CA has changed in the meantime.
     package var former: [UInt8] = []
     package var overlapSeconds: Int64 = 0
-    /// Of the new one, for the audit record.
+    /// The fingerprint of the new CA, for the audit log.
     package var fingerprint = ""
 
-    /// A quarter of a year.
     package static let overlapSecondsRange: ClosedRange<Int64> = 0...(90 * 86_400)
     package static let overlapSecondsDefault: Int64 = 30 * 86_400
 
@@ -56,7 +56,8 @@ package struct RotateAuthority: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/authority") }
 
-    /// One overlap at a time: the CA before the former one would vanish while somebody relies on it.
+    /// Only one overlap is allowed at a time. A second rotation would drop the oldest CA while clients still rely on
+    /// it.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var cluster = try step.cluster()
         guard cluster.formerAuthority == nil else {
@@ -83,15 +84,15 @@ package struct RotateAuthority: AppliedChange {
     }
 }
 
-/// The former CA and its key are forgotten, and clients are shown a certificate of the new one.
+/// Deletes the previous CA and its key, and switches to a server certificate issued by the new CA.
 package struct EndAuthorityOverlap: AppliedChange {
     static let kind = ChangeKind("end_authority_overlap", event: "cluster-authority-overlap-ended")
 
-    /// The CA to be forgotten, DER; another one by then refuses this.
+    /// The CA to delete, in DER. The change is rejected if it is not the previous CA.
     package var former: [UInt8] = []
-    /// The leaf that clients see now, DER; another one by then refuses this.
+    /// The current server certificate in DER. The change is rejected if that certificate has changed in the meantime.
     package var shown: [UInt8] = []
-    /// For the same key, leaf first; empty when the one they see is not of the former CA.
+    /// A new chain for the same server key, leaf first. Empty if the previous CA did not issue the server certificate.
     package var chain: [[UInt8]] = []
 
     init() {}

@@ -1,32 +1,33 @@
 import HashTreeCollections
 import Raft
 
-/// A new data key, and sealed under it whatever was sealed under the former one: all of it or nothing.
+/// Atomically replaces the data key, together with the secrets that are encrypted with it.
 package struct RotateDataKey: AppliedChange {
     static let kind = ChangeKind("rotate_data_key", event: "cluster-data-key-rotated")
 
-    /// Of the new key; everything sealed under it begins with these bytes.
+    /// The ID of the new key. Every value encrypted with the key starts with these bytes.
     package var id: [UInt8] = []
-    /// Of the key in use, empty for the one the cluster was founded with. Another one by then refuses this.
+    /// The ID of the current key, empty for the key created at bootstrap. The change is rejected if it does not match.
     package var formerID: [UInt8] = []
-    /// The key itself, for each member by its id, sealed to the member's own key. Exactly `TrustState.keyHolders`.
+    /// The new key, encrypted to each member's own key and named by member ID. Must cover exactly
+    /// `TrustState.keyHolders`.
     package var members: [Resealed] = []
-    /// By kid: exactly those there are.
+    /// Named by `kid`. Must cover exactly the existing signing keys.
     package var signingKeys: [Resealed] = []
-    /// By id: exactly those there are.
+    /// Named by ID. Must cover exactly the existing imported keys.
     package var importedKeys: [Resealed] = []
-    /// The CA that the sealed key belongs to, DER.
+    /// The CA certificate that `sealedCAKey` belongs to, in DER.
     package var caCertificate: [UInt8] = []
     package var sealedCAKey: [UInt8] = []
-    /// Of the former CA, in an overlap.
+    /// The key of the previous CA, during the overlap of a CA rotation.
     package var sealedFormerCAKey: [UInt8]?
-    /// The leaf that the sealed key belongs to, DER.
+    /// The leaf certificate that `sealedServerKey` belongs to, in DER.
     package var serverCertificate: [UInt8] = []
     package var sealedServerKey: [UInt8] = []
 
     package static let idByteCount = 8
 
-    /// One secret under its new seal.
+    /// One re-encrypted secret.
     package struct Resealed: Sendable, Equatable, Record {
         package var name = ""
         package var sealed: [UInt8] = []
@@ -99,8 +100,8 @@ package struct RotateDataKey: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
-    /// What was sealed, and for whom, must be what is there now: a secret that came meanwhile would be lost to everybody, and a
-    /// member that came meanwhile would have no key.
+    /// The secrets and members in the change must match the current state. A secret added in the meantime could not be
+    /// decrypted, and a member added in the meantime would have no key.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var cluster = try step.cluster()
         let state = step.state
@@ -126,7 +127,8 @@ package struct RotateDataKey: AppliedChange {
             record.imported.sealedSecret = key.sealed
             step.put(record)
         }
-        // Their holders have them; who lost one makes another.
+        // The stored secrets of join and enrollment tokens are dropped, not re-encrypted. Their owners have the tokens,
+        // and a lost token can be replaced.
         for token in state.joinTokens.values.sorted(by: { $0.id < $1.id }) where token.sealedSecret != nil {
             step.put(token.withoutSecret)
         }

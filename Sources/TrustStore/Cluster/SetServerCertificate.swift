@@ -1,16 +1,16 @@
-/// The certificate that all members show to clients from now on.
+/// Replaces the server certificate that all members present to clients.
 package struct SetServerCertificate: AppliedChange {
     static let kind = ChangeKind("set_server_certificate", event: "cluster-certificate-updated")
 
     /// Leaf first, DER.
     package var chain: [[UInt8]] = []
-    /// Sealed under the cluster's data key.
+    /// Encrypted with the cluster's data key.
     package var sealedKey: [UInt8] = []
-    /// An operator brought it, so only an operator renews it.
+    /// True if an operator supplied the certificate. Only an operator renews it then.
     package var isOperators = false
-    /// Of the leaf, for the audit record.
+    /// The fingerprint of the leaf, for the audit log.
     package var fingerprint = ""
-    /// The leaf that is shown now, of a renewal: another one by then refuses it. Nil replaces whatever is there.
+    /// For a renewal, the current leaf. The change is rejected if the leaf has changed. Nil skips the check.
     package var former: [UInt8]?
 
     init() {}

@@ -1,17 +1,18 @@
 import HashTreeCollections
 
-/// Sets the log's time back to the cluster's, after clocks that ran ahead have dated changes in the future.
+/// Sets the log's time back to the cluster time, after fast clocks have timestamped changes in the future.
 ///
-/// What was issued until then ends: it may be dated ahead, and revocations of it may be forgotten.
+/// All tokens issued so far are revoked. They may be timestamped in the future, and their revocations may have been
+/// pruned.
 package struct SetTime: AppliedChange {
     static let kind = ChangeKind("set_time", event: "cluster-time-set", since: 2)
 
     /// Unix seconds.
     package var seconds: Int64 = 0
-    /// The signing keys that go on; all others end. Every member has them already.
+    /// The signing keys that stay in use. Every member already has them. All other keys are retired.
     package var keyIDs: [String] = []
 
-    /// Less passes by itself.
+    /// A smaller difference is not corrected, because the clock soon catches up.
     package static let aheadSecondsMin: Int64 = 60
 
     init() {}
@@ -28,7 +29,8 @@ package struct SetTime: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
-    /// The only thing that sets time back. Everything whose meaning hangs on a date ahead goes or is dated now.
+    /// This is the only change that moves time backward. Records that depend on a future timestamp are removed or get
+    /// the new time.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former = step.now
         guard former - seconds >= Self.aheadSecondsMin else {
@@ -54,7 +56,8 @@ package struct SetTime: AppliedChange {
             cluster.formerAuthority?.overlapEndsAt = overlap.overlapEndsAt - (former - seconds)
             step.put(cluster)
         }
-        // An earlier one may reach as far by now, and would be the answer: what came after it must end, too.
+        // Remove any earlier revocation of all tokens. It may have the same cutoff by now, and `Revoke` would then
+        // return it without revoking what was created after it.
         let everything = RevocationTarget.nameOfEverything
         if step.state.broadRevocations[everything] != nil { step.remove(BroadRevocationRecord.self, everything) }
         _ = try Revoke(.everything(before: seconds), reason: "the cluster's time was set back").apply(to: &step)
@@ -80,7 +83,7 @@ package struct SetTime: AppliedChange {
         }
     }
 
-    /// A subject that was revoked until a time to come could have no token until then.
+    /// Moves future cutoffs back to now. Otherwise a revoked subject could not get a valid token until the cutoff.
     private func redateRevocations(_ step: inout Step) {
         let now = step.now
         let ahead = step.state.broadRevocations.values.filter { ($0.target.before ?? 0) > now || $0.createdAt > now }
@@ -97,7 +100,7 @@ package struct SetTime: AppliedChange {
         }
     }
 
-    /// A former secret would be good for as long as the time was ahead.
+    /// Drops previous client secrets. Otherwise their overlap would be extended by the amount that the time was ahead.
     private func endFormerSecrets(_ step: inout Step) {
         for record in step.state.oauthClients.values.sorted(by: { $0.id < $1.id }) where record.formerSecret != nil {
             var changed = record

@@ -1,17 +1,18 @@
-/// One member of a record: its name in the log and in the rows, its rule, and where else it shows.
+/// Describes one field of a record: its name in the log and in rows, its validation rule, and whether it is audited.
 struct Field<Value: FieldValue> {
     let name: String
     var rule: Rule<Value.Ruled>?
     var shown: Shown = false
-    /// Taken for it where it is missing; it is left out when it has this value.
+    /// The default for a missing field. The field is omitted when it has this value.
     var absent: Value?
-    /// Elements, or bytes, where another bound than the usual one holds.
+    /// Overrides the default limit: a number of elements or bytes, or the largest value of an integer.
     var max: Int?
-    /// The feature level that brought it. Members below would stop at a change that has it.
+    /// The feature level that introduced the field. Members below that level would stop at a change that contains it.
     var level: Int64 = 1
 }
 
-/// Whether a field shows in the audit record and in events, where it may have another name. What is secret or long never does.
+/// Whether a field appears in the audit log and in events, optionally under another name. Secret or long values never
+/// do.
 struct Shown: ExpressibleByBooleanLiteral, ExpressibleByStringLiteral {
     private let isShown: Bool
     private let name: String?
@@ -22,12 +23,12 @@ struct Shown: ExpressibleByBooleanLiteral, ExpressibleByStringLiteral {
     func name(of field: String) -> String? { isShown ? name ?? field : nil }
 }
 
-/// Goes over the fields of a record, to read, write, judge or show them. So a record says once what it consists of.
+/// Visits the fields of a record to read, write, validate or summarize them. A record thus lists its fields only once.
 protocol FieldVisitor {
-    /// Whether it goes over the records of a list.
+    /// Whether the visitor descends into the records in a list.
     var entersLists: Bool { get }
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value)
-    /// Behind the last field of a record.
+    /// Called after the last field of a record.
     mutating func leave(_ record: some Record)
 }
 

@@ -2,18 +2,18 @@ import JOSE
 import Notation
 import Raft
 
-/// What a field can hold.
+/// A type that a field can have.
 protocol FieldValue: Equatable, Sendable {
-    /// What rules judge: of an optional value what is in it.
+    /// The type that rules validate. For an optional, it is the wrapped type.
     associatedtype Ruled = Self
-    /// Nil when there is nothing to judge.
+    /// Nil if there is no value to validate.
     var ruled: Ruled? { get }
-    /// Nil for what is left out.
+    /// Nil if the field is omitted.
     var stored: JSON? { get }
-    /// Writes what is `stored`.
+    /// Writes the same value as `stored`.
     func encode(as name: String, into encoder: inout RecordEncoder)
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> Self
-    /// Goes over the fields of the records in it.
+    /// Visits the fields of any nested records.
     mutating func visitInside(_ visit: inout some FieldVisitor)
 }
 
@@ -29,7 +29,7 @@ extension FieldValue {
     mutating func visitInside(_ visit: inout some FieldVisitor) {}
 }
 
-/// What a list can hold. Bytes are one too, and have a form of their own.
+/// A type that a list can contain. This includes `UInt8`, whose lists have their own encoding.
 protocol FieldElement: Equatable, Sendable {
     static func readAll(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> [Self]
     static func stored(_ all: [Self]) -> JSON
@@ -78,7 +78,7 @@ extension UInt16: FieldValue {
 }
 
 extension LogIndex: FieldValue {
-    /// An index beyond `Int64.max` would take longer than the hardware lasts; it is clamped, not trapped on.
+    /// No hardware lasts long enough to reach an index above `Int64.max`. Such an index is clamped instead of trapping.
     var stored: JSON? { .integer(Int64(clamping: rawValue)) }
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> LogIndex
     {
@@ -108,7 +108,7 @@ extension RequestID: FieldValue {
     }
 }
 
-/// One of several words.
+/// Enumerations are stored as their raw string value.
 extension FieldValue where Self: RawRepresentable, RawValue == String {
     var stored: JSON? { .string(rawValue) }
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> Self {
@@ -121,7 +121,7 @@ extension FieldValue where Self: RawRepresentable, RawValue == String {
 
 // MARK: - Lists
 
-/// Octets, as one text in base64url.
+/// A byte array is stored as one base64url string.
 extension UInt8: FieldElement {
     static func stored(_ all: [UInt8]) -> JSON { .string(Base64URL.encode(all)) }
     static func readAll(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError)
@@ -181,7 +181,7 @@ extension RecordCodable {
         try Self(json: try reader.value(name), context: reader.path(name))
     }
 
-    // Compiled once, and not for each of ninety records, few of which ever stand in a list.
+    // Compiled once instead of being specialized for about ninety record types, few of which appear in lists.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     static func stored(_ all: [Self]) -> JSON { .array(all.map { $0.json }) }
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")

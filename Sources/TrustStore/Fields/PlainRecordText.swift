@@ -1,18 +1,18 @@
 import JOSE
 
-/// Goes through a record's text where that is exactly what `RecordEncoder` writes: no space, no escape, only ASCII.
+/// Scans a record's JSON in exactly the form that `RecordEncoder` writes: ASCII only, without whitespace or escapes.
 ///
-/// Not another grammar: whatever is put together from these is JSON, and what they do not take may be JSON all the same. The bytes
-/// are a parameter for the same reason as in `JSONParser`.
+/// It accepts a subset of JSON, so input that it rejects may still be valid JSON. The bytes are passed as a parameter
+/// for the same reason as in `JSONParser`.
 struct PlainRecordText {
-    /// As long as any that the generic reader takes.
+    /// The same string length limit as in the generic reader.
     private static var textBytesMax: Int { JSONObjectReader.stringBytesMax }
-    /// So many always fit.
+    /// A number with this many digits always fits in an `Int64`.
     private static var digitsMax: Int { 18 }
 
     private(set) var position = 0
 
-    /// Moves behind `literal` if it stands here.
+    /// Advances past `literal` if it is at the current position.
     @inline(__always)
     mutating func skip(_ literal: StaticString, _ bytes: Span<UInt8>) -> Bool {
         let expected = unsafe UnsafeBufferPointer(start: literal.utf8Start, count: literal.utf8CodeUnitCount)
@@ -28,7 +28,7 @@ struct PlainRecordText {
         return true
     }
 
-    /// Where the text lies that comes behind `literal`, which ends with its opening quote.
+    /// The range of the string that follows `literal`. The literal must end with the string's opening quote.
     @inline(__always)
     mutating func text(after literal: StaticString, _ bytes: Span<UInt8>) -> Range<Int>? {
         skip(literal, bytes) ? text(bytes) : nil
@@ -39,7 +39,7 @@ struct PlainRecordText {
         skip(literal, bytes) ? number(bytes) : nil
     }
 
-    /// Up to the closing quote, and behind it.
+    /// Returns the range up to the closing quote, and advances past that quote.
     mutating func text(_ bytes: Span<UInt8>) -> Range<Int>? {
         let (start, end) = (position, bytes.endOfPrintableText(from: position))
         guard end < bytes.count, bytes[end] == UInt8(ascii: "\""), end - start <= Self.textBytesMax else { return nil }
@@ -47,7 +47,7 @@ struct PlainRecordText {
         return start..<end
     }
 
-    /// Not negative.
+    /// Reads a non-negative integer.
     mutating func number(_ bytes: Span<UInt8>) -> Int64? {
         let start = position
         var (end, value) = (start, Int64(0))
@@ -63,7 +63,7 @@ struct PlainRecordText {
 }
 
 extension Span<UInt8> {
-    /// Eight at a time.
+    /// Compares eight bytes at a time.
     @inline(__always)
     func hasSameBytes(as other: Span<UInt8>) -> Bool {
         guard count == other.count else { return false }
@@ -77,13 +77,13 @@ extension Span<UInt8> {
         return difference == 0
     }
 
-    /// The place of the first byte from `start` on that is a quote, a backslash, or no printable ASCII.
+    /// The position of the first byte at or after `start` that is a quote, a backslash, or not printable ASCII.
     fileprivate func endOfPrintableText(from start: Int) -> Int {
         let ones: UInt64 = 0x0101_0101_0101_0101
         var at = start
         while at + 8 <= count {
             let word = word(at: at)
-            // In each of these a high bit is set at the first such byte, and none before it.
+            // Together, these masks set the high bit of the first such byte and of no earlier byte.
             let (quotes, backslashes) = ((word ^ (ones &* 0x22)) &- ones, (word ^ (ones &* 0x5C)) &- ones)
             let (controls, beyond) = (word &- ones &* 0x20, word | (word &+ ones))
             let found = (quotes | backslashes | controls | beyond) & (ones &* 0x80)
@@ -96,7 +96,8 @@ extension Span<UInt8> {
 
     @inline(__always)
     private func word(at offset: Int) -> UInt64 {
-        // Bounds-checked; marked because loading any type from bytes is, and every bit pattern is a `UInt64`.
+        // The load is bounds-checked. It is marked unsafe because it can load any type, but every bit pattern is a
+        // valid `UInt64`.
         unsafe bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self).littleEndian
     }
 }

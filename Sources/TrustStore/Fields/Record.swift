@@ -1,7 +1,7 @@
 import JOSE
 
-/// A value that is an object in JSON: the same value always gives the same bytes, and bytes with a member missing, unknown or of
-/// another type give an error and no value.
+/// A value that is encoded as a JSON object. Equal values always produce the same bytes. Decoding fails if a field is
+/// missing, unknown or of the wrong type.
 protocol RecordCodable: FieldValue, FieldElement {
     init(json: JSON, context: String) throws(JSONFieldError)
     var json: JSON { get }
@@ -11,15 +11,16 @@ extension RecordCodable {
     init(json: JSON) throws(JSONFieldError) { try self.init(json: json, context: "") }
 }
 
-/// A value that describes its fields once. What is read, written, judged and shown of it follows from that.
+/// A value that lists its fields once. Decoding, encoding, validation and audit summaries are derived from that list.
 protocol Record: RecordCodable {
-    /// To be filled by a reader.
+    /// Creates an empty record for a reader to fill.
     init()
-    /// In the order in which they are stored: members of the cluster compare hashes of the bytes.
+    /// Visits the fields in storage order. The order matters, because members compare hashes of the encoded bytes.
     mutating func fields(_ visit: inout some FieldVisitor)
-    /// The rules that concern more than one field.
+    /// Checks the rules that involve more than one field.
     func checkWhole() throws(CommandRefusal)
-    /// Nobody has one of his own. Named here, it is compiled for each record, and so five times as quick where the type is not known.
+    /// No record overrides this. As a protocol requirement it is specialized for each record, which makes it five times
+    /// faster when the concrete type is not known.
     func checkFields() throws(CommandRefusal)
 }
 
@@ -48,7 +49,7 @@ extension Record {
         for position in all.indices { all[position].visitInside(&visit) }
     }
 
-    /// The rules that need no state.
+    /// Checks the rules that do not depend on the state.
     func checkFields() throws(CommandRefusal) {
         var (record, checker) = (self, FieldChecker())
         record.visitInside(&checker)
@@ -56,11 +57,11 @@ extension Record {
     }
 }
 
-// MARK: - What is done with fields
+// MARK: - Field visitors
 
 struct FieldReader: FieldVisitor {
     private(set) var reader: JSONObjectReader
-    /// The first; nothing behind it is read.
+    /// The first error. No fields are read after it.
     private(set) var error: JSONFieldError?
 
     init(_ reader: JSONObjectReader) { self.reader = reader }
@@ -82,7 +83,7 @@ struct FieldReader: FieldVisitor {
     }
 }
 
-/// Collects the members of one record; absent values leave no trace.
+/// Collects the JSON members of one record. Absent values are omitted.
 struct RecordWriter: FieldVisitor {
     private static let usualCount = 8
 
@@ -101,7 +102,7 @@ struct RecordWriter: FieldVisitor {
 }
 
 struct FieldChecker: FieldVisitor {
-    /// The first.
+    /// The first rule violation.
     private(set) var refusal: CommandRefusal?
 
     @inline(__always)
@@ -119,10 +120,10 @@ struct FieldChecker: FieldVisitor {
     }
 }
 
-/// For the audit record and for events.
+/// Collects the fields that appear in the audit log and in events.
 struct FieldSummary: FieldVisitor {
     var writer = RecordWriter()
-    /// Of many records a change says itself what it shows.
+    /// A change that contains a list of records summarizes that list itself.
     let entersLists = false
 
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value) {
@@ -130,7 +131,7 @@ struct FieldSummary: FieldVisitor {
     }
 }
 
-/// The newest feature level whose fields are there.
+/// Finds the highest feature level among the fields that are present.
 struct LevelFinder: FieldVisitor {
     private(set) var level: Int64
 

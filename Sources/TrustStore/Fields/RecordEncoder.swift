@@ -1,12 +1,13 @@
 import JOSE
 
-/// Writes a record's text, which is that of its `json`, without making that first: every member does so three times for each change.
+/// Encodes a record to the same bytes as its `json`, without building the JSON value first. Speed matters, because
+/// every member encodes three records for each change.
 struct RecordEncoder: FieldVisitor {
-    /// Of a row or a command, which then is not moved while it grows.
+    /// Enough capacity for a typical row or command, so that the buffer is not reallocated.
     private static let usualBytes = 320
 
     private var bytes: [UInt8] = []
-    /// What comes before the next member: an object is begun by its first.
+    /// The byte that precedes the next field: `{` for the first field of an object, otherwise `,`.
     private var mark = UInt8(ascii: "{")
 
     static func encode(_ record: some Record) -> [UInt8] {
@@ -49,7 +50,7 @@ struct RecordEncoder: FieldVisitor {
         mark = UInt8(ascii: ",")
     }
 
-    /// Names of fields are our own words, in which nothing needs an escape.
+    /// Field names are constants that never need escaping.
     private mutating func begin(_ name: String) {
         let letters = name.utf8.span
         let first = mark

@@ -1,4 +1,4 @@
-/// What a field's value must be, beyond its type. A value that breaks a rule refuses the change, and never stops the log.
+/// A constraint on a field's value, in addition to its type. A violation rejects the change and never stops the log.
 struct Rule<Value>: Sendable {
     let check: @Sendable (Value, String) throws(CommandRefusal) -> Void
 
@@ -8,13 +8,13 @@ struct Rule<Value>: Sendable {
 }
 
 extension Rule<String> {
-    /// Text for people.
+    /// Human-readable text.
     static var text: Self { Self(Check.text) }
-    /// The same, or empty. Callers know it as the description.
+    /// Human-readable text that may be empty. The API calls this field `description`.
     static var remark: Self {
         Self { (value, _) throws(CommandRefusal) in try Check.optionalText(value, "description") }
     }
-    /// What state is looked up by.
+    /// An identifier that is used to look up state.
     static var key: Self { Self { (value, field) throws(CommandRefusal) in try Check.key(value, field) } }
     static var fingerprint: Self { Self(Check.fingerprint) }
     static var clientID: Self { Self(Check.clientID) }
@@ -34,13 +34,13 @@ extension Rule<Int64> {
     }
     /// Unix seconds.
     static var time: Self { .range(0...(StateLimits.timeMillisecondsMax / 1_000)) }
-    /// Seconds.
+    /// A duration in seconds.
     static var span: Self { .range(0...StateLimits.secondsMax) }
 }
 
 extension Rule<[UInt8]> {
     static var blob: Self { Self(Check.blob) }
-    /// A SHA-256.
+    /// A SHA-256 hash.
     static var hash: Self { Self(Check.hash) }
 }
 

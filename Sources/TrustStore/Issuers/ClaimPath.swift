@@ -1,16 +1,16 @@
 package import JOSE
 
-/// The place of a claim in a token, as people write it: `repository`, or `kubernetes.io/serviceaccount/name` for one inside others.
+/// The path of a claim in a token, such as `repository`, or `kubernetes.io/serviceaccount/name` for a nested claim.
 ///
-/// `/` leads inwards. Names that are addresses (`https://example.com/groups`) are one name, as nearly all who choose such names mean
-/// them; any other `/` in a name is written `~1`, and `~` as `~0` (RFC 6901 §3).
+/// `/` separates the levels. A URL (`https://example.com/groups`) is treated as a single name, because that is almost
+/// always the intent. Any other `/` in a name is written as `~1`, and `~` as `~0` (RFC 6901 §3).
 package struct ClaimPath: Sendable, Hashable {
     package static let bytesMax = 256
     private static let depthMax = 8
 
     private let names: [String]
 
-    /// Nil for what names no claim.
+    /// Returns nil if the string is not a valid path.
     package init?(_ text: String) {
         guard !text.isEmpty, text.utf8.count <= Self.bytesMax, text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
             return nil
@@ -27,8 +27,8 @@ package struct ClaimPath: Sendable, Hashable {
 
     private init(names: [String]) { self.names = names }
 
-    /// Nil where there is none, and where something else than an object stands on the way. A list is no way in: two rules could else be
-    /// met by two of its elements.
+    /// Returns nil if the claim is missing or the path leads through a value that is not an object. Paths do not
+    /// descend into arrays, because two conditions could then be satisfied by different elements.
     package func value(in claims: JSONObject) -> JSON? {
         var value = JSON.object(claims)
         for name in names {
@@ -38,9 +38,10 @@ package struct ClaimPath: Sendable, Hashable {
         return value
     }
 
-    /// Finds a claim whose name, or the name of an object around it, may contain slashes.
+    /// Finds a claim whose name, or the name of an enclosing object, may contain slashes.
     ///
-    /// The meaning of `value(in:)` comes first. Otherwise each step takes the shortest name that leads to an object, and never goes back.
+    /// The result of `value(in:)` takes precedence. Otherwise each step takes the shortest name that leads to an
+    /// object, without backtracking.
     package static func find(_ text: String, in claims: JSONObject) -> JSON? {
         ClaimPath(text)?.find(text, in: claims)
     }
@@ -63,7 +64,7 @@ package struct ClaimPath: Sendable, Hashable {
         return nil
     }
 
-    /// All claims that a rule can look at, for who wants to write one.
+    /// All claims that a rule can match on. They are shown to operators who write rules.
     package static func all(in claims: JSONObject) -> [(path: ClaimPath, values: [String])] {
         all(in: claims, below: [])
     }

@@ -1,12 +1,12 @@
 package import JOSE
 
-/// What a claim must be: a text, in which `*` stands for any characters but `/`, as in a file name, and `**` for any at all.
+/// A glob pattern for a claim value. `*` matches any characters except `/`, and `**` matches any characters.
 package struct ClaimPattern: Sendable, Hashable {
     package static let bytesMax = 256
 
     private enum Piece: Hashable {
         case byte(UInt8)
-        /// Any number of bytes, of those that are not `/` or of all.
+        /// Any number of bytes. They may include `/` only if `crossingSlashes` is true.
         case some(crossingSlashes: Bool)
     }
 
@@ -29,10 +29,10 @@ package struct ClaimPattern: Sendable, Hashable {
         tail = text.utf8.reversed().prefix { $0 != UInt8(ascii: "*") }.reversed()
     }
 
-    /// All of it, byte for byte: texts that only look alike are two.
+    /// Matches the whole string byte for byte, without Unicode normalization.
     ///
-    /// Every place in the pattern that the text can have come to is followed at once, so the time is at most their lengths' product,
-    /// whatever stands in them.
+    /// All reachable positions in the pattern are tracked simultaneously. The time is therefore bounded by the product
+    /// of the two lengths, for any input.
     package func matches(_ text: String) -> Bool {
         guard text.utf8.starts(with: head), text.utf8.suffix(tail.count).elementsEqual(tail) else { return false }
         var places = [Bool](repeating: false, count: pieces.count + 1)
@@ -57,17 +57,17 @@ package struct ClaimPattern: Sendable, Hashable {
         return places[pieces.count]
     }
 
-    /// A star may stand for nothing.
+    /// A wildcard may match the empty string.
     private func skipStars(_ places: inout [Bool]) {
         for place in pieces.indices where places[place] {
             if case .some = pieces[place] { places[place + 1] = true }
         }
     }
 
-    /// Of a list any element will do; objects, null and numbers with a fraction are nobody's match.
+    /// An array matches if any element does. Objects, null and fractional numbers never match.
     package func matches(_ value: JSON) -> Bool { Self.texts(of: value).contains(where: matches) }
 
-    /// What patterns are compared with.
+    /// The strings in a JSON value that patterns are compared with.
     static func texts(of value: JSON) -> [String] {
         switch value {
         case .string(let text): [text]

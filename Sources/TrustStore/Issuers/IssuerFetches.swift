@@ -1,16 +1,17 @@
 package import Raft
 
-/// How asking an issuer for its keys goes.
+/// The status of fetching an issuer's keys.
 package struct IssuerFetch: Sendable, Equatable, Record {
-    /// For so long after a member asked for keys that it did not know, nobody asks again: tokens with made-up `kid`s cost no more.
+    /// The minimum interval between fetches that members request for unknown keys. It limits the cost of tokens with
+    /// forged `kid`s.
     package static let askSecondsMin: Int64 = 30
 
-    /// The entry by which a member asked last, and when that was.
+    /// The log index and the time of the last fetch request.
     package var asked = LogIndex.zero
     package var askedAt: Int64 = 0
-    /// The newest of those entries that the issuer has been asked for since.
+    /// The log index of the latest request for which a fetch has been attempted.
     package var answered = LogIndex.zero
-    /// Why the last fetch failed, for people, and since when all of them have; nil after one that did not.
+    /// The error message of the last fetch, and the time since which all fetches have failed. Nil after a success.
     package var fault: String?
     package var faultSince: Int64?
 
@@ -29,7 +30,7 @@ package struct IssuerFetch: Sendable, Equatable, Record {
     }
 }
 
-/// The keys as the issuer publishes them now; those that are not among them any more are withdrawn.
+/// Stores the keys that the issuer currently publishes. Keys that are not among them are removed.
 package struct SetIssuerKeys: AppliedChange {
     static let kind = ChangeKind("set_issuer_keys", event: "issuer-keys-updated", since: 2)
 
@@ -66,7 +67,7 @@ package struct SetIssuerKeys: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.fetched(issuer, sourceVersion, asked, fault: nil)
-        // A moment alone is no reason to check signatures anew.
+        // Keep the version if the keys are unchanged, so that cached signature checks stay valid.
         if record.keys != keys { record.version = step.index }
         record.keys = keys
         record.settings.skippedKeys = skippedKeys
@@ -75,14 +76,14 @@ package struct SetIssuerKeys: AppliedChange {
     }
 }
 
-/// How a fetch ended that brought no other keys.
+/// Records the result of a fetch that failed or returned unchanged keys.
 package struct NoteIssuerFetch: AppliedChange {
     static let kind = ChangeKind("note_issuer_fetch", event: "issuer-fetched", since: 2)
 
     package var issuer = ""
     package var sourceVersion = LogIndex.zero
     package var asked = LogIndex.zero
-    /// Nil when the keys are still the same.
+    /// Nil if the fetch succeeded.
     package var fault: String?
 
     init() {}
@@ -109,7 +110,7 @@ package struct NoteIssuerFetch: AppliedChange {
     }
 }
 
-/// Some member has met a token with a key that nobody here knows: the leader is to look whether the issuer has a new one.
+/// Requests that the leader fetch the issuer's keys, because a member received a token signed with an unknown key.
 package struct AskForIssuerKeys: AppliedChange {
     static let kind = ChangeKind("ask_for_issuer_keys", event: "issuer-keys-asked", since: 2)
 
@@ -123,7 +124,7 @@ package struct AskForIssuerKeys: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
 
-    /// The answer's index is that of the entry whose answer is worth waiting for: an earlier one's, where somebody has just asked.
+    /// The result has the index of the request to wait for. That is an earlier request if one was made recently.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.issuer(issuer)
         guard record.source != .file, record.fetch.mayAsk(at: step.now) else {
@@ -137,7 +138,7 @@ package struct AskForIssuerKeys: AppliedChange {
 }
 
 extension Step {
-    /// The issuer as it is after a fetch, but for the keys that it brought.
+    /// The issuer's record with the result of a fetch applied. The caller updates the keys.
     fileprivate func fetched(_ name: String, _ sourceVersion: LogIndex, _ asked: LogIndex, fault: String?)
         throws(CommandRefusal) -> IssuerRecord
     {

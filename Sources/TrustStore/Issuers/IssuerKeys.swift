@@ -1,10 +1,10 @@
-/// A public key that an issuer signs with.
+/// A public key that verifies an issuer's signatures.
 package struct IssuerKey: Sendable, Equatable {
-    /// Nil for one that came without: it may be meant by any `kid`.
+    /// Nil if the key has no `kid`. It can then match a token with any `kid`.
     package var keyID: String?
-    /// Nil for an RSA key that does not say which of its six algorithms it is for.
+    /// Nil for an RSA key that does not specify which of the six RSA algorithms it is for.
     package var algorithm: SigningKeyAlgorithm?
-    /// SPKI. Whoever proposes it has judged its kind and its size.
+    /// SPKI. The proposer has already validated the key's type and size.
     package var publicKey: [UInt8] = []
     /// `x5t` and `x5t#S256` of the key's certificate.
     package var thumbprints: [String] = []
@@ -32,7 +32,8 @@ extension IssuerKey: Record {
 }
 
 extension IssuerRecord {
-    /// Those that may have signed a token, by what its header says: mostly one, and none for an unknown `kid`.
+    /// The keys that may have signed a token with this `kid` and algorithm. There is usually one, and none for an
+    /// unknown `kid`.
     package func keys(named keyID: String?, for algorithm: SigningKeyAlgorithm) -> [IssuerKey] {
         let fitting = keys.filter { $0.fits(algorithm) }
         guard let keyID else { return fitting }
@@ -51,7 +52,7 @@ extension SigningKeyAlgorithm {
 }
 
 extension Rule<SigningKeyAlgorithm> {
-    /// Whoever could verify by a secret could sign with it too.
+    /// Rejects HMAC algorithms, because anyone who can verify with a shared secret can also sign with it.
     static var publicAlgorithm: Self {
         Self { (value, field) throws(CommandRefusal) in
             guard value.hasPublicKey else { throw .invalid(field, "must be one of a key pair") }

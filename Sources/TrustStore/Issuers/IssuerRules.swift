@@ -1,11 +1,11 @@
 package import JOSE
 import Raft
 
-/// What one claim must be, for a rule to be met.
+/// A rule's condition on one claim.
 package struct ClaimMatch: Sendable, Equatable {
-    /// `ClaimPath`.
+    /// A `ClaimPath`.
     package var claim = ""
-    /// `ClaimPattern`; one of them is enough.
+    /// `ClaimPattern`s. At least one must match.
     package var patterns: [String] = []
 
     package init(_ claim: String, _ patterns: [String]) {
@@ -50,16 +50,17 @@ extension ClaimMatch: Record {
     }
 }
 
-/// What tokens of an issuer may do when their claims are as it says.
+/// Grants scopes to those tokens of an issuer whose claims satisfy the conditions.
 package struct IssuerRule: Sendable, Equatable {
     /// Unique among the rules of the issuer.
     package var name = ""
-    /// All of them must be met.
+    /// All conditions must be satisfied.
     package var match: [ClaimMatch] = []
     package var scopes: [String] = []
-    /// Empty: not restricted to any.
+    /// Empty means unrestricted.
     package var projects: [String] = []
-    /// How the conditions are read. A stored rule keeps its version, so that an upgrade never makes it match more tokens.
+    /// How the conditions are read. A stored rule keeps its version, so that an upgrade never makes it match more
+    /// tokens.
     ///
     /// Version 2 also finds claim names that contain slashes, and compares `scope` and `scp` word by word.
     package var version: Int64 = 1
@@ -97,20 +98,20 @@ extension IssuerRule: Record {
     }
 }
 
-/// What the rules of an issuer make of one token's claims.
+/// The access that an issuer's rules grant to one token.
 package struct IssuerGrant: Sendable, Equatable {
-    /// The names of the rules that are met, in their order.
+    /// The names of the matching rules that contribute to the grant, in rule order.
     package let rules: [String]
     package let scopes: [String]
-    /// Empty: not restricted to any.
+    /// Empty means unrestricted.
     package let projects: [String]
 }
 
 extension IssuerRecord {
-    /// Nil when no rule is met: such a token gets nothing.
+    /// Returns nil if no rule matches. Such a token gets no access.
     ///
-    /// Each scope is one that some rule gives for all of `projects`, which are those of the first rule that is met. So two rules together
-    /// never permit what neither does.
+    /// The first matching rule determines `projects`. A scope is included only if a matching rule grants it for all of
+    /// those projects. Two rules together therefore never grant access that neither grants alone.
     package func grant(for claims: JSONObject) -> IssuerGrant? {
         let met = ruleIndex.rules(matching: claims)
         guard let first = met.first else { return nil }
@@ -127,7 +128,7 @@ package struct AddIssuerRule: AppliedChange {
     static let kind = ChangeKind("add_issuer_rule", event: "issuer-updated", since: 2)
 
     package var issuer = ""
-    /// Without a name it is called by the number of its entry in the log.
+    /// An unnamed rule is named after the index of its log entry.
     package var rule = IssuerRule()
 
     init() {}
@@ -218,7 +219,7 @@ extension Rule<[String]> {
 }
 
 extension Rule<[ClaimMatch]> {
-    /// A rule that asks for nothing would let in whoever has an account at the issuer.
+    /// A rule needs at least one condition. Otherwise it would accept anyone who has an account at the issuer.
     static var matches: Self {
         Self { (values, field) throws(CommandRefusal) in
             guard (1...StateLimits.claimMatchesMax).contains(values.count) else {

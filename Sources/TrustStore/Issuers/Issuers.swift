@@ -3,35 +3,36 @@ package import Raft
 
 /// Where the keys of an issuer come from.
 package enum IssuerKeySource: String, Sendable, Hashable, CaseIterable, FieldValue {
-    /// From the address in its discovery document (OpenID Connect Discovery 1.0 §4), which is below its `iss`.
+    /// Fetched from the URL in the issuer's discovery document, located under its `iss` (OpenID Connect Discovery
+    /// 1.0 §4).
     case discovery
-    /// From an address that is known.
+    /// Fetched from a configured URL.
     case url
-    /// Given by hand, since no member can reach the issuer.
+    /// Supplied manually, for an issuer that no member can reach.
     case file
 }
 
-/// Somebody else whose tokens are good here: what his rules make of them, and with what keys he signs.
+/// Adds an external issuer whose tokens the cluster accepts, with its signing keys or their source.
 package struct NewIssuer: AppliedChange {
     static let kind = ChangeKind("add_issuer", event: "issuer-created", since: 2)
     var recordsTrace: Bool { true }
 
-    /// Subjects of its tokens are called by it: `NAME:SUB`.
+    /// The prefix of the subjects of its tokens: `NAME:SUB`.
     package var name = ""
     /// The exact `iss`.
     package var issuer = ""
-    /// A token's `aud` must have one of them.
+    /// A token's `aud` must contain one of these.
     package var audiences: [String] = []
-    /// As what people sign in; nil for an issuer by which nobody does.
+    /// The OAuth client ID for user sign-in. Nil if the issuer is not used for sign-in.
     package var clientID: String?
-    /// DER; whom its server's certificate must come from, where that is none of the system's CAs.
+    /// The CAs, in DER, that verify the issuer's server certificate. Nil means the system CAs.
     package var authorities: [[UInt8]]?
     package var source = IssuerKeySource.discovery
-    /// Where `source` is `url`.
+    /// Set only if `source` is `url`.
     package var keysURL: String?
-    /// From one fetch to the next; nil for the default.
+    /// The interval between key fetches. Nil means the default.
     package var refreshSeconds: Int64?
-    /// As known when it is added.
+    /// The keys that are known when the issuer is added.
     package var keys: [IssuerKey] = []
     /// The URL of the discovery document. Nil means the standard location below `issuer`.
     package var discoveryURL: String?
@@ -115,22 +116,23 @@ package struct NewIssuer: AppliedChange {
 package struct IssuerRecord: Sendable, Equatable {
     var settings = NewIssuer()
     var ruleIndex = IssuerRuleIndex([])
-    /// Who meets none of them gets nothing.
+    /// A token that matches no rule gets no access.
     package var rules: [IssuerRule] {
         get { ruleIndex.rules }
         set { ruleIndex = IssuerRuleIndex(newValue) }
     }
-    /// When the keys were last seen to be these, give or take `fetchedAtSeconds`; nil before the first time.
+    /// When the keys were last confirmed, accurate to `fetchedAtSeconds`. Nil until keys are first stored.
     package var fetchedAt: Int64?
     package var fetch = IssuerFetch()
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
-    /// The entry that last said where the keys come from.
+    /// The index of the log entry that last set the issuer's configuration, including its key source.
     package var sourceVersion = LogIndex.zero
-    /// The entry that last changed what its tokens are worth: keys, rules, audiences.
+    /// The index of the log entry that last changed the issuer's keys, rules or configuration.
     package var version = LogIndex.zero
-    /// The entry that created it, or last took something from its tokens: what was made from them before ends.
+    /// The index of the log entry that created the issuer or last reduced the access of its tokens. Tokens that were
+    /// derived from its tokens before that entry are rejected.
     package var narrowedVersion = LogIndex.zero
 
     package var name: String { settings.name }
@@ -154,7 +156,7 @@ package struct IssuerRecord: Sendable, Equatable {
     package static let refreshSecondsDefault: Int64 = 300
     /// Ten seconds to a week.
     package static let refreshRange: ClosedRange<Int64> = 10...604_800
-    /// Keys that are still the same are written down anew after this.
+    /// If the keys are unchanged, `fetchedAt` is updated after this interval.
     package static let fetchedAtSeconds: Int64 = 3_600
 }
 
@@ -178,27 +180,28 @@ extension IssuerRecord: TableRow {
 }
 
 extension TrustState {
-    /// By the `iss` of a token, which has to be the same to the byte.
+    /// Finds the issuer by a token's `iss`, which must match byte for byte.
     package func issuer(of iss: String) -> IssuerRecord? {
         issuers.values.first { $0.issuer.utf8.elementsEqual(iss.utf8) }
     }
 }
 
-/// What is absent stays. Its name and its `iss` never change: they say whose the tokens are.
+/// Updates an issuer. Nil fields are left unchanged. The name and `iss` cannot be changed, because they identify the
+/// issuer's tokens.
 package struct ChangeIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_issuer", event: "issuer-updated", since: 2)
 
     package var name = ""
     package var audiences: [String]?
-    /// Empty: nobody signs in by it any more.
+    /// An empty string disables sign-in with this issuer.
     package var clientID: String?
-    /// Empty: the system's CAs.
+    /// An empty list restores the system CAs.
     package var authorities: [[UInt8]]?
     package var source: IssuerKeySource?
     package var keysURL: String?
-    /// 0: the default.
+    /// 0 restores the default.
     package var refreshSeconds: Int64?
-    /// Wanted where the source is a file.
+    /// Replaces the keys. Needed if the source is `file`.
     package var keys: [IssuerKey]?
     /// An empty string restores the standard location.
     package var discoveryURL: String?
@@ -209,7 +212,7 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
     /// An empty string removes the setting.
     package var audienceClaim: String?
     package var subjectClaim: String?
-    /// Replaces all rules at once.
+    /// Replaces all rules atomically.
     package var rules: [IssuerRule]?
     package var expectedVersion: LogIndex?
 
@@ -297,7 +300,7 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
     }
 }
 
-/// Its tokens are refused from then on, and what was made from them.
+/// Removes an issuer. Its tokens, and all tokens derived from them, are then rejected.
 package struct RemoveIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_issuer", event: "issuer-deleted", since: 2)
 
@@ -336,7 +339,7 @@ package enum IssuerName {
     package static let lengthMax = 64
     package static let rule =
         "must be 1 to \(lengthMax) lower-case letters, digits, dots, hyphens or underscores, and begin with a letter or digit"
-    /// Subjects of other kinds of tokens begin with it.
+    /// Reserved, because the subjects of other kinds of tokens have this prefix.
     private static let taken = ["imported"]
 
     package static func isValid(_ name: String) -> Bool {
@@ -362,13 +365,13 @@ extension Rule<String> {
     static var issuerNameOrNone: Self {
         Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try issuerName.check(value, field) } }
     }
-    /// A StringOrURI (RFC 7519 §2), since not every `iss` is an address.
+    /// A StringOrURI (RFC 7519 §2), because not every `iss` is a URL.
     static var issuer: Self {
         Self { (value, field) throws(CommandRefusal) in
             try Check.key(value, field, bytesMax: StateLimits.issuerBytesMax)
         }
     }
-    /// The member that proposes it knows the rest of its form.
+    /// Checks only the length and the characters. The proposer validates the URL syntax.
     static var address: Self { issuer }
     static var addressOrNone: Self {
         Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try address.check(value, field) } }

@@ -4,15 +4,15 @@ package struct NewSigningKey: AppliedChange {
     static let kind = ChangeKind("add_signing_key", event: "key-created")
 
     package enum Start: Sendable, Equatable {
-        /// Signs from the entry that adds it on. For a founder: nobody else could miss the key.
+        /// The key signs immediately. This is safe at bootstrap, when there is no other member that could lack the key.
         case active
-        /// Published first; may be activated once this many seconds have passed.
+        /// The key is published first, and may be activated after this many seconds.
         case pending(activateInSeconds: Int64?)
     }
 
     package var kid = ""
     package var algorithm = SigningKeyAlgorithm.es256
-    /// SPKI; nil for an HMAC key, and only for one.
+    /// SPKI. Nil if and only if this is an HMAC key.
     package var publicKey: [UInt8]?
     package var sealedPrivateKey: [UInt8] = []
     package var start = Start.active
@@ -53,7 +53,7 @@ package struct NewSigningKey: AppliedChange {
         guard step.state.signingKeys[kid] == nil else {
             throw CommandRefusal(.signingKeyExists, "a signing key with this kid exists")
         }
-        // A key that was revoked and destroyed may come again, imported by somebody who does not know.
+        // A user might unknowingly import a key that was revoked and deleted.
         guard step.state.broadRevocations[RevocationTarget.key(kid: kid).name] == nil else {
             throw CommandRefusal(.signingKeyState, "a key with this kid was revoked, and never signs or verifies again")
         }
@@ -74,8 +74,8 @@ package struct NewSigningKey: AppliedChange {
     }
 }
 
-/// The other active keys of its algorithm go on verifying for `retiringSeconds`, or as long as a token of theirs may
-/// live if that is longer, and sign no more.
+/// Activates a key. The other active keys of its algorithm stop signing. They keep verifying for `retiringSeconds`, or
+/// for the maximum lifetime of their tokens if that is longer.
 package struct ActivateSigningKey: AppliedChange {
     static let kind = ChangeKind("activate_signing_key", event: "key-activated")
 
@@ -122,7 +122,7 @@ package struct ActivateSigningKey: AppliedChange {
     }
 }
 
-/// 0 retires at once. An earlier promise to verify for longer is shortened, never prolonged.
+/// Retires a key after `retiringSeconds`, or immediately if that is 0. An existing deadline can only be moved earlier.
 package struct RetireSigningKey: AppliedChange {
     static let kind = ChangeKind("retire_signing_key", event: "key-retired")
 
@@ -151,7 +151,7 @@ package struct RetireSigningKey: AppliedChange {
     }
 }
 
-/// Retired keys only.
+/// Deletes a key, which must be retired.
 package struct RemoveSigningKey: AppliedChange {
     static let kind = ChangeKind("remove_signing_key", event: "key-deleted")
 
@@ -176,8 +176,8 @@ package struct RemoveSigningKey: AppliedChange {
 }
 
 extension SigningKeyRecord {
-    /// The key on its way out: it verifies until the earlier of an old promise and `seconds` from now.
-    /// A pending key has signed nothing, so nothing has to go on verifying.
+    /// Returns the key as retiring or retired. It verifies until its existing deadline or `seconds` from now, whichever
+    /// is earlier. A pending key has signed nothing, so it is retired immediately.
     fileprivate func retiring(after seconds: Int64, now: Int64) -> SigningKeyRecord {
         guard state != .retired else { return self }
         var changed = self
@@ -201,7 +201,7 @@ extension Step {
         return key
     }
 
-    /// Tokens of active keys may live longer from now on.
+    /// Raises the maximum token lifetime that is recorded for each active key.
     mutating func tokensMayLive(for seconds: Int64) {
         let keys = state.signingKeys.values.filter { $0.state == .active && $0.tokenSecondsMax < seconds }.sorted {
             $0.kid < $1.kid

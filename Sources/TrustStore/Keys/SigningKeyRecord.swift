@@ -16,41 +16,42 @@ package enum SigningKeyAlgorithm: String, Sendable, Hashable, CaseIterable, Fiel
     case hs384 = "HS384"
     case hs512 = "HS512"
 
-    /// For messages.
+    /// The algorithm names as a list for messages.
     package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
 
-    /// An HMAC key has no public half to publish.
+    /// An HMAC key has no public key to publish.
     package var hasPublicKey: Bool { ![.hs256, .hs384, .hs512].contains(self) }
 }
 
-/// A key moves right only: published, signing, verifying the tokens it signed, gone.
+/// A key only moves forward through these states: published, signing, verifying only, and out of use.
 package enum SigningKeyState: String, Sendable, Hashable, CaseIterable, FieldValue {
     case pending, active, retiring, retired
 }
 
-/// A key that signs tokens, with the times of its life.
+/// A key that signs tokens, with the timestamps of its lifecycle.
 package struct SigningKeyRecord: Sendable, Equatable {
-    /// The RFC 7638 thumbprint, as it stands in a token's `kid`.
+    /// The RFC 7638 thumbprint, which appears in a token's `kid`.
     package var kid = ""
     package var algorithm = SigningKeyAlgorithm.es256
     package var state = SigningKeyState.pending
     /// SPKI; nil for an HMAC key.
     package var publicKey: [UInt8]?
-    /// Sealed under the cluster's data key; opaque here.
+    /// Encrypted with the cluster's data key. Opaque to this module.
     package var sealedPrivateKey: [UInt8] = []
     package var createdAt: Int64 = 0
-    /// A pending key is not activated before this moment, when one was asked for.
+    /// The earliest time at which a pending key may be activated, if one was requested.
     package var activateAfter: Int64?
     package var activatedAt: Int64?
     package var retiringAt: Int64?
-    /// From this moment on the key verifies nothing, also if no command retires it.
+    /// From this time on the key verifies no tokens, even if no command retires it.
     package var retireAfter: Int64?
     package var retiredAt: Int64?
-    /// The longest lifetime that a token of this key may have been given: what it signed may be valid for so long after it
-    /// stopped. The largest setting under which it was active, since a setting that is lowered shortens no token.
+    /// The longest lifetime that a token signed with this key may have. Its tokens can stay valid for this long after
+    /// it stops signing. This is the highest value of the setting while the key was active, because lowering the
+    /// setting does not shorten existing tokens.
     package var tokenSecondsMax: Int64 = 0
-    /// The entry that last stored this record. A cached signature check names it, so a key that
-    /// was stored anew is checked anew.
+    /// The index of the log entry that last stored this record. Cached signature checks include it, so storing the key
+    /// again invalidates them.
     package var version = LogIndex.zero
 }
 

@@ -1,10 +1,10 @@
-/// Who asked for a change and from where: part of the command, because the log is the audit record.
+/// Who requested a change, and from where. It is part of the command, because the Raft log is also the audit log.
 package struct Actor: Sendable, Equatable {
-    /// A token's subject, a certificate's fingerprint, a local user, or a member acting by itself.
+    /// A token's subject, a certificate's fingerprint, a local user, or a member that acts automatically.
     package var id = ""
-    /// How the caller proved it: `token`, `certificate`, `unix`, `member`.
+    /// How the caller authenticated, such as `token`, `certificate`, `unix` or `member`.
     package var method = ""
-    /// Where the request came from, when it came over the network.
+    /// The source address, if the request came over the network.
     package var address: String?
     /// The trace of anything that this caller issues. See `recorded(for:atFeatureLevel:)`.
     package var trace = IssuanceTrace()

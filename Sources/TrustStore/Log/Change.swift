@@ -1,32 +1,32 @@
 package import JOSE
 
-/// A change of what the cluster trusts, as members propose it. Times are either moments that the proposer has already promised to
-/// somebody (a token's expiry) or spans that count from the leader's stamp.
+/// A change to the replicated state, as members propose it. A time in a change is either an absolute time that the
+/// proposer has already committed to (a token's expiry) or a duration relative to the leader's timestamp.
 package protocol Change: Sendable {}
 
-/// What each kind of change says of itself, once. `Registry` lists them.
+/// The definition of one kind of change. `Registry` lists all conforming types.
 protocol AppliedChange: Change, Record {
     static var kind: ChangeKind { get }
-    /// True for a change that has put and removed nothing whenever it refuses. It then needs no copy of the state to go
-    /// back to, which is most of the cost of a small change.
+    /// True if the change never modifies the state before it rejects a command. It then needs no copy of the state for
+    /// rollback. That copy is most of the cost of a small change.
     static var refusesFirst: Bool { get }
     /// True for a change that creates a credential and stores the trace of its actor with it.
     var recordsTrace: Bool { get }
-    /// What it is about; for events.
+    /// The resource that the change affects, for events.
     func subject(_ result: CommandResult?) -> Subject
-    /// Carries it out, or says why not; of a refusal nothing stays.
+    /// Applies the change, or throws the reason for rejecting it. A rejected change is rolled back.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult
-    /// What the audit record and events show, where that is more than the fields that are marked as shown. Never a secret.
+    /// Adds details for the audit log and events, beyond the fields marked as shown. Must never write a secret.
     func summarize(to writer: inout RecordWriter)
 }
 
-/// The name of a kind of change, for ever.
+/// The permanent identity of a kind of change.
 package struct ChangeKind: Sendable, Hashable {
-    /// In the log. Never renamed, never given another meaning.
+    /// The name in the log. It must never be changed or reused with another meaning.
     package let name: String
-    /// In events, in the words of Incus where it has some. Scripts go by it: never renamed.
+    /// The name in events, which matches the Incus name if there is one. Scripts depend on it, so it must never change.
     package let event: String
-    /// The feature level that brought it. It is never put into the log of a cluster below.
+    /// The feature level that introduced this kind. It is never written to the log of a cluster below that level.
     package let featureLevel: Int64
 
     init(_ name: String, event: String, since featureLevel: Int64 = 1) {
@@ -36,7 +36,7 @@ package struct ChangeKind: Sendable, Hashable {
     }
 }
 
-/// What a change is about: a collection as the API names it, and which one of it.
+/// The resource that a change affects: the API name of a collection, and optionally the ID of an item in it.
 package struct Subject: Sendable, Equatable {
     package let collection: String
     package let id: String?
@@ -56,7 +56,7 @@ extension AppliedChange {
 }
 
 extension Change {
-    /// Nobody else defines changes: the log could not be read.
+    /// Only this module may define changes, because the log could not be decoded otherwise.
     var applied: any AppliedChange {
         guard let applied = self as? any AppliedChange else {
             preconditionFailure("\(Self.self) is not in the registry")
@@ -66,19 +66,21 @@ extension Change {
 
     package var kind: ChangeKind { type(of: applied).kind }
 
-    /// The rules that need no state. Apply checks them again, so a proposer may call this to answer sooner, and need not.
+    /// Checks the rules that do not depend on the state. They are checked again when the change is applied, so calling
+    /// this is optional and only lets a proposer fail early.
     package func check() throws(CommandRefusal) { try applied.checkFields() }
 
     package func subject(_ result: CommandResult?) -> Subject { applied.subject(result) }
 
-    /// The level at which a cluster's log may hold this very change: that of its kind, or of the newest field that it uses.
-    /// Members below would stop at it.
+    /// The lowest feature level at which the log may contain this change. It is the level of its kind or of the newest
+    /// field that it uses, whichever is higher. Members below that level would stop at the change.
     package var featureLevel: Int64 { applied.fieldLevel(atLeast: kind.featureLevel) }
 
-    /// Whether a cluster at this level may have it in its log. At the newest, no field has to be looked at.
+    /// Whether a cluster at this level may have the change in its log. At the newest level, the fields are not
+    /// inspected.
     package func isKnown(at level: Int64) -> Bool { level >= TrustState.featureLevel || featureLevel <= level }
 
-    /// What it was about, for the audit record.
+    /// The details of the change for the audit log.
     package var summary: JSONObject { applied.shownFields }
 }
 

@@ -1,6 +1,6 @@
 import JOSE
 
-/// What proposals and commands have in common on the outside: size bound, version, kind.
+/// The encoding that proposals and commands share: the size limit, the version and the kind.
 enum CommandEnvelope {
     static func encode(_ proposal: Proposal, stampedAtMilliseconds stamp: Int64? = nil) -> [UInt8] {
         RecordEncoder.encode { encoder in
@@ -10,7 +10,7 @@ enum CommandEnvelope {
             proposal.requestID.encode(as: "request_id", into: &encoder)
             proposal.proposedAfter.encode(as: "proposed_after", into: &encoder)
             encoder.put("actor", record: proposal.actor)
-            // The change that comes by the thousand is written by code made for its type.
+            // Token revocations come in large numbers, so they use code that is specialized for their type.
             if let usual = proposal.change(RevokeToken.self) {
                 encoder.put("body", record: usual)
             } else {
@@ -19,10 +19,10 @@ enum CommandEnvelope {
         }
     }
 
-    /// The version is judged before anything else is looked at: a later version may mean something
-    /// else by every other field.
+    /// Decodes the envelope. The version is checked first, because a later version may give the other fields a
+    /// different meaning.
     ///
-    /// - Parameter readStamp: what a command has more than a proposal.
+    /// - Parameter readStamp: Reads the timestamp, which a command has and a proposal does not.
     static func open<Stamp>(
         _ bytes: [UInt8], bytesMax: Int, _ readStamp: (inout JSONObjectReader) throws(JSONFieldError) -> Stamp
     ) throws(CommandError) -> (Proposal, Stamp) {

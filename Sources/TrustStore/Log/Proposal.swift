@@ -1,22 +1,21 @@
 import JOSE
 package import Raft
 
-/// A change somebody wants, before the leader has given it its time. Made by any member, carried to
-/// the leader as these bytes.
+/// A requested change that the leader has not yet timestamped. Any member can create one and send it to the leader.
 package struct Proposal: Sendable, Equatable {
-    /// The same for every attempt to get the same thing done.
+    /// The same for every retry of a request.
     package let requestID: RequestID
-    /// The applied index at the proposer when the request was first made. It bounds how long the
-    /// proposal may wander: far beyond it the answer might be forgotten, and the command run twice.
+    /// The proposer's applied index when the request was first made. It limits how late the proposal may be applied.
+    /// Much later, its result might have been evicted and the command could run twice.
     package let proposedAfter: LogIndex
     package let actor: Actor
-    /// Kept as this, since to find out that a change is one takes long.
+    /// Stored as `AppliedChange`, because a dynamic cast to that protocol is slow.
     let applied: any AppliedChange
 
     package var change: any Change { applied }
     package var kind: ChangeKind { type(of: applied).kind }
 
-    /// Nil for a change of another kind, sooner than `as?` says so.
+    /// Returns nil for a change of another kind. In that case it is faster than `as?`.
     package func change<Kind: Change>(_ kind: Kind.Type) -> Kind? { type(of: applied) == kind ? applied as? Kind : nil }
 
     package init(requestID: RequestID, proposedAfter: LogIndex, actor: Actor, change: any Change) {
@@ -35,13 +34,13 @@ package struct Proposal: Sendable, Equatable {
             && one.applied.isEqual(other.change)
     }
 
-    /// A proposal longer than this is turned down by every decoder. 256 KiB holds the largest
-    /// founding command that passes its checks.
+    /// Every decoder rejects a larger proposal. 256 KiB is enough for the largest valid bootstrap command.
     package static let encodedBytesMax = 1 << 18
 
     package func encode() -> [UInt8] { CommandEnvelope.encode(self) }
 
-    /// The leader cannot answer a proposal that it cannot decode, so the proposer checks first. Size is checked separately.
+    /// The leader cannot respond to a proposal that it cannot decode, so the proposer checks first. Size is checked
+    /// separately.
     package func refusal(ifUndecodable encoded: [UInt8]) -> CommandRefusal? {
         guard encoded.count <= Self.encodedBytesMax else { return nil }
         do throws(CommandError) {
@@ -57,10 +56,10 @@ package struct Proposal: Sendable, Equatable {
         (self, _) = try CommandEnvelope.open(bytes, bytesMax: Self.encodedBytesMax) { (_) throws(JSONFieldError) in }
     }
 
-    /// A revocation of what was issued until now says until when that is: the log's own time may be behind that of whoever
-    /// has just issued something.
+    /// Gives an explicit cutoff to a revocation of everything issued so far. The log's time cannot be the cutoff,
+    /// because it may be behind the clock of a member that has just issued a token.
     ///
-    /// - Parameter latest: Unix seconds; nobody can have dated anything later.
+    /// - Parameter latest: The latest issue time that any token can have, in Unix seconds.
     package func revoking(upTo latest: Int64) -> Proposal {
         guard let revocation = change(Revoke.self), let dated = revocation.dated(latest) else { return self }
         return Proposal(requestID: requestID, proposedAfter: proposedAfter, actor: actor, change: dated)

@@ -1,14 +1,14 @@
 import Raft
 
-/// Which entry answered each request that is remembered.
+/// Maps the ID of each remembered request to the index of the log entry that handled it.
 ///
-/// Plain tables, in which a look costs one place in memory where a tree has four. Many of them, so that a change of a copy copies few
-/// ids.
+/// It uses flat hash tables, where a lookup takes one memory access and a tree takes four. There are many tables, so
+/// that copy-on-write copies only a few IDs.
 struct RequestIndexes: Sendable, Equatable {
     /// A power of two.
     private static let tablesCount = 128
 
-    /// None while there is no id.
+    /// Empty while no ID is stored.
     private var tables: [[RequestID: LogIndex]] = []
     private(set) var count = 0
 

@@ -1,12 +1,12 @@
 import JOSE
 import Raft
 
-/// What became of a request, kept so that the same request sent again gets the same answer.
+/// The outcome of a request. It is stored so that a retry gets the same response.
 struct RequestRecord: Sendable, Equatable {
     var requestID = RequestID(high: 0, low: 0)
-    /// The entry that answered it.
+    /// The index of the log entry that handled the request.
     var index = LogIndex.zero
-    /// The name of the change.
+    /// The name of the change's kind.
     var kind = ""
     var outcome = CommandOutcome.refused(CommandRefusal())
 }
@@ -25,7 +25,7 @@ extension RequestRecord: Row {
 }
 
 extension CommandOutcome {
-    /// Where its `encodedJSON` lies in the stored row of a request; nil for a row of another form.
+    /// The range of the outcome's `encodedJSON` in a stored request row. Nil if the row has another format.
     package static func range(inRow row: Span<UInt8>) -> Range<Int>? {
         var text = PlainRecordText()
         guard text.text(after: #"{"request_id":""#, row) != nil, text.number(after: #","index":"#, row) != nil,

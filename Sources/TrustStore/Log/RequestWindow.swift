@@ -2,31 +2,32 @@ import HashTreeCollections
 import Notation
 package import Raft
 
-/// The answers given within the last `StateLimits.requestWindowEntries` entries.
+/// The outcomes of the requests in the last `StateLimits.requestWindowEntries` log entries.
 struct RequestWindow: Sendable {
-    /// Answers of neighbouring entries lie together, and a page enters and leaves the tree whole: mostly, a state that a reader
-    /// keeps costs a copy of the newest page and no more.
+    /// Outcomes of adjacent entries share a page, and the tree adds and removes whole pages. When a reader retains a
+    /// state, usually only the newest page has to be copied.
     private static let entriesPerPage: UInt64 = 64
 
     private var indexes = RequestIndexes()
-    /// All but the newest. Each in the order of the log, and none empty.
+    /// All pages except the newest. Each page is in log order and is not empty.
     private var pages: TreeDictionary<UInt64, [RequestRecord]> = .init()
     private var newest: (number: UInt64, page: [RequestRecord]) = (0, [])
-    /// Answers up to here may still lie in the oldest page, and do not count.
+    /// Outcomes up to this index are evicted. They may still be in the oldest page, and are ignored.
     private var forgottenThrough = LogIndex.zero
 
     private var isForReaders = false
 
     var count: Int { indexes.count }
 
-    /// Without the ids, which lie all over their tables: shared with a reader, each entry would copy two of those.
+    /// A copy without the request ID index. The IDs are spread across its tables, so sharing it with a reader would
+    /// make each log entry copy two tables.
     var forReaders: RequestWindow {
         var window = self
         (window.indexes, window.isForReaders) = (.init(), true)
         return window
     }
 
-    /// The answer to the command at `index`: its own, or that of the entry since its proposal which it repeats.
+    /// The outcome of the command at `index`. If the command is a retry, this is the outcome of the earlier attempt.
     func record(of command: Command, at index: LogIndex) -> RequestRecord? {
         let oldest = index.rawValue - min(index.rawValue, StateLimits.requestWindowEntries)
         let newest = index.rawValue / Self.entriesPerPage
@@ -49,7 +50,7 @@ struct RequestWindow: Sendable {
 
     private func page(_ number: UInt64) -> [RequestRecord]? { number == newest.number ? newest.page : pages[number] }
 
-    /// In any order: rows are loaded so.
+    /// Accepts records in any order, because rows are loaded in any order.
     mutating func insert(_ record: RequestRecord) {
         indexes.put(record.index, for: record.requestID)
         let number = record.index.rawValue / Self.entriesPerPage
@@ -65,11 +66,10 @@ struct RequestWindow: Sendable {
         insert(into: &newest.page)
     }
 
-    /// Forgets what has left the window now that `index` is being applied, the newest applied entry
-    /// having been `previous`. Usually that is the one entry that left; after a stretch of entries that
-    /// are no commands it may be many.
+    /// Evicts the outcomes that leave the window when `index` is applied after `previous`. That is usually one outcome.
+    /// It may be many after a run of log entries that are not commands.
     ///
-    /// - Returns: the indexes forgotten, ascending.
+    /// - Returns: The evicted indexes in ascending order.
     mutating func evict(applying index: LogIndex, after previous: LogIndex) -> [LogIndex] {
         let width = StateLimits.requestWindowEntries
         guard index.rawValue > width else { return [] }
@@ -101,7 +101,7 @@ struct RequestWindow: Sendable {
 }
 
 extension RequestWindow: Equatable {
-    /// By the answers that count: a state that was loaded has no others.
+    /// Ignores evicted outcomes, because a state that was loaded from disk does not have them.
     static func == (one: RequestWindow, other: RequestWindow) -> Bool {
         one.isForReaders == other.isForReaders && one.indexes == other.indexes && one.records == other.records
     }
@@ -111,7 +111,7 @@ extension RequestWindow: Equatable {
     }
 }
 
-/// The key of a stored answer: the index of its entry. Fixed width, so that rows lie in the order of the log.
+/// The row key of a stored outcome is the index of its log entry. It has a fixed width, so that rows sort in log order.
 package enum RequestRowKey {
     package static func text(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
     package static func index(_ key: Span<UInt8>) -> LogIndex? { Hex.number(ofLowerDigits: key).map { LogIndex($0) } }

@@ -1,12 +1,12 @@
 import HashTreeCollections
 import Raft
 
-/// A record that is stored under a key of its own, one row each.
+/// A record that is stored as one row under its own key.
 protocol Row: Record {
     static var collection: StateCollection { get }
     var rowKey: String { get }
     func put(into state: inout TrustState)
-    /// For records that name the entry which stored them last.
+    /// Lets a record save the index of the log entry that stores it.
     mutating func willBeStored(by index: LogIndex)
 }
 
@@ -14,8 +14,8 @@ extension Row {
     mutating func willBeStored(by index: LogIndex) {}
 }
 
-/// A row of which the state has a table. Whoever is looked up in each verification has a property of the state for it; the others
-/// need to say no more than their collection.
+/// A row that belongs to a table of the state. Tables that are read in every verification have their own `TrustState`
+/// property. Other rows only need to declare their collection.
 protocol TableRow: Row {
     associatedtype Key: RowKey
     var key: Key { get }
@@ -48,7 +48,8 @@ extension TrustState {
         set { if let table = Record.table { self[keyPath: table] = newValue } else { others[type] = newValue } }
     }
 
-    /// Nil removes. Compiled once for all tables: a copy of the tree's code for each record takes the optimiser seconds.
+    /// Nil removes the record. This is compiled once for all tables, because specializing the tree code takes the
+    /// optimizer seconds for each record type.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     mutating func set<Record: TableRow>(_ record: Record?, for key: Record.Key) {
         if !Record.indexes.isEmpty {
@@ -61,7 +62,7 @@ extension TrustState {
     }
 }
 
-/// The tables that the state has no property for.
+/// The tables that have no property of their own in `TrustState`.
 struct OtherTables: Sendable, Equatable {
     private var tables: [StateCollection: any OtherTable] = [:]
 

@@ -1,12 +1,12 @@
 package import Raft
 
-/// The name under which a part of the state is stored: a table each.
+/// The name of a table in which a part of the state is stored.
 package struct StateCollection: Sendable, Hashable {
     package let rawValue: String
 
     init(_ name: String) { rawValue = name }
 
-    /// Nil for one that this version does not know.
+    /// Returns nil for a collection that this version does not know.
     package init?(rawValue: String) {
         guard Registry.rows[rawValue] != nil else { return nil }
         self.rawValue = rawValue
@@ -14,10 +14,10 @@ package struct StateCollection: Sendable, Hashable {
 
     package static let allCases = Registry.things.flatMap(\.rows).map { $0.collection }
 
-    /// Those whose changes name a `RowOrigin`.
+    /// The collections whose changes include a `RowOrigin`.
     package static let withOrigins = [revokedTokens, requests]
 
-    // Those that somebody looks at changes for.
+    // The collections whose changes are inspected by other code.
     package static let meta = Self("meta")
     package static let requests = Self("requests")
     package static let revokedTokens = Self("revoked_tokens")
@@ -37,13 +37,14 @@ package struct StateCollection: Sendable, Hashable {
     package static let clusterList = ClusterListRecord.collection
 }
 
-/// The entry that made a row, said with every change of rows that come by the million, so that they can be stored in that order.
+/// The log entry that created a row. It accompanies every change in collections that can have millions of rows, so that
+/// those rows can be stored in log order.
 package struct RowOrigin: Sendable, Equatable {
-    /// Below it a state may go to a member that expects each row under its key.
+    /// Below this level, the state may be sent to a member that expects each row to be stored under its key.
     static let featureLevel: Int64 = 2
 
     package let index: LogIndex
-    /// This change makes the row: there is none of its key yet.
+    /// True if this change creates the row, which means that no row has its key yet.
     package let isNew: Bool
 
     package init(index: LogIndex, isNew: Bool) {
@@ -57,7 +58,7 @@ package struct StateChange: Sendable, Equatable {
     package let collection: StateCollection
     package let key: String
     package let value: [UInt8]?
-    /// No part of the state, nor of its digest.
+    /// Not part of the state or of its digest.
     package let origin: RowOrigin?
 
     package init(collection: StateCollection, key: String, value: [UInt8]?, origin: RowOrigin? = nil) {

@@ -2,10 +2,10 @@ import HashTreeCollections
 import JOSE
 import Raft
 
-/// One command being applied: the state so far and the rows that changed on the way.
+/// A command that is being applied: the current state and the rows that have changed so far.
 ///
-/// Every change of the state goes through `put` or `remove` below, so that the rows and the value
-/// cannot drift apart.
+/// Every state change goes through `put` or `remove` below, so that the stored rows and the in-memory state cannot
+/// diverge.
 struct Step {
     private(set) var state: TrustState
     private(set) var changes: [StateChange] = []
@@ -19,19 +19,19 @@ struct Step {
         changes.reserveCapacity(Self.changesCountUsual)
     }
 
-    /// One row, and those that every command changes.
+    /// One row for the change, plus the rows that every command changes.
     private static let changesCountUsual = 4
 
-    /// The command's time in whole seconds: never before that of an earlier entry.
+    /// The command's time in whole seconds. It is never earlier than the time of a previous entry.
     var now: Int64 { state.appliedAtMilliseconds / 1_000 }
-    /// Who asked.
+    /// The ID of the caller that requested the change.
     var author: String { command.actor.id }
 
     func done(_ id: String) -> CommandResult { CommandResult(id: id, index: index) }
 
     // MARK: The only places where the state changes
 
-    /// - Parameter origin: for every row of `StateCollection.withOrigins`.
+    /// - Parameter origin: Required for every row of `StateCollection.withOrigins`.
     mutating func put(_ record: some Row, origin: RowOrigin? = nil) {
         var record = record
         record.willBeStored(by: index)
@@ -49,7 +49,8 @@ struct Step {
         note(Record.collection, key.rowKey, nil)
     }
 
-    /// Sorted, because the order of a hash map differs from process to process. Compiled once, like `set`.
+    /// Removes rows in sorted order, because the order of a hash map differs between processes. Compiled once, like
+    /// `set`.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     mutating func removeAll<Record: TableRow>(_ type: Record.Type, where isGone: (Record) -> Bool = { _ in true }) {
         for key in state[type].values.filter(isGone).map({ ($0.rowKey, $0.key) }).sorted(by: { $0.0 < $1.0 }) {
@@ -57,7 +58,8 @@ struct Step {
         }
     }
 
-    /// Removes the records whose rank is below `limit`. They are removed in the order of their keys, which the state's digest covers.
+    /// Removes the records whose rank is below `limit`. They are removed in the order of their keys, which the state's
+    /// digest covers.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     mutating func removeAll<Record: TableRow>(in index: TableIndex<Record>, below limit: Int64)
     where Record.Key == String {
@@ -69,7 +71,7 @@ struct Step {
         note(RevocationRecord.collection, revocation.tokenID, nil, RowOrigin(index: revocation.index, isNew: false))
     }
 
-    /// Of a list that goes.
+    /// Removes the serial numbers of a CRL that is being deleted.
     mutating func removeSerials(ofList id: String) {
         for chunk in state.revokedSerials[id]?.chunks ?? [] { note(RevokedSerialsRecord.collection, chunk.rowKey, nil) }
         state.revokedSerials[id] = nil
@@ -82,16 +84,16 @@ struct Step {
         changes.append(StateChange(collection: collection, key: key, value: value, origin: said))
     }
 
-    /// What is true of the state as a whole.
+    /// Updates the state-wide values in `MetaRecord`.
     mutating func putMeta(_ change: (inout MetaRecord) -> Void) {
         var meta = MetaRecord(of: state)
         change(&meta)
         put(meta)
     }
 
-    // MARK: What every command does, refused or not
+    // MARK: Steps for every command, accepted or rejected
 
-    /// Time moves on and old answers are forgotten.
+    /// Advances the time and evicts old request outcomes.
     mutating func advance() {
         for evicted in state.requests.evict(applying: index, after: state.lastCommandIndex) {
             note(.requests, RequestRowKey.text(evicted), nil, RowOrigin(index: evicted, isNew: false))
@@ -109,10 +111,10 @@ struct Step {
         put(record, origin: RowOrigin(index: index, isNew: true))
     }
 
-    /// Gives the state back without a copy, which would count one more reference for each of its tables.
+    /// Returns the state by swapping. A copy would add a reference to each of its tables.
     mutating func finish(into state: inout TrustState) { swap(&state, &self.state) }
 
-    /// Carries the command out, or says why not. A refusal half-way leaves nothing of the first half.
+    /// Applies the command and returns its outcome. If the command is rejected partway, its changes are rolled back.
     mutating func attempt() -> CommandOutcome {
         let change = command.proposal.applied
         guard type(of: change).refusesFirst else {
@@ -147,8 +149,8 @@ struct Step {
         return result
     }
 
-    /// A request is remembered for as many entries as it may be old, so one that is applied twice is
-    /// either recognised or refused here.
+    /// The maximum age of a request equals the size of the request window. A duplicate is therefore either recognized
+    /// as a retry or rejected here.
     private func checkAge() throws(CommandRefusal) {
         guard command.proposedAfter < index else {
             throw .invalid("proposed_after", "must be below the entry's own index")
@@ -161,7 +163,7 @@ struct Step {
         }
     }
 
-    // MARK: Rules that many changes have
+    // MARK: Checks shared by many changes
 
     func cluster() throws(CommandRefusal) -> ClusterRecord {
         guard let cluster = state.cluster else { throw CommandRefusal(.clusterNotFounded, "there is no cluster yet") }
@@ -174,7 +176,7 @@ struct Step {
         }
     }
 
-    /// A secret that was sealed just before the data key changed could be opened by nobody who comes later.
+    /// Rejects a secret that was encrypted with a previous data key. Members that join later could not decrypt it.
     func checkSealing(_ sealed: [UInt8]) throws(CommandRefusal) {
         guard sealed.starts(with: state.cluster?.dataKeyID ?? []) else {
             throw CommandRefusal(
@@ -182,7 +184,7 @@ struct Step {
         }
     }
 
-    /// Looks at every byte whatever the first ones are, so that the time taken tells nothing.
+    /// Compares in constant time, so that the timing does not reveal where the bytes differ.
     static func isEqual(_ left: [UInt8], _ right: [UInt8]) -> Bool {
         guard left.count == right.count else { return false }
         return zip(left, right).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) } == 0

@@ -1,17 +1,17 @@
 package import Raft
 
 extension TrustState {
-    /// The state after `command`, which is the log's entry `index`. Never fails: what cannot be done is
-    /// refused, and the refusal is remembered like any other answer.
+    /// Returns the state after applying `command`, which is the log entry at `index`. This never fails. An invalid
+    /// command is rejected, and the rejection is remembered like any other outcome.
     ///
-    /// The caller applies entries in order, each once.
+    /// The caller must apply entries in order and exactly once.
     package func applying(_ command: Command, at index: LogIndex) -> Transition {
         var state = self
         let effects = state.apply(command, at: index)
         return Transition(state: state, changes: effects.changes, outcome: effects.outcome, isRepeat: effects.isRepeat)
     }
 
-    /// The same in place. The answers of many entries then go into one copy of the table of answers, and not each into its own.
+    /// Like `applying`, but in place. A batch of entries then copies the table of outcomes only once.
     package mutating func apply(
         _ command: Command, at index: LogIndex
     ) -> (changes: [StateChange], outcome: CommandOutcome, isRepeat: Bool) {
@@ -27,8 +27,8 @@ extension TrustState {
         return (step.changes, outcome, false)
     }
 
-    /// What a request with this id has been answered, if it still is remembered; a refusal when the id
-    /// was used for another kind of command.
+    /// The outcome of the request with this ID, if it is still remembered. Returns a rejection if the ID was used for
+    /// another kind of command.
     package func answer(to requestID: RequestID, kind: ChangeKind) -> CommandOutcome? {
         requests[requestID].map { Self.answer(to: kind, from: $0) }
     }

@@ -1,10 +1,10 @@
 import Raft
 
-/// Whom a join token admits. The token says it, and never the machine that comes with it.
+/// The kind of member that a join token admits. The token determines this, never the joining machine.
 package struct Admission: Sendable, Equatable {
-    /// They get no secret of the cluster, and can change nothing.
+    /// Verifiers receive no cluster secrets and cannot make changes.
     package var isForVerifiers: Bool
-    /// How many more machines may use a token that is for several; nil for one that names its member.
+    /// The remaining uses of a multi-use token. Nil for a token that is for one named member.
     package var replicas: Int64?
 
     package static let replicasRange = 1...Int64(StateLimits.membersMax)
@@ -16,14 +16,15 @@ package struct Admission: Sendable, Equatable {
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
-        // Shown only where it is so: members of all versions tell the same of a token that all understand.
+        // The field is present only when true, so that members of all versions encode and report other tokens
+        // identically.
         var isVerifier: Bool? = isForVerifiers ? true : nil
         visit("verifier", &isVerifier, shown: true, since: 2)
         isForVerifiers = isVerifier == true
         visit("replicas", &replicas, .range(Self.replicasRange), shown: true, since: 2)
     }
 
-    /// Machines that share a token are told apart by the beginning of their ids.
+    /// Machines that share a token get a prefix of their ID appended to the name.
     func name(of member: MemberID, after tokenName: String) -> String {
         replicas == nil ? tokenName : "\(tokenName)-\(member.description.prefix(Self.suffixLength))"
     }
@@ -35,7 +36,8 @@ package struct Admission: Sendable, Equatable {
         }
     }
 
-    /// Machines that come and go never vote. Nobody dials a verifier, and no client may take its address for the cluster's.
+    /// Members that join with a verifier or multi-use token may be short-lived, so they join as replicas. A verifier
+    /// has no addresses, because no member connects to it and clients must not treat it as an endpoint of the cluster.
     func restrict(_ member: inout MemberRecord) {
         if isForVerifiers || replicas != nil { member.role = .replica }
         if isForVerifiers { (member.isVerifier, member.addresses) = (true, []) }

@@ -1,17 +1,17 @@
 import HashTreeCollections
 package import Raft
 
-/// New values of some members of a member's record; the others stay as they are.
+/// Updates a member's record. Nil fields are left unchanged.
 package struct ChangeMember: AppliedChange {
     static let kind = ChangeKind("change_member", event: "cluster-member-updated")
 
     package var member = MemberID(high: 0, low: 0)
-    /// The version that the change was decided by; another one by then refuses it. Nil changes whatever is there.
+    /// The change is rejected if the record has a different version. Nil skips the check.
     package var expectedVersion: LogIndex?
     package var name: String?
     package var addresses: [String]?
     package var role: RoleWish?
-    /// True begins its removal; the leader finishes it. False takes that back, while it is still a member.
+    /// True starts the member's removal, which the leader completes. False cancels a removal that is not yet complete.
     package var isLeaving: Bool?
     package var summary: String?
     package var failureDomain: String?
@@ -56,7 +56,7 @@ package struct ChangeMember: AppliedChange {
             guard step.state.member(named: name) == nil else {
                 throw CommandRefusal(.memberNameTaken, "The cluster already has a member with name: \(name)")
             }
-            // Its token would admit nobody any more.
+            // A join token for this name cannot be used once the name is taken.
             if let token = step.state.joinToken(forMember: name) { step.remove(JoinTokenRecord.self, token.id) }
             record.name = name
         }
@@ -123,12 +123,12 @@ package struct ChangeMemberAddresses: AppliedChange {
     }
 }
 
-/// The end of a removal: the member is leaving, as an operator asked, and votes no more, as the leader has seen to.
+/// Completes a removal that an operator requested, after the leader has ensured that the member is not a voter.
 package struct RemoveMember: AppliedChange {
     static let kind = ChangeKind("remove_member", event: "cluster-member-removed")
 
     package var member = MemberID(high: 0, low: 0)
-    /// When its certificate expires, in seconds since 1970: until then it is remembered as removed.
+    /// The expiry of the member's certificate, in Unix seconds. The member is remembered as removed until then.
     package var keepUntil: Int64 = 0
 
     init() {}
@@ -145,7 +145,8 @@ package struct RemoveMember: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
 
-    /// Only of one that is leaving: a leader's late proposal must not take out a member whose removal was taken back.
+    /// The member must be leaving. A delayed proposal from a leader must not remove a member whose removal was
+    /// canceled.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let record = try step.member(member)
         guard record.isLeaving else {
@@ -159,16 +160,16 @@ package struct RemoveMember: AppliedChange {
     }
 }
 
-/// A new certificate for the key that a member has. By the leader, before the former one expires.
+/// Stores a new certificate for a member's existing key. The leader proposes it before the current certificate expires.
 package struct RenewMemberCertificate: AppliedChange {
     static let kind = ChangeKind("renew_member_certificate", event: "cluster-member-certificate-renewed")
 
     package var member = MemberID(high: 0, low: 0)
-    /// SPKI of the key that the certificate is for; another one by then refuses it.
+    /// The SPKI of the certificate's key. The change is rejected if the member has a different key.
     package var publicKey: [UInt8] = []
     /// DER.
     package var certificate: [UInt8] = []
-    /// The one that it replaces; nil for one that has expired.
+    /// The certificate that is replaced. Nil if it has expired.
     package var former: FormerCertificateRecord?
 
     init() {}

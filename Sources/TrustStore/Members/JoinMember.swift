@@ -1,7 +1,8 @@
 import HashTreeCollections
 package import Raft
 
-/// A promise that one machine may join under one name, or some under names made from it, for a while.
+/// Creates a join token with an expiry. It lets one machine join under a given name, or several machines under names
+/// derived from that name.
 package struct AddJoinToken: AppliedChange {
     static let kind = ChangeKind("add_join_token", event: "cluster-token-created")
     var recordsTrace: Bool { true }
@@ -10,9 +11,9 @@ package struct AddJoinToken: AppliedChange {
     package var memberName = ""
     /// SHA-256 of the secret, 32 bytes.
     package var secretHash: [UInt8] = []
-    /// As it stands in the token's text.
+    /// The same expiry as in the encoded token.
     package var expiresAt: Int64 = 0
-    /// The secret under the cluster's data key, so that administrators can look the token up until it is used.
+    /// The secret, encrypted with the cluster's data key, so that administrators can view the token until it is used.
     package var sealedSecret: [UInt8]?
     package var admission = Admission()
 
@@ -43,7 +44,8 @@ package struct AddJoinToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
-    /// One that was sealed just before the data key changed can be shown to nobody; the token is as good as any.
+    /// False if the secret was encrypted with a previous data key. The token then cannot be displayed, but is still
+    /// valid.
     private func isSealed(in step: Step) -> Bool {
         sealedSecret?.starts(with: step.state.cluster?.dataKeyID ?? []) ?? true
     }
@@ -94,7 +96,7 @@ package struct JoinTokenRecord: Sendable, Equatable {
     package var sealedSecret: [UInt8]? { token.sealedSecret }
     package var admission: Admission { token.admission }
 
-    /// What a machine is called that joins with it.
+    /// The name of a machine that joins with this token.
     package func name(of member: MemberID) -> String { admission.name(of: member, after: memberName) }
 
     var withoutSecret: Self {
@@ -141,7 +143,7 @@ package struct RemoveJoinToken: AppliedChange {
     }
 }
 
-/// A member as it presents itself when it founds or joins a cluster.
+/// The identity that a member presents when it bootstraps or joins a cluster.
 package struct NewMember: Sendable, Equatable, Record {
     package var id = MemberID(high: 0, low: 0)
     package var name = ""
@@ -176,13 +178,13 @@ package struct NewMember: Sendable, Equatable, Record {
     }
 }
 
-/// Redeems a join token: the token goes and the member comes in one entry, so a join that failed
-/// leaves nothing behind.
+/// Redeems a join token. One log entry consumes the token and adds the member, so a failed join leaves nothing behind.
 package struct JoinMember: AppliedChange {
     static let kind = ChangeKind("join_member", event: "cluster-member-added")
 
     package var tokenID = ""
-    /// SHA-256 of the secret the joiner showed, 32 bytes. The secret itself never enters the log.
+    /// The SHA-256 of the secret that the joining machine presented, 32 bytes. The plaintext secret never enters the
+    /// log.
     package var secretHash: [UInt8] = []
     package var member = NewMember()
 
@@ -204,8 +206,8 @@ package struct JoinMember: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let state = step.state
-        // A joiner that missed the answer asks again; the token is gone by then, and its key, which
-        // nobody else has, is what it is recognised by.
+        // A machine that missed the response retries after its token is consumed. It is recognized by its key, which no
+        // other machine has.
         if let known = state.members[member.id], known.publicKey == member.publicKey {
             return CommandResult(id: known.id.description, index: known.joinedIndex)
         }
@@ -242,7 +244,8 @@ package struct JoinMember: AppliedChange {
         return step.done(member.id.description)
     }
 
-    /// Name and secret together, and only then the expiry: who holds no secret learns nothing of the token.
+    /// Checks the name and the secret together, and the expiry after them. A caller without the secret thus learns
+    /// nothing about the token.
     private func checkedToken(_ step: Step) throws(CommandRefusal) -> JoinTokenRecord {
         guard let token = step.state.joinTokens[tokenID] else {
             guard step.state.members.values.contains(where: { $0.joinTokenID == tokenID }) else {

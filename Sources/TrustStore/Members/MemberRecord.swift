@@ -7,35 +7,36 @@ package struct MemberRecord: Sendable, Equatable {
     package var name = ""
     /// `host:port`, the first one preferred. A verifier has none.
     package var addresses: [String] = []
-    /// SPKI. Members recognise each other by this key and by nothing else, so the expiry of a
-    /// certificate never stops the log.
+    /// SPKI. Members authenticate each other only by this key, so an expired certificate never stops replication.
     package var publicKey: [UInt8] = []
     /// DER, signed by the cluster CA.
     package var certificate: [UInt8] = []
     package var joinedAt: Int64 = 0
     /// The newest command format this member's binary understands; see `TrustState.featureLevel`.
     package var featureLevel: Int64 = 0
-    /// The entry that added the member; what a repeated join is answered with.
+    /// The index of the log entry that added the member. A repeated join returns it.
     package var joinedIndex = LogIndex.zero
-    /// The token it came with; nil for the founder. A second use of that token is told apart from
-    /// a token that never was.
+    /// The join token that the member used. Nil for the first member. It distinguishes a used token from an unknown
+    /// one.
     package var joinTokenID: String?
     /// The trace of that token.
     package var trace = IssuanceTrace()
     package var role = RoleWish.automatic
-    /// A replica that gets no secret of the cluster and can change nothing; for as long as it is a member.
+    /// A verifier is a replica that receives no cluster secrets and cannot make changes. This flag never changes.
     package var isVerifier = false
-    /// An operator has asked for its removal, and the leader is about it.
+    /// True if an operator has requested the member's removal and the leader has not yet completed it.
     package var isLeaving = false
-    /// For people.
+    /// A description for users.
     package var summary = ""
-    /// Incus' name for what fails together; nothing follows from it here.
+    /// The Incus failure domain. It is stored but has no effect.
     package var failureDomain = failureDomainDefault
-    /// The cluster's data key, sealed to the member's own; nil when none has replaced the one that it joined with.
+    /// The cluster's data key, encrypted to the member's own key. Nil if it has not been rotated since the member
+    /// joined.
     package var sealedDataKey: [UInt8]?
     /// Oldest first.
     package var formerCertificates: [FormerCertificateRecord] = []
-    /// The entry that changed the record last.
+    /// The index of the log entry that last changed the record. Renewing the certificate or the data key does not
+    /// update it.
     package var version = LogIndex.zero
 
     package static let failureDomainDefault = "default"
@@ -56,12 +57,12 @@ package struct MemberRecord: Sendable, Equatable {
     }
 }
 
-/// What an operator wants a member to be. Which role it has follows from the log's configuration, not from here: the
-/// leader brings the two together, one change at a time.
+/// The role that an operator requests for a member. The actual role comes from the Raft configuration. The leader
+/// reconciles the two, one change at a time.
 package enum RoleWish: String, Sendable, Hashable, CaseIterable, FieldValue {
     /// A voter when one is needed, otherwise a replica.
     case automatic
-    /// A voter before any member that is automatic.
+    /// Preferred as a voter over any member that is `automatic`.
     case voter
     /// Never a voter.
     case replica
@@ -95,15 +96,15 @@ extension MemberRecord: TableRow {
     }
 }
 
-/// A member's certificate that was renewed before it expired: whoever has it may still show it to somebody who knows
-/// members by their CA alone, so the cluster's CRL has to name it too when the member goes.
+/// A member certificate that was renewed before it expired. Anyone with its key could still present it to a client that
+/// identifies members only by their CA. The cluster's CRL must therefore list it too when the member is removed.
 package struct FormerCertificateRecord: Sendable, Equatable, Record {
-    /// The octets of its INTEGER.
+    /// The content octets of the serial number's ASN.1 INTEGER.
     package var serial: [UInt8] = []
     /// Unix seconds.
     package var expiresAt: Int64 = 0
 
-    /// RFC 5280 §4.1.2.2, and an octet for its sign.
+    /// The 20 octets of RFC 5280 §4.1.2.2, plus one for the sign.
     private static let serialBytesMax = 21
 
     init() {}
@@ -125,8 +126,8 @@ package struct FormerCertificateRecord: Sendable, Equatable, Record {
     }
 }
 
-/// A member that was removed, remembered for as long as its certificate would hold: its key is told so when it comes back,
-/// and the cluster's CRL names its certificate.
+/// A removed member. The record is kept until its certificate expires. If the member reconnects, it is informed of its
+/// removal. The cluster's CRL lists its certificate.
 package struct RemovedMemberRecord: Sendable, Equatable {
     package var id = MemberID(high: 0, low: 0)
     package var name = ""
@@ -135,12 +136,12 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     /// DER.
     package var certificate: [UInt8] = []
     package var removedAt: Int64 = 0
-    /// When the record may be forgotten.
+    /// The time after which the record may be deleted.
     package var keepUntil: Int64 = 0
-    /// The entry that removed it.
+    /// The index of the log entry that removed the member.
     package var index = LogIndex.zero
     package var formerCertificates: [FormerCertificateRecord] = []
-    /// The cluster went on without it, where nobody could ask it (`RebuildCluster`).
+    /// True if the cluster was rebuilt without this member and without contacting it (`RebuildCluster`).
     package var isLeftBehind = false
 
     init() {}
@@ -177,11 +178,12 @@ extension RemovedMemberRecord: TableRow {
 }
 
 extension Step {
-    /// Those whose certificates have expired, and the oldest when there is no room: a cluster must be able to lose members
-    /// for ever.
+    /// Deletes the records of removed members whose certificates have expired. With `leavingRoom`, it also deletes the
+    /// oldest records if the table is full, so that removing a member is always possible.
     mutating func forgetRemovedMembers(leavingRoom: Bool) {
         let now = now
-        // By id too: one entry may have removed many, and the order of a hash map differs from process to process.
+        // Also sort by ID, because one entry may remove many members and the order of a hash map differs between
+        // processes.
         let sorted = state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }
         let kept = sorted.filter { $0.keepUntil >= now }
         let pushedOut = leavingRoom ? kept.prefix(max(0, kept.count + 1 - StateLimits.removedMembersMax)) : []

@@ -1,13 +1,13 @@
 import HashTreeCollections
 package import Raft
 
-/// A revocation that is not of a single token.
+/// A revocation of anything other than a single token.
 package struct BroadRevocationRecord: Sendable, Equatable {
     package var target = RevocationTarget()
     package var reason: String?
     package var createdAt: Int64 = 0
     package var createdBy = ""
-    /// The entry that revoked.
+    /// The index of the log entry that created the revocation.
     package var index = LogIndex.zero
     /// See `StackedRevocations`.
     var isCovered: Bool = false
@@ -33,7 +33,7 @@ extension BroadRevocationRecord: TableRow {
 package struct Revoke: AppliedChange {
     static let kind = ChangeKind("revoke", event: "revocation-created")
 
-    /// As `RevocationTarget`, but for the time up to which tokens were issued: nil is the leader's stamp.
+    /// Like `RevocationTarget`, but the cutoff time is optional. Nil means the leader's timestamp.
     package enum Target: Sendable, Equatable {
         case subject(String, before: Int64?)
         case certificate(fingerprint: String)
@@ -46,10 +46,10 @@ package struct Revoke: AppliedChange {
     package var target = Target.everything(before: nil)
     package var reason: String?
 
-    /// No token of another issuer that belongs to a session is good for longer.
+    /// The maximum lifetime of an external issuer's token that belongs to a session.
     package static let sessionSecondsMax: Int64 = 30 * 86_400
 
-    /// How far into the future `before` may reach: as far as clocks of those who issue may run ahead.
+    /// How far in the future `before` may be. It allows for issuers whose clocks are ahead.
     static let aheadSecondsMax: Int64 = 600
 
     init() {}
@@ -59,7 +59,7 @@ package struct Revoke: AppliedChange {
         self.reason = reason
     }
 
-    /// Those that can be asked for.
+    /// The kinds of target that a caller can request.
     private enum Kind: String, FieldValue { case subject, certificate, key, everything, issuer, session }
 
     func target(at now: Int64) -> RevocationTarget {
@@ -73,7 +73,7 @@ package struct Revoke: AppliedChange {
         }
     }
 
-    /// Nil when it says until when already, or need not.
+    /// Returns a copy with `latest` as the cutoff. Nil if the revocation already has a cutoff or needs none.
     func dated(_ latest: Int64) -> Revoke? {
         switch target {
         case .subject(let subject, nil): Revoke(.subject(subject, before: latest), reason: reason)
@@ -124,8 +124,8 @@ package struct Revoke: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
-    /// Except for subjects, one revocation stands for each target. A second one that reaches no further is answered with the first, whose promise
-    /// stands since then.
+    /// Each target has at most one revocation, except for subjects. A second revocation that covers nothing more
+    /// returns the first one, which has been in effect since its own entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let target = target(at: step.now)
         if let before = target.before, before > step.now + Self.aheadSecondsMax {
@@ -137,9 +137,9 @@ package struct Revoke: AppliedChange {
         case .issuer(let name, _), .session(_, let name): _ = try step.issuer(name)
         case .subject, .certificate, .key, .everything: break
         }
-        // At later levels the leader removes them.
+        // At higher feature levels, the leader removes expired session revocations.
         if case .session = target, step.state.featureLevel < SignOuts.featureLevel { step.forgetEndedSessions() }
-        // Each time: what an earlier revocation says must be so.
+        // Remove or retire the key even if it is already revoked, so that the state always matches the revocation.
         if case .key(let kid) = target, step.state.featureLevel >= RemovedSecretRecord.featureLevel,
             step.state.importedKeys[kid] != nil
         {
@@ -158,8 +158,8 @@ package struct Revoke: AppliedChange {
         {
             return CommandResult(id: earlier.id, index: earlier.index)
         }
-        // Tokens of the cluster's own imported key do not say when they were issued: the key goes, and the next one is younger
-        // than the revocation.
+        // Tokens of the cluster's own imported key have no issue time. The key is therefore deleted, and its
+        // replacement is newer than the revocation.
         if case .everything = target, let own = step.state.clusterImportedKey {
             step.remove(ImportedKeyRecord.self, own.id)
         }
@@ -168,7 +168,7 @@ package struct Revoke: AppliedChange {
     }
 }
 
-/// Of subjects and certificates only.
+/// Undoes a revocation. See `RevocationTarget.canBeWithdrawn` for the kinds that allow it.
 package struct WithdrawRevocation: AppliedChange {
     static let kind = ChangeKind("withdraw_revocation", event: "revocation-deleted")
 
@@ -183,7 +183,8 @@ package struct WithdrawRevocation: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", id) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        // Not looked up among single tokens: there may be millions, and every member would look at once.
+        // Revocations of single tokens are not searched. There may be millions, and all members would scan them
+        // concurrently.
         guard let record = step.state.broadRevocation(id: id) else {
             throw CommandRefusal(
                 .revocationUnknown, "no subject or certificate is revoked under this id; a revoked token stays revoked")
@@ -197,7 +198,7 @@ package struct WithdrawRevocation: AppliedChange {
 }
 
 extension Step {
-    /// There is one for each time that somebody has signed out.
+    /// Removes expired session revocations. They accumulate, because each sign-out adds one.
     fileprivate mutating func forgetEndedSessions() {
         removeAll(in: BroadRevocationRecord.sessionsByEnd, below: now)
     }

@@ -1,16 +1,17 @@
 import HashTreeCollections
 
-/// Compact revocations by id, in short lists that have no room to spare. A copy shares all lists but those changed since.
+/// A map from token ID to compact revocation, stored in short lists without spare capacity. A copy shares every list
+/// that has not changed since.
 ///
-/// A tree of the records themselves takes twice their size, since most of its nodes hold two or three. Searching a list
-/// is for ids that `RevocationFilter` has let through.
+/// A tree of individual records would take twice their size, because most of its nodes hold only two or three. A list
+/// is searched only for IDs that pass `RevocationFilter`.
 struct CompactRevocations: Sendable, Sequence {
     typealias Element = (key: CompactTokenID, value: CompactRevocation)
 
-    /// On average; then there are twice as many lists.
+    /// When the average list reaches this length, the number of lists doubles.
     private static let listLengthMax = 32
 
-    /// By the last bits of the ids' hashes.
+    /// Keyed by the low bits of the ID's hash.
     private var lists: TreeDictionary<Int, [Element]> = .init()
     /// A power of two.
     private var listsCount = 1
@@ -18,16 +19,16 @@ struct CompactRevocations: Sendable, Sequence {
 
     init() {}
 
-    /// Makes each list once, with the size that it keeps. Of an id that comes twice the last counts.
+    /// Allocates each list once, at its final size. If an ID appears twice, the last element wins.
     ///
-    /// - Parameter hashes: of the elements' keys, in their order.
+    /// - Parameter hashes: The hashes of the elements' keys, in the same order.
     init(_ elements: [Element], hashes: [UInt64]) {
         while listsCount * Self.listLengthMax < elements.count { listsCount *= 2 }
         var lengths = [Int](repeating: 0, count: listsCount)
         for hash in hashes { lengths[place(hash)] += 1 }
         var filled = [[Element]](repeating: [], count: listsCount)
         for place in filled.indices { filled[place].reserveCapacity(lengths[place]) }
-        // Spares nearly all of them the search for their id.
+        // The filter avoids the search for a duplicate ID for nearly all elements.
         var seen = RevocationFilter(twice: elements.count)
         for (element, hash) in zip(elements, hashes) {
             if seen.mayContain(hash) {
@@ -45,7 +46,7 @@ struct CompactRevocations: Sendable, Sequence {
         lists[place(RevocationKey.hash(id))]?.first { $0.key == id }?.value
     }
 
-    /// - Parameter hash: that of the id's key.
+    /// - Parameter hash: The hash of the ID's key.
     mutating func put(_ entry: CompactRevocation, for id: CompactTokenID, hash: UInt64) {
         if count == listsCount * Self.listLengthMax { split() }
         if Self.put((id, entry), into: &lists[place(hash), default: []]) { count += 1 }
@@ -69,13 +70,13 @@ struct CompactRevocations: Sendable, Sequence {
 
     private func place(_ hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (listsCount - 1) }
 
-    /// - Returns: whether its id is new.
+    /// - Returns: Whether the element's ID was not yet in the list.
     private static func put(_ element: Element, into list: inout [Element]) -> Bool {
         if let position = list.firstIndex(where: { $0.key == element.key }) {
             list[position] = element
             return false
         }
-        // By itself an array would double.
+        // Reserve exactly one more slot, because `append` would double the capacity.
         list.reserveCapacity(list.count + 1)
         list.append(element)
         return true

@@ -1,13 +1,13 @@
-/// The newest compact revocations, side by side, before they go to their parts.
+/// Buffers the newest compact revocations in flat arrays before they move to the parts of the `RevocationTable`.
 ///
-/// Each change of a state that a reader keeps begins with a copy. Of these it is a small filter and the newest run; of a part it is a
-/// large filter and a path through a tree, with a reference counted for each branch.
+/// Changing a state that a reader retains requires a copy. Here, that copies a small filter and the newest run. In a
+/// part, it would copy a large filter and a path through a tree, and update a reference count for each branch.
 struct RecentRevocations: Sendable {
-    /// Thirty-two for each part.
+    /// On average, 32 for each part of the table.
     static let countMax = 2_048
     static let runLength = 64
 
-    /// Full ones, which every copy shares.
+    /// The full runs, which all copies share.
     private var runs: [[CompactRevocations.Element]] = []
     private var newest: [CompactRevocations.Element] = []
     private var filter = RevocationFilter()
@@ -16,7 +16,7 @@ struct RecentRevocations: Sendable {
     var isFull: Bool { count == Self.countMax }
     var elements: some Sequence<CompactRevocations.Element> { (runs + [newest]).joined() }
 
-    /// False when it is certain that there is no such record.
+    /// False if the record is definitely absent.
     func mayContain(_ key: RevocationKey) -> Bool { filter.mayContain(key.hash) }
 
     subscript(key: RevocationKey) -> CompactRevocation? {
@@ -27,9 +27,9 @@ struct RecentRevocations: Sendable {
         return newest.first { $0.key == id }?.value
     }
 
-    /// Needs room, and an id that is stored nowhere.
+    /// The buffer must not be full, and the ID must not be stored anywhere yet.
     ///
-    /// - Parameter hash: that of the id's key.
+    /// - Parameter hash: The hash of the ID's key.
     mutating func append(_ id: CompactTokenID, _ entry: CompactRevocation, hash: UInt64) {
         if count == 0 { filter = RevocationFilter(twice: Self.countMax / 2) }
         filter.insert(hash)

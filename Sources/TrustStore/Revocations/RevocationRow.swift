@@ -1,17 +1,19 @@
-/// A stored revocation as `RevocationRecord` writes it: its members in their one order, without a space or an escape.
+/// Parses a stored revocation in exactly the form that `RevocationRecord` writes: fields in a fixed order, without
+/// whitespace or escapes.
 ///
-/// Read without making a value of each member, since a member that starts has a million of them to read. Not another grammar:
-/// whatever this takes is JSON, and `JSON` and `RevocationRecord` read the same from it (a test compares them); what it does not take
-/// may be JSON all the same.
+/// It creates no JSON values, because a member may have to read a million rows at startup. It accepts a subset of JSON,
+/// so a row that it rejects may still be valid. For an accepted row, `JSON` and `RevocationRecord` read the same
+/// values, which a test checks.
 struct RevocationRow {
-    /// Where the texts lie in the row. They are ASCII and have no escapes, so they are the texts themselves.
+    /// The ranges of the strings in the row. The strings are ASCII without escapes, so they need no decoding.
     let tokenID: Range<Int>
     let reason: Range<Int>?
     let createdBy: Range<Int>
     let expiresAt: Int64?
     let createdAt, index: Int64
     let ordinal: UInt16
-    /// All between id and ordinal: the same in the rows of a list that was revoked at once.
+    /// The bytes between the ID and the ordinal. They are the same in the rows of tokens that were revoked in one
+    /// batch.
     let shared: Range<Int>
 
     init?(_ row: Span<UInt8>) {
@@ -42,9 +44,9 @@ struct RevocationRow {
         self.ordinal = ordinal
     }
 
-    /// Nil unless the row is of that id and has the `shared` bytes of another.
+    /// Returns nil unless the row has this token ID and the same `shared` bytes as another row.
     ///
-    /// - Parameter tokenID: base64url.
+    /// - Parameter tokenID: The ID in base64url.
     static func ordinal(of row: Span<UInt8>, tokenID: Span<UInt8>, shared: Span<UInt8>) -> UInt16? {
         var text = PlainRecordText()
         guard text.skip(#"{"token_id":""#, row), text.skip(tokenID, row), text.skip(shared, row) else { return nil }

@@ -1,28 +1,29 @@
 import JOSE
 import Notation
 
-/// What one revocation takes back besides a single token.
+/// The target of a revocation that is not for a single token.
 package enum RevocationTarget: Sendable, Hashable {
     /// All tokens of a subject that were issued up to a time (Unix seconds, that second included).
     case subject(String, before: Int64)
-    /// A client certificate: its TLS connections, what its key signed, and tokens bound to it. Also one that was never trusted.
+    /// A client certificate, including its TLS connections, the tokens that its key signed, and the tokens bound to it.
+    /// The certificate need not ever have been trusted.
     case certificate(fingerprint: String)
-    /// All tokens of one signing key, for good.
+    /// All tokens of one signing key, permanently.
     case key(kid: String)
-    /// Every token issued up to a time (Unix seconds, that second included), whoever signed it.
+    /// Every token issued up to a time (Unix seconds, that second included), regardless of its signer.
     case everything(before: Int64)
-    /// All tokens of another issuer, by his name here, that he issued up to a time (Unix seconds, that second included).
+    /// All tokens that the named external issuer issued up to a time (Unix seconds, that second included).
     case issuer(String, before: Int64)
-    /// All tokens of one session at another issuer, by their `sid`. Remembered until a time, after which none of them lives.
+    /// All tokens of one session (`sid`) at an external issuer. It is kept until `until`, when they have all expired.
     case session(String, issuer: String, until: Int64)
-    /// A certificate that had an entry of its own, until it is over: no authority admits it in the entry's place. Left
-    /// where an entry is removed or given another certificate; gone when the certificate is trusted again.
+    /// A certificate that had its own trust store entry. No trusted CA accepts it until it expires. This is created
+    /// when an entry is removed or gets another certificate, and deleted when the certificate is trusted again.
     case formerCertificate(fingerprint: String, until: Int64)
-    /// A revoked authority that was removed, by its name: whoever it issued, by whichever certificate and key under that
-    /// name, is admitted by nobody above it.
+    /// The name of a revoked CA that was removed. No CA above it accepts certificates issued under that name,
+    /// regardless of the CA certificate and key.
     case formerAuthority(name: String)
 
-    /// As programs see it too.
+    /// The raw values also appear in the API.
     package enum Kind: String, Sendable, FieldValue {
         case subject, certificate, key, everything, issuer, session
         case formerCertificate = "former_certificate"
@@ -42,7 +43,7 @@ package enum RevocationTarget: Sendable, Hashable {
         }
     }
 
-    /// The name that it is stored and looked up by. There is one revocation for each: a later one replaces it.
+    /// The key under which the revocation is stored and looked up. Each name refers to one revocation at a time.
     package var name: String {
         switch self {
         case .subject(let subject, _): Self.name(ofSubject: subject)
@@ -56,8 +57,8 @@ package enum RevocationTarget: Sendable, Hashable {
         }
     }
 
-    /// Subjects are any text. Encoded, because Swift compares strings by Unicode equivalence, and two subjects that look
-    /// alike are two.
+    /// A subject can be any string. It is encoded because Swift compares strings by Unicode equivalence, and subjects
+    /// with different bytes must stay distinct.
     package static func name(ofSubject subject: String) -> String {
         var name: [UInt8] = []
         name.reserveCapacity(12 + subject.utf8.count * 4 / 3)
@@ -88,7 +89,7 @@ package enum RevocationTarget: Sendable, Hashable {
     /// - Parameter name: `Certificate.issuerName`.
     package static func name(ofFormerAuthority name: String) -> String { "former_authority:" + name }
 
-    /// Issued in this second or earlier is revoked; nil where the time of issue does not matter.
+    /// Tokens issued in this second or earlier are revoked. Nil if the issue time does not matter.
     package var before: Int64? {
         switch self {
         case .subject(_, let before), .everything(let before), .issuer(_, let before): before
@@ -96,7 +97,7 @@ package enum RevocationTarget: Sendable, Hashable {
         }
     }
 
-    /// A token that was once revoked is never accepted again, so only what names holders can be taken back.
+    /// A revoked token is never accepted again, so only revocations of subjects, certificates and CAs can be undone.
     package var canBeWithdrawn: Bool {
         switch self {
         case .subject, .certificate, .formerCertificate, .formerAuthority: true

@@ -1,7 +1,7 @@
 import HashTreeCollections
 package import Raft
 
-/// A token that no member accepts any more.
+/// The revocation of a single token.
 package struct RevocationRecord: Sendable, Equatable {
     /// The token's `jti`.
     package var tokenID = ""
@@ -10,18 +10,18 @@ package struct RevocationRecord: Sendable, Equatable {
     package var expiresAt: Int64?
     package var createdAt: Int64 = 0
     package var createdBy = ""
-    /// The entry that revoked it.
+    /// The index of the log entry that revoked the token.
     package var index = LogIndex.zero
-    /// Its place among those that the entry revoked.
+    /// The token's position among those that the entry revoked.
     package var ordinal: UInt16 = 0
 
-    /// The index names the revocation, with its place where the entry has several, so a million of them need no other name in
-    /// memory.
+    /// The ID is derived from the index, plus the ordinal if the entry revoked several tokens. No separate ID has to be
+    /// kept in memory, which matters with a million revocations.
     package var id: String { place.id }
     package var place: RevocationPlace { RevocationPlace(index: index, ordinal: ordinal) }
 }
 
-/// `RevocationRow` reads the usual form of it faster.
+/// `RevocationRow` is a faster parser for the usual form of this row.
 extension RevocationRecord: Row {
     static let collection = StateCollection.revokedTokens
     var rowKey: String { tokenID }
@@ -42,12 +42,13 @@ package struct RevokeToken: AppliedChange {
     static let kind = ChangeKind("revoke_token", event: "token-revoked")
     static let refusesFirst = true
 
-    /// The token's `jti`, or what stands for it; visible ASCII.
+    /// The token's `jti`, or the hash that is used in its place. Visible ASCII.
     package var tokenID = ""
     /// The token's own expiry, if known.
     package var expiresAt: Int64?
     package var reason: String?
-    /// The subject of a token whose signature the proposer has verified. A role needs it to revoke a token that is not stored.
+    /// The subject of a token whose signature the proposer has verified. A role needs it to revoke a token that is not
+    /// stored.
     package var verifiedSubject: String?
 
     init() {}
@@ -67,7 +68,7 @@ package struct RevokeToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }
 
-    /// A second revocation of the same token is answered with the first one: the promise stands since then.
+    /// Revoking a token again returns the first revocation, which has been in effect since its own entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         if let earlier = step.state.revokedTokens[tokenID] {
             step.prolong(earlier, until: expiresAt)
@@ -82,7 +83,7 @@ package struct RevokeToken: AppliedChange {
 package struct RevokeTokens: AppliedChange {
     static let kind = ChangeKind("revoke_tokens", event: "tokens-revoked")
 
-    /// So many ids of the longest kind fit into an entry of the log, with room to spare.
+    /// This many IDs of the maximum length fit in one log entry, with room to spare.
     package static let countMax = 800
 
     package struct Token: Sendable, Equatable, Record {
@@ -131,7 +132,7 @@ package struct RevokeTokens: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
-    /// All of them or, when there is no room, none. Tokens revoked before keep their first revocation.
+    /// Revokes all tokens, or none if there is no room. Tokens that are already revoked keep their first revocation.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var ordinal: UInt16 = 0
         for token in tokens {
@@ -146,13 +147,13 @@ package struct RevokeTokens: AppliedChange {
     }
 }
 
-/// Of tokens that are over anyway; proposed by the leader.
+/// Prunes the revocations of expired tokens. The leader proposes it.
 package struct ForgetRevocations: AppliedChange {
     static let kind = ChangeKind("forget_revocations", event: "revocations-forgotten")
 
-    /// Of many ids; the entry's bytes hold them all.
+    /// The maximum number of IDs in the audit summary. The log entry contains all of them.
     private static let idsShownMax = 16
-    /// How far a member's clock may lie behind the stamp that it has applied; see `TokenClock` in Tokens.
+    /// How far a member's clock may be behind the last timestamp that it applied. See `TokenClock` in Tokens.
     static let endedSecondsMin: Int64 = 60
 
     package var tokenIDs: [String] = []
@@ -174,8 +175,8 @@ package struct ForgetRevocations: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
-    /// Forgets revocations of tokens that have expired on every member that has applied this entry: no clock of theirs lies
-    /// further behind its stamp. What has not, or is not revoked, is left alone, so a late repetition is harmless.
+    /// Removes a revocation only if the token has expired on every member that has applied this entry, allowing for
+    /// `endedSecondsMin` of clock skew. Other IDs are ignored, so a delayed retry is harmless.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in tokenIDs {
             guard let record = step.state.revokedTokens[id], let end = record.expiresAt,
@@ -199,7 +200,7 @@ extension Step {
                 index: index, ordinal: ordinal), origin: RowOrigin(index: index, isNew: true))
     }
 
-    /// Whoever revoked it first may have been wrong about its end, and then it would come back to life.
+    /// Extends a revocation. If the first caller gave too early an expiry, pruning would make the token valid again.
     fileprivate mutating func prolong(_ earlier: RevocationRecord, until expiresAt: Int64?) {
         var record = earlier
         record.expiresAt = end(of: earlier.tokenID, said: expiresAt)
@@ -214,7 +215,7 @@ extension Step {
 }
 
 extension TrustState {
-    /// Whether a revocation lasts until the latest end that is said or on record of its token. Below that level the first
-    /// word stands, so it must not be a caller's guess.
+    /// Whether a revocation lasts until the latest expiry that a caller gave or that is stored for the token. Below
+    /// this feature level the first expiry is final, so it must not be a caller's guess.
     package var correctsTokenEnds: Bool { featureLevel >= 2 }
 }

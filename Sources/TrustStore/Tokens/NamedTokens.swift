@@ -1,6 +1,6 @@
 import HashTreeCollections
 
-/// Remembers a minted token by name. The token itself is not in the command.
+/// Stores a named record of an issued token. The token itself is not in the command.
 package struct RecordToken: AppliedChange {
     static let kind = ChangeKind("record_token", event: "token-created")
     var recordsTrace: Bool { true }
@@ -12,10 +12,11 @@ package struct RecordToken: AppliedChange {
     package var subject = ""
     package var scopes: [String] = []
     package var keyID = ""
-    /// As the token says it (`iat`).
+    /// The token's `iat`.
     package var issuedAt: Int64 = 0
     package var expiresAt: Int64 = 0
-    /// Of the certificate that alone may present the token; nil for one that is not bound, or was recorded by an early version.
+    /// The fingerprint of the certificate that the token is bound to. Nil if the token is not bound, or if an earlier
+    /// version recorded it.
     package var certificateFingerprint: String?
     /// A JSON object of the claims that tie the token to a client or to other tokens. Nil if it has none.
     package var originClaims: [UInt8]?
@@ -68,7 +69,7 @@ package struct RecordToken: AppliedChange {
             step.removeAll(in: NamedTokenRecord.byExpiry, below: now + 1)
         }
         try step.checkRoom(step.state.namedTokens.count, below: StateLimits.namedTokensMax, "named tokens")
-        // A place in a status list that no other token ever had.
+        // The token gets a status list index that no other token has ever had.
         step.put(
             NamedTokenRecord(
                 token: self, createdAt: now, createdBy: step.author, trace: step.trace,
@@ -78,14 +79,14 @@ package struct RecordToken: AppliedChange {
     }
 }
 
-/// A token that was given a name when it was minted, so that it can be listed and revoked without
-/// having its text, which is kept nowhere.
+/// A token that was given a name when it was issued, so that it can be listed and revoked. The token itself is not
+/// stored.
 package struct NamedTokenRecord: Sendable, Equatable {
     var token = RecordToken()
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
-    /// Its place in the cluster's status lists.
+    /// The token's index in the cluster's status lists.
     package var statusIndex: Int64 = 0
     package var lastUsedOn: UTCDay?
     /// The role through which it was issued.
@@ -128,7 +129,7 @@ extension NamedTokenRecord: TableRow {
     }
 }
 
-/// Revokes the token too.
+/// Deletes the record and revokes the token.
 package struct RemoveNamedToken: AppliedChange {
     static let kind = ChangeKind("remove_named_token", event: "token-revoked")
 
@@ -149,7 +150,7 @@ package struct RemoveNamedToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
 
-    /// The answer is that of the revocation, since that is what whoever deletes a token waits for.
+    /// Returns the result of the revocation, because the caller waits for the revocation to take effect.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let token = step.state.namedTokens[id] else {
             throw CommandRefusal(.namedTokenUnknown, "no token with this id is recorded")

@@ -1,7 +1,7 @@
 import HashTreeCollections
 package import Raft
 
-/// Ids of clients are known by their form: a token that names one is good only as long as there is that client.
+/// OAuth client IDs have a recognizable format. A token that contains one is valid only while that client exists.
 package enum OAuthClientID {
     private static let prefix = "client-"
     package static let randomByteCount = 10
@@ -14,17 +14,18 @@ package enum OAuthClientID {
     }
 }
 
-/// A program that proves who it is by an id and a secret (RFC 6749 §2.3.1), and what it may ask for.
+/// Creates an OAuth client, which authenticates with an ID and a secret (RFC 6749 §2.3.1).
 package struct NewOAuthClient: AppliedChange {
     static let kind = ChangeKind("add_oauth_client", event: "client-created", since: 2)
     var recordsTrace: Bool { true }
 
     package var id = ""
-    /// For people; two clients may share a name.
+    /// Display name. Two clients may have the same name.
     package var name = ""
-    /// All that its tokens may permit. Tokens that it got for more are refused.
+    /// The scopes that the client's tokens may have. An existing token with other scopes is rejected.
     package var scopes: [String] = []
-    /// SHA-256 of the secret, which is random and 256 bits long: nobody finds it from here. The secret itself is with the client only.
+    /// The SHA-256 of the secret. The secret is 256 random bits, so it cannot be recovered from the hash. Only the
+    /// client has the secret.
     package var secretHash: [UInt8] = []
 
     init() {}
@@ -59,7 +60,7 @@ package struct NewOAuthClient: AppliedChange {
 }
 
 package struct OAuthClientRecord: Sendable, Equatable {
-    /// A secret that another one has replaced, and that is good for some time yet.
+    /// A replaced secret that remains valid during an overlap period.
     package struct FormerSecret: Sendable, Equatable, Record {
         package var hash: [UInt8] = []
         package var goodUntil: Int64 = 0
@@ -75,13 +76,13 @@ package struct OAuthClientRecord: Sendable, Equatable {
     var client = NewOAuthClient()
     package var formerSecret: FormerSecret?
     package var secretSince: Int64 = 0
-    /// The last use of the current secret. A new day does not change `version`.
+    /// The last use of the current secret. Updating this does not change `version`.
     package var lastUsedOn: UTCDay?
     package var createdAt: Int64 = 0
     package var createdBy = ""
     package var trace = IssuanceTrace()
     package var previousNames: [String] = []
-    /// The entry that stored the record as it is.
+    /// The index of the log entry that last changed the record.
     package var version = LogIndex.zero
 
     package var id: String { client.id }
@@ -89,7 +90,7 @@ package struct OAuthClientRecord: Sendable, Equatable {
     package var scopes: [String] { client.scopes }
     package var secretHash: [UInt8] { client.secretHash }
 
-    /// Of the secrets that are good at a time.
+    /// The hashes of the secrets that are valid at `now`.
     package func secretHashes(at now: Int64) -> [[UInt8]] {
         guard let formerSecret, now < formerSecret.goodUntil else { return [secretHash] }
         return [secretHash, formerSecret.hash]
@@ -114,11 +115,11 @@ extension OAuthClientRecord: TableRow {
     }
 }
 
-/// What is absent stays.
+/// Updates an OAuth client. Nil fields are left unchanged.
 package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_oauth_client", event: "client-updated", since: 2)
 
-    /// A new secret, and for how long the one before it is good yet.
+    /// A new secret, and how long the previous secret remains valid.
     package struct NewSecret: Sendable, Equatable, Record {
         package var hash: [UInt8] = []
         package var formerSeconds: Int64 = 0
@@ -163,7 +164,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
 
     var recordsTrace: Bool { secret != nil }
 
-    /// At most two secrets are good at a time: what replaces one ends the one before that.
+    /// At most two secrets are valid at a time. A rotation invalidates any secret that is older than the one it
+    /// replaces.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard var record = step.state.oauthClients[id] else { throw RemoveOAuthClient.isNoClient }
         try checkVersion(record.version)
