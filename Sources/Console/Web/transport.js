@@ -6,6 +6,8 @@ const pageUrl = location.href.split(/[?#]/)[0];
 // A member serves these routes from memory, so a slow response means that it is down. Long lists and changes may take longer.
 const isQuick = path => /sign-in$|doctor$|status$/.test(path);
 const timeoutMs = path => (isQuick(path) ? 6_000 : 60_000);
+// Aborted when the member is found to be down, so that a page does not wait out the longer timeout of its other reads.
+let pendingReads = new AbortController();
 
 export const member = {
   name: null,
@@ -48,9 +50,10 @@ export async function send(path, { method = 'GET', body, pem, key, signal, timeo
   if (bearer) headers.Authorization = `Bearer ${bearer}`;
   if (bearer && member.index) headers['Credence-Min-Index'] = member.index;
   const fail = error => Promise.reject(networkError(error, path, signal));
+  const deadline = AbortSignal.timeout(timeout);
   const response = await fetch(new URL(path, pageUrl), {
     method, headers, body: pem ?? JSON.stringify(body), cache: 'no-store', redirect: 'error',
-    signal: signal ?? AbortSignal.timeout(timeout),
+    signal: signal ?? (method === 'GET' && !raw ? AbortSignal.any([deadline, pendingReads.signal]) : deadline),
   }).catch(fail);
   readHeaders(response.headers);
   if (!response.ok) throw responseError(response, await response.json().catch(() => ({})));
@@ -65,6 +68,10 @@ function networkError(error, path, signal) {
     return new ApiError(502, `The response did not come from ${member.name ?? 'the member'}. Check the proxy in front of it.`);
   }
   if (error.name === 'TimeoutError' && !isQuick(path)) return new ApiError(504, `${name} did not respond in time.`);
+  if (error.name === 'TimeoutError') {
+    pendingReads.abort();
+    pendingReads = new AbortController();
+  }
   if (!signal?.aborted) {
     member.lostAt ||= now();
     dispatchEvent(new Event('credence-connection'));
@@ -73,7 +80,8 @@ function networkError(error, path, signal) {
 }
 
 function responseError({ status, headers }, data) {
-  const message = /^not found\.?$/i.test(data.error)
+  // Members before 0.4.0 send no code.
+  const message = headers.get('Credence-Error') === 'unknown_route' || data.error === 'not found'
     ? `Not found. The item may have been removed, or ${member.name} may run an older version than this page.`
     : data.error || `The request failed with HTTP status ${status}.`;
   return new ApiError(status, message, {
