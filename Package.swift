@@ -23,6 +23,9 @@ let plain: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : [
 /// `cluster/test` turns it off for all, since no manifest reaches the libraries; only a flag for the frontend comes after that one.
 let optimised: [SwiftSetting] = isForTests ? plain + [.unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"])] : []
 let computing: Set = ["Notation", "EventLoop", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Instants", "MemberCore", "Cluster"]
+/// No request passes through these targets, so a release does not optimize them either.
+let offRequestPath: Set = ["Health", "SignIn", "Commands"]
+let unoptimised: [SwiftSetting] = isForTests ? plain : [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
 /// Only an assertion notices a handle that outlives its loop.
 let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
 
@@ -48,7 +51,7 @@ let httpClient: [Target.Dependency] = [
 let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hummingbird", condition: .when(traits: ["Hummingbird"]))
 
 func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], adding: [SwiftSetting] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : plain) + adding)
+    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : offRequestPath.contains(name) ? unoptimised : plain) + adding)
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
@@ -100,15 +103,19 @@ let package = Package(
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
         layer("Tokens", ["TrustStore", "Intake", "JOSE", crypto, "Raft", "Notation", collections]),
         layer("Storage", ["CredenceCSQLite", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
-        layer("MemberCore", ["Raft", "TrustStore", "Tokens", "JOSE", "Instants", collections]),
+        layer("MemberCore", ["Raft", "TrustStore", "Tokens", "JOSE", "Instants", "Notation", collections]),
         layer("Cluster", ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
         .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
-        layer("API", ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
+        layer("Bodies", ["TrustStore", "Tokens", "JOSE", crypto, "Notation"]),
+        layer("Health", ["Bodies", "Tokens", "JOSE", crypto, "EventLoop", "Notation"]),
+        layer("SignIn", ["Bodies", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes]),
+        layer("API", ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
+        layer("Commands", ["Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", httpTypes, arguments]),
         .executableTarget(
             name: "credence",
-            dependencies: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", "Systemd", httpTypes, logging, arguments],
-            swiftSettings: strict + plain, linkerSettings: linking),
+            dependencies: ["Commands", "Bodies", "API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", "Systemd", httpTypes, logging, arguments],
+            swiftSettings: strict + unoptimised, linkerSettings: linking),
         tests("NotationTests", ["Notation"]),
         tests("YAMLSyntaxTests", ["YAMLSyntax"]),
         tests("SystemdTests", ["Systemd"]),
@@ -126,18 +133,18 @@ let package = Package(
             name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"], swiftSettings: strict + plain),
         tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", crypto, "Notation", collections, subprocess]),
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"]),
-        tests("MemberCoreTests", ["MemberCore", "Raft", "TrustStore", "JOSE", "Instants", collections]),
-        tests("MemberTests", ["Cluster", "MemberCore", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", crypto, "EventLoop", "Notation", collections, logging]),
-        tests("APITests", ["API", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
-        tests("CommandTests", ["credence", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", logging, arguments]),
+        tests("MemberCoreTests", ["MemberCore", "Notation", "Raft", "TrustStore", "JOSE", "Instants", collections]),
+        tests("MemberTests", ["Cluster", "Intake", "MemberCore", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", crypto, "EventLoop", "Notation", collections, logging]),
+        tests("APITests", ["API", "Bodies", "Health", "SignIn", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
+        tests("CommandTests", ["credence", "Commands", "Bodies", "Health", "SignIn", "Intake", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", logging, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", "YAMLSyntax", httpTypes, subprocess]),
         tests("LayeringTests", []),
-        .target(name: "HistoryChecker", path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
+        .target(name: "HistoryChecker", dependencies: ["Notation"], path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
         .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
         .executableTarget(
-            name: "MemberSimulation", dependencies: ["MemberCore", "Instants", "Raft", "TrustStore", "Tokens", "JOSE", crypto, collections],
+            name: "MemberSimulation", dependencies: ["MemberCore", "Instants", "Notation", "Raft", "TrustStore", "Tokens", "JOSE", crypto, collections],
             path: "Tests/MemberSimulation", swiftSettings: strict + optimised),
         tests("MemberSimulationTests", ["MemberSimulation", "MemberCore", "Raft", "TrustStore", "JOSE", collections]),
     ]

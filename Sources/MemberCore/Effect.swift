@@ -101,8 +101,6 @@ struct Effects {
 
     mutating func logDebug(_ message: String, _ metadata: [String: String] = [:]) { log(.debug, message, metadata) }
 
-    mutating func logInfo(_ message: String, _ metadata: [String: String] = [:]) { log(.info, message, metadata) }
-
     mutating func logNotice(_ message: String, _ metadata: [String: String] = [:]) { log(.notice, message, metadata) }
 
     mutating func logWarning(_ message: String, _ metadata: [String: String] = [:]) { log(.warning, message, metadata) }

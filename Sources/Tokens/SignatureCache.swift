@@ -36,7 +36,7 @@ package final class SignatureCache {
     var lastHeader: KnownHeader?
     /// Consulted for tokens that are not here.
     let shared: SharedSignatureCache?
-    let lookups: SignatureLookups = SignatureLookups()
+    let lookups = SignatureLookups()
 
     package init(entriesMax: Int = entriesMaxDefault, tokenBytesMax: Int = tokenBytesMaxDefault, shared: SharedSignatureCache? = nil) {
         precondition(entriesMax > 0 && tokenBytesMax > 0, "a cache of nothing")

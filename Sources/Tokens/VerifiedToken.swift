@@ -78,87 +78,21 @@ package final class VerifiedToken: Sendable {
     /// - Parameter faults: what is wrong with the claims is added here. With one of them it is no verified token, and only an
     ///   explanation goes on with it, to tell what else is wrong.
     init(_ claims: borrowing JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
-        var lineage = TokenLineage()
-        var client: String?
-        var authorityClient: AuthorityClient?
-        var strangeKeyID: String?
-        var certificateValidity: ClosedRange<Int64>?
-        var foreign: ForeignOrigin?
-        var audiences = claims.audiences
-        switch signer {
-        case .cluster(let keyID, let version):
-            method = .cluster
-            (self.keyID, keyVersion) = (keyID, version)
-            issuer = claims.issuer
-            subject = claims.subject ?? ""
-            // Without an end, a name to revoke it by, and a subject it would escape the cluster's promises.
-            var missing: [String] = []
-            if subject.isEmpty { missing.append("sub") }
-            if tokenID.isEmpty { missing.append("jti") }
-            if claims.expiresAt == nil { missing.append("exp") }
-            if !missing.isEmpty { faults.append(.missing(missing)) }
-            scopes = Self.scopes(of: claims, &faults)
-            if !Self.canBeRevoked(tokenID) { faults.append(.idNotRevocable) }
-            lineage = TokenLineage(claims, faults: &faults)
-            client = claims.object["client_id"]?.stringValue
-            do { authorityClient = try AuthorityClient(claims, client: client) } catch {
-                faults.append(.unreadableClientCertificate)
-            }
-            // A certificate that signed one of its parents is among their keys too, and among nothing else in tokens of early versions.
-            var names: [String] = []
-            func note(_ name: String) { if Fingerprint.isValid(name), !names.contains(name) { names.append(name) } }
-            if let client { note(client) }
-            note(subject)
-            for name in lineage.clients + lineage.keyIDs { note(name) }
-            certificates = names
-        case .certificate(let record, let validity, let strangeID):
-            method = .certificate
-            (keyID, keyVersion) = (record.fingerprint, record.version)
-            issuer = nil
-            subject = record.fingerprint
-            scopes = CertificateToken.scopes(claims, record, &faults)
-            certificates = [record.fingerprint]
-            strangeKeyID = strangeID
-            certificateValidity = validity
-        case .imported(let keyID, let version):
-            // What it says of its subject, its issuer and its own id counts for nothing: whoever holds a node's secret could write
-            // there whatever he likes, another's name or another token's id.
-            method = .imported
-            (self.keyID, keyVersion) = (keyID, version)
-            issuer = nil
-            subject = Self.importedSubject(keyID: keyID)
-            if claims.allow == nil { faults.append(.missing(["Allow"])) }
-            scopes = Self.scopes(of: claims, &faults)
-            certificates = []
-        case .issuer(let record, let key, let keyID):
-            // Whatever it says about clients and other tokens is its issuer's affair.
-            method = .issuer
-            (self.keyID, keyVersion) = (keyID ?? key.text, record.version)
-            issuer = claims.issuer
-            subject = ForeignOrigin.subject(claims, of: record)
-            let origin = ForeignOrigin(copy claims, of: record, signedBy: key)
-            let missing = [("sub", record.subject(of: copy claims) == nil), ("exp", claims.expiresAt == nil)].filter(
-                \.1
-            ).map(
-                \.0)
-            if !missing.isEmpty { faults.append(.missing(missing)) }
-            if ForeignOrigin.isLogout(claims) { faults.append(.logoutToken) }
-            if !Self.canBeRevoked(subject: subject) { faults.append(.subjectNotRevocable) }
-            if ForeignOrigin.outlivesItsSession(claims) { faults.append(.outlivesSession) }
-            scopes = ScopeSet(origin.grant?.scopes ?? [])
-            lineage = TokenLineage(ofSignIn: copy claims)
-            foreign = origin
-            audiences = record.audiences(of: copy claims)
-            strangeKeyID = keyID
-            certificates = []
-        }
+        let identity = TokenIdentity(claims, by: signer, id: tokenID, faults: &faults)
+        (method, keyID, keyVersion) = (identity.method, identity.keyID, identity.keyVersion)
+        (issuer, subject, scopes, audiences) = (identity.issuer, identity.subject, identity.scopes, identity.audiences)
+        (lineage, foreign, client, authorityClient) = (
+            identity.lineage, identity.foreign, identity.client, identity.authorityClient
+        )
+        (certificates, strangeKeyID, certificateValidity) = (
+            identity.certificates, identity.unknownKeyID, identity.certificateValidity
+        )
         let claimedTrace = method == .cluster || method == .imported ? claims.object[Principal.traceClaim] : nil
         let trace = claimedTrace.map { IssuanceTrace(json: $0) } ?? IssuanceTrace()
         if trace == nil { faults.append(.unreadableTrace) }
         self.trace = trace ?? IssuanceTrace()
         roles = method == .cluster ? TokenRoles(claims.object) : nil
         revocationKey = RevocationKey(tokenID)
-        self.audiences = audiences
         expiresAt = claims.expiresAt
         notBeforeAt = claims.notBeforeAt
         issuedAt = claims.issuedAt
@@ -170,13 +104,10 @@ package final class VerifiedToken: Sendable {
             case .certificate(let thumbprint): .certificate(Hex.encode(thumbprint))
             case .unsupported: .unsatisfiable
             }
-        self.lineage = lineage
-        self.foreign = foreign
-        self.client = client
-        secretClients = (client.map { lineage.clients + [$0] } ?? lineage.clients).filter(OAuthClientID.isValid)
-        self.authorityClient = authorityClient
+        secretClients = (identity.client.map { identity.lineage.clients + [$0] } ?? identity.lineage.clients).filter(
+            OAuthClientID.isValid)
         subjectRevocationName = RevocationTarget.name(ofSubject: subject)
-        let issuerName = foreign?.issuer ?? lineage.issuer
+        let issuerName = identity.foreign?.issuer ?? identity.lineage.issuer
         issuerRevocationName = issuerName.map(RevocationTarget.name(ofIssuer:))
         if let issuerName, let session = claims.object["sid"]?.stringValue {
             sessionRevocationName = RevocationTarget.name(ofSession: session, issuer: issuerName)
@@ -184,8 +115,6 @@ package final class VerifiedToken: Sendable {
             sessionRevocationName = nil
         }
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
-        self.strangeKeyID = strangeKeyID
-        self.certificateValidity = certificateValidity
     }
 
     /// Who speaks by such a token: whoever holds the node's secret or got a token from him.
@@ -202,7 +131,7 @@ package final class VerifiedToken: Sendable {
     }
 
     /// Whether a `jti` is one that the log takes; what another issuer wrote may not be, and could not be revoked.
-    private static func canBeRevoked(_ tokenID: String) -> Bool {
+    static func canBeRevoked(_ tokenID: String) -> Bool {
         let bytes = tokenID.utf8.span
         for place in bytes.indices where bytes[place] <= 0x20 || bytes[place] >= 0x7F { return false }
         return bytes.count <= StateLimits.tokenIDBytesMax

@@ -1,5 +1,6 @@
 import API
 import ArgumentParser
+import Commands
 
 struct Credence: Noun {
     static let configuration = CommandConfiguration(
@@ -13,17 +14,17 @@ struct Credence: Noun {
               credence doctor
             """,
         version: "credence \(Build.version)",
-        subcommands: [NamesCommand.self, ManualCommand.self],
+        subcommands: [CommandList.names, ManualCommand.self],
         groupedSubcommands: [
-            CommandGroup(name: "Get started", subcommands: [Init.self, Serve.self, Doctor.self]),
-            CommandGroup(name: "Credentials", subcommands: [TokenCommand.self, TrustCommand.self, ClientCommand.self, RevokeCommand.self]),
-            CommandGroup(name: "Sources of trust", subcommands: [IssuerCommand.self, AuthorityCommand.self, RoleCommand.self, KeyCommand.self]),
+            CommandGroup(name: "Get started", subcommands: [Init.self, Serve.self, CommandList.doctor]),
+            CommandGroup(name: "Credentials", subcommands: [CommandList.token, CommandList.trust, CommandList.client, CommandList.revoke]),
+            CommandGroup(name: "Sources of trust", subcommands: [CommandList.issuer, CommandList.authority, CommandList.role, CommandList.key]),
             CommandGroup(
                 name: "Operate",
-                subcommands: [ClusterCommand.self, SnapshotCommand.self, AuditCommand.self, ConfigCommand.self, ExportCommand.self, ApplyCommand.self]),
-            CommandGroup(name: "Connect", subcommands: [RemoteCommand.self, LoginCommand.self, LogoutCommand.self, WhoamiCommand.self]),
+                subcommands: [CommandList.cluster, SnapshotCommand.self, AuditCommand.self, CommandList.config, CommandList.export, CommandList.apply]),
+            CommandGroup(name: "Connect", subcommands: [CommandList.remote, CommandList.login, CommandList.logout, CommandList.whoami]),
             CommandGroup(
                 name: HelpLayout.moreTitle,
-                subcommands: [AccessCommand.self, RevocationCommand.self, MemberCommand.self, EventsCommand.self, AuthCommand.self, CompletionCommand.self]),
+                subcommands: [CommandList.access, CommandList.revocation, MemberCommand.self, CommandList.events, CommandList.auth, CompletionCommand.self]),
         ])
 }

@@ -1,10 +1,14 @@
 import ArgumentParser
+import Commands
 import Logging
 
 @main
 enum Main {
     static func main() async {
         InheritedState.normalize()
+        Terminal.routeErrors(
+            formatting: { text, isFailure in JSONLog.line(text, isFailure ? .error : .notice) },
+            queueing: { text in ErrorLines.current.map { $0.add(text) } != nil })
         let arguments = Array(arguments.dropFirst())
         if arguments.first == "serve" { JSONLog.use(JSONLog.format(ofServe: arguments)) }
         let status = await Invocation.run(arguments)
@@ -73,21 +77,5 @@ enum Invocation {
         let redacted = Redaction.applied(to: message)
         Terminal.writeError((JSONLog.line(redacted, .error) ?? redacted) + "\n")
         return .usage
-    }
-}
-
-/// A command that only groups others; alone it is half a sentence.
-protocol Noun: ParsableCommand {}
-
-/// A command that does something.
-protocol Verb: ParsableCommand {
-    func perform() async throws(CommandFailure)
-}
-
-extension Verb {
-    /// As ArgumentParser makes it, `ListTokens` as `list-tokens`. It asks every verb at every start, and its own way through reflection
-    /// takes a quarter of a command's time.
-    static var _commandName: String {
-        configuration.commandName ?? String("\(Self.self as any Any.Type)".flatMap { $0.isUppercase ? "-\($0.lowercased())" : "\($0)" }.dropFirst())
     }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -35,9 +36,9 @@ struct BadInputTests {
         return body
     }
 
-    private static func good(_ field: EndpointDocument.Field) -> JSON {
-        switch field.kind {
-        case .string:
+    private static func good(_ field: Schema.Property) -> JSON {
+        switch field.schema {
+        case .string, .values:
             switch field.name {
             case "algorithm": "ES256"
             case "kind": "forest"
@@ -48,9 +49,9 @@ struct BadInputTests {
             }
         case .integer: 1
         case .boolean: true
-        case .strings: field.name == "allow" ? ["audit"] : ["read"]
-        case .object: .object([:])
-        case .objects: .array([])
+        case .array(.string): field.name == "allow" ? ["audit"] : ["read"]
+        case .array: .array([])
+        default: .object([:])
         }
     }
 
@@ -75,7 +76,7 @@ struct BadInputTests {
         try await ServedMember.with { served async throws in
             for field in endpoint.document.body ?? [] {
                 var body = Self.example(endpoint)
-                body[field.name] = field.kind == .boolean ? 1 : true
+                body[field.name] = field.schema == .boolean ? 1 : true
                 let wrong = try await served.send(endpoint.method.rawValue, Self.target(endpoint), .object(body), over: ServedMember.root)
                 #expect(wrong.status == 400 && wrong.error.contains(field.name), "\(field.name): \(wrong)")
                 guard !field.isRequired, !Self.needed.contains(field.name) else { continue }

@@ -5,6 +5,7 @@ import JOSE
 import Testing
 
 @testable import API
+@testable import Health
 
 @Suite("Diagnoses for load balancers and custom certificates")
 struct BalancerDiagnosisTests {

@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import JOSE
 import Notation
@@ -56,7 +57,7 @@ struct CallerDetailsTests {
     func limit() async throws {
         try await ServedMember.with { served async throws in
             let token: String = try await served.mint("alice", ["reports"])
-            let most: String = (1...RequestedClaims.countMax).map { "c\($0)" }.joined(separator: "+")
+            let most: String = (1...RequestLimits.claimsMax).map { "c\($0)" }.joined(separator: "+")
             for (names, status) in [(most, 200), (most + "+more", 400), ("+", 400)] {
                 #expect(try await served.send("GET", "/auth/verify?claims=\(names)", token: token).status == status)
                 #expect(try await introspect(token, "&claims=\(names)", at: served).status == status)
@@ -75,7 +76,7 @@ struct CallerDetailsTests {
             _ = try await served.operate("POST", "/1.0/certificates", entry)
             let token: String = try client.token(["tenant": "other", "projects": ["other"]])
             let response = try await served.send("GET", "/auth/verify?claims=tenant+projects+exp", token: token)
-            let claims: JSON = try JSON(parsing: response.fields["x-auth-claims"] ?? "")
+            let claims = try JSON(parsing: response.fields["x-auth-claims"] ?? "")
             #expect(claims.objectValue?.members.map(\.name) == ["exp"], "\(response)")
             #expect(response.fields["x-auth-projects"] == "plant")
             let introspected = try await introspect(token, "&claims=tenant", at: served)

@@ -4,6 +4,7 @@ import EventLoop
 import FoundationEssentials
 import HTTP
 import HTTPTypes
+import Intake
 import JOSE
 import Notation
 import TLS
@@ -27,7 +28,7 @@ struct CredenceServerTests {
         let server = try await CredenceServer.start(options, logger: log.logger) { adminToken = $0.adminToken }
         let client = ServerClient(
             loop: try EventLoop(name: "client"), port: try #require(server.address.port), token: try #require(adminToken),
-            socket: ServerOptions.socketPath(dataDirectory: directory))
+            socket: MemberContact.socketPath(dataDirectory: directory))
         do {
             try await body(server, client)
         } catch {

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HashTreeCollections
 import JOSE
@@ -28,7 +29,7 @@ struct CredentialWideningTests {
                 let credentials =
                     "client_id=\(client["client_id"]?.stringValue ?? "")&client_secret=\(client["client_secret"]?.stringValue ?? "")"
                 let body =
-                    "\(credentials)&grant_type=\(OAuthTokenEndpoint.tokenExchange)&subject_token_type=\(OAuthTokenEndpoint.jwtType)&subject_token=\(token)"
+                    "\(credentials)&grant_type=\(OAuthName.tokenExchange)&subject_token_type=\(OAuthName.jwtType)&subject_token=\(token)"
                 return try await served.send(
                     "POST", "/oauth2/token", body: body + more,
                     fields: ["Content-Type: application/x-www-form-urlencoded"])

@@ -4,6 +4,7 @@ import Notation
 import Testing
 
 @testable import API
+@testable import Health
 
 @Suite("What `doctor` makes of the members' answers")
 struct DiagnosisTests {

@@ -1,3 +1,4 @@
+import Bodies
 import JOSE
 import Testing
 
@@ -53,8 +54,8 @@ struct IssuanceRecordTests {
 
             let client = try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["read"]])
             let body = [
-                "grant_type=\(OAuthTokenEndpoint.tokenExchange)", "subject_token=\(plain)",
-                "subject_token_type=\(OAuthTokenEndpoint.jwtType)",
+                "grant_type=\(OAuthName.tokenExchange)", "subject_token=\(plain)",
+                "subject_token_type=\(OAuthName.jwtType)",
                 "client_id=\(client["client_id"]?.stringValue ?? "")",
                 "client_secret=\(client["client_secret"]?.stringValue ?? "")",
             ]

@@ -30,9 +30,9 @@ struct IssuerKeyRefetchTests {
         let (old, new, keys) = (try MockTokenIssuer(), try MockTokenIssuer(), KeyServer())
         let (oldKey, newKey) = (try old.jwk(), try new.jwk())
         keys.state.withLock { $0.key = oldKey }
-        let loop: EventLoop = try EventLoop(name: "keys")
+        let loop = try EventLoop(name: "keys")
         defer { loop.shutdown() }
-        let server: HTTPServer = HTTPServer(loops: [loop]) { _ in keys }
+        let server = HTTPServer(loops: [loop]) { _ in keys }
         let url: String = "http://\(try await server.listen(.clear(.loopback(port: 0))))/keys"
         await #expect(throws: Never.self) {
             try await ServedMember.with { served async throws in

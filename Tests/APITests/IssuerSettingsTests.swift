@@ -2,11 +2,13 @@ import Cluster
 import Crypto
 import HashTreeCollections
 import JOSE
+import Notation
 import Raft
 import Testing
 import TrustStore
 
 @testable import API
+@testable import Health
 
 @Suite("Issuer settings, rule tests and limits", .timeLimit(.minutes(5)))
 struct IssuerSettingsTests {
@@ -16,7 +18,7 @@ struct IssuerSettingsTests {
     private static func authorities(_ count: Int) throws -> [String] {
         let key: PrivateKey = try PrivateKey.generate(.p256)
         return try (0..<count).map { number in
-            let template: CertificateTemplate = CertificateTemplate(
+            let template = CertificateTemplate(
                 commonName: "CA \(number)", notBeforeAt: 1_700_000_000, notAfterAt: 4_000_000_000, isAuthority: true,
                 usages: [])
             return try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key).pem
@@ -25,7 +27,7 @@ struct IssuerSettingsTests {
 
     @Test("Substitute claims count only when the standard claim is missing, and removing one ends derived tokens")
     func substituteClaims() async throws {
-        let issuer: MockTokenIssuer = try MockTokenIssuer()
+        let issuer = try MockTokenIssuer()
         try await ServedMember.with { served async throws in
             func reason(_ claims: JSONObject) async throws -> String? {
                 try await MockTokenIssuer.verdict(try issuer.token(claims), served)["reason"]?.stringValue
@@ -60,7 +62,7 @@ struct IssuerSettingsTests {
 
     @Test("Skipped keys are listed with a reason, and the doctor warns only about unusable ones")
     func skippedKeys() async throws {
-        let issuer: MockTokenIssuer = try MockTokenIssuer()
+        let issuer = try MockTokenIssuer()
         try await ServedMember.with { served async throws in
             func finding(with others: [JSONObject]) async throws -> (Finding, [JSON]) {
                 let keys: [JSON] = try others.map(issuer.jwk) + [try issuer.jwk()]
@@ -81,7 +83,7 @@ struct IssuerSettingsTests {
 
     @Test("A rule is tested against an expired token without being saved")
     func ruleTest() async throws {
-        let issuer: MockTokenIssuer = try MockTokenIssuer()
+        let issuer = try MockTokenIssuer()
         try await ServedMember.with { served async throws in
             try await issuer.add(to: served, match: ["sub": "other"])
             let token: JSON = .string(try issuer.token(["exp": 1, "ci.example/project": "p1"]))
@@ -104,7 +106,7 @@ struct IssuerSettingsTests {
 
     @Test("expires_in only shortens a token, and a bad subject_token is an invalid request")
     func tokenEndpoint() async throws {
-        let issuer: MockTokenIssuer = try MockTokenIssuer()
+        let issuer = try MockTokenIssuer()
         try await ServedMember.with(strangers: Self.unlimited) { served async throws in
             try await issuer.add(to: served, match: ["sub": "app"])
             let token: String = try issuer.token()
@@ -126,7 +128,7 @@ struct IssuerSettingsTests {
     @Test("A change that cannot be decoded is rejected immediately")
     func undecodableProposal() async throws {
         try await ServedMember.with { served async throws in
-            let change: NewIssuer = NewIssuer(
+            let change = NewIssuer(
                 name: "corp", issuer: MockTokenIssuer.url, audiences: ["a"],
                 authorities: Array(repeating: [1], count: StateLimits.issuerAuthoritiesMax + 1))
             let error: ProposeError? = await #expect(throws: ProposeError.self) {
@@ -140,7 +142,7 @@ struct IssuerSettingsTests {
 
     @Test("Every issuer and rule near the limits is either stored or rejected for one of its fields")
     func acceptedChangesDecode() async throws {
-        let issuer: MockTokenIssuer = try MockTokenIssuer()
+        let issuer = try MockTokenIssuer()
         let authorities: [String] = try Self.authorities(StateLimits.issuerAuthoritiesMax + 1)
         try await ServedMember.with { served async throws in
             func isStored(_ path: String, _ body: JSON, _ seed: UInt64) async throws -> Bool {
@@ -152,8 +154,8 @@ struct IssuerSettingsTests {
             }
             var (bundles, rules) = (Set<Int>(), 0)
             for seed in UInt64(0)..<72 {
-                var random: SeededGenerator = SeededGenerator(state: seed)
-                let bundle: Int = Int(seed) % authorities.count + 1
+                var random = SplitMix64(seed: seed)
+                let bundle = Int(seed) % authorities.count + 1
                 let keys: [JSON] = try (0..<random.count(near: StateLimits.issuerKeysMax)).map {
                     try issuer.jwk(["kid": .string("k\($0)")])
                 }
@@ -182,14 +184,14 @@ struct IssuerSettingsTests {
 
     @Test("Every subject that verifies can be exchanged")
     func verifiedTokensExchange() async throws {
-        let issuer: MockTokenIssuer = try MockTokenIssuer()
+        let issuer = try MockTokenIssuer()
         let pieces: [String] = ["a", "b", "/", ":", " ", "é", "\u{301}", "\u{85}", "😀", "\"", "\\"]
         try await ServedMember.with(strangers: Self.unlimited) { served async throws in
             // A token with the admin scope is also stored, so the limits of the log apply too.
             try await issuer.add(to: served, match: ["sub": "**"], scopes: ["admin"])
             var verified: Int = 0
             for seed in UInt64(0)..<40 {
-                var random: SeededGenerator = SeededGenerator(state: seed)
+                var random = SplitMix64(seed: seed)
                 let length: Int = [1, 252, 600, 1_019, 1_020].randomElement(using: &random) ?? 1
                 var subject: String = ""
                 while subject.utf8.count + 4 < length { subject += pieces.randomElement(using: &random) ?? "a" }
@@ -210,7 +212,7 @@ struct IssuerSettingsTests {
     }
 }
 
-extension SeededGenerator {
+extension SplitMix64 {
     /// Mostly 1, and otherwise at or just beyond the limit.
     fileprivate mutating func count(near limit: Int) -> Int {
         [1, 1, 1, 1, limit, limit, limit + 1].randomElement(using: &self) ?? 1

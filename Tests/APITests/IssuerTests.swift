@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -76,7 +77,7 @@ struct IssuerTests {
                     "jti": .string(Hex.encode(SecureRandom.bytes(8))),
                 ])
                 let body =
-                    "grant_type=client_credentials&client_assertion=\(assertion)&client_assertion_type=\(OAuthTokenEndpoint.assertionType)"
+                    "grant_type=client_credentials&client_assertion=\(assertion)&client_assertion_type=\(OAuthName.assertionType)"
                 return try await served.send(
                     "POST", "/oauth2/token", body: body, fields: ["Content-Type: application/x-www-form-urlencoded"]
                 ).status

@@ -47,7 +47,7 @@ struct JoinerTests {
         try await Scene.with { scene in
             try await scene.admit("n2", at: "127.0.0.2")
             try await scene.withLeaderStopped("n2") { served in
-                let endpoints = EndpointTable.all.endpoints.filter { !JoiningRoutes.has($0) }
+                let endpoints = EndpointTable.all.endpoints.filter { !$0.document.availability.contains(.whileJoining) }
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     for endpoint in endpoints {
                         if case .forwardAuth = endpoint.work { continue }

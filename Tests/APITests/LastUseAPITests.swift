@@ -115,7 +115,7 @@ struct LastUseAPITests {
     @Test("the uses of a certificate and of both secrets of a client are recorded, and their ETags stay valid")
     func certificatesAndClients() async throws {
         try await withMember { served in
-            let holder: TestClient = try TestClient("laptop")
+            let holder = try TestClient("laptop")
             _ = try await served.operate(
                 "POST", "/1.0/certificates", ["type": "client", "certificate": .string(holder.certificate.pem)])
             let client: JSON = try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["read"]])

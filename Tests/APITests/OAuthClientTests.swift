@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -117,7 +118,7 @@ struct OAuthClientTests {
             let alice = try await served.mint("alice", ["write", "backup"], ["audience": "a"])
             func exchanged(_ token: String, _ client: Client, _ more: String = "") async throws -> Reception {
                 let body =
-                    "grant_type=\(OAuthTokenEndpoint.tokenExchange)&subject_token=\(token)&subject_token_type=\(OAuthTokenEndpoint.accessTokenType)"
+                    "grant_type=\(OAuthName.tokenExchange)&subject_token=\(token)&subject_token_type=\(OAuthName.accessTokenType)"
                 return try await ask(served, "token", body + more, as: client)
             }
             let answer = try await exchanged(alice, client)
@@ -232,7 +233,7 @@ struct OAuthClientTests {
 
             let other = try await made(served, ["admin"])
             let body =
-                "grant_type=\(OAuthTokenEndpoint.tokenExchange)&subject_token=\(token)&subject_token_type=\(OAuthTokenEndpoint.accessTokenType)"
+                "grant_type=\(OAuthName.tokenExchange)&subject_token=\(token)&subject_token_type=\(OAuthName.accessTokenType)"
             #expect(
                 try await ask(served, "token", body, as: other).json["error"] == "invalid_request",
                 "nothing would tie it to the authority")

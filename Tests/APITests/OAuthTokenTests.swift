@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -46,7 +47,7 @@ struct OAuthTokenTests {
     }
 
     private func byAssertion(_ assertion: String, _ more: [String: String] = [:]) -> [String: String] {
-        ["grant_type": "client_credentials", "client_assertion": assertion, "client_assertion_type": OAuthTokenEndpoint.assertionType]
+        ["grant_type": "client_credentials", "client_assertion": assertion, "client_assertion_type": OAuthName.assertionType]
             .merging(more) { $1 }
     }
 
@@ -153,12 +154,12 @@ struct OAuthTokenTests {
             let usual = try #require(try await ask(served, ["grant_type": "client_credentials"], client).json["access_token"]?.stringValue)
             #expect(try header(usual)["typ"] == "at+jwt")
             #expect(try await verdict(usual, served)["claims"]?["aud"] == .string(issuer), "RFC 9068 §2.2")
-            let jwt = ["requested_token_type": OAuthTokenEndpoint.jwtType]
+            let jwt = ["requested_token_type": OAuthName.jwtType]
             let plain = try #require(try await ask(served, ["grant_type": "client_credentials"].merging(jwt) { $1 }, client).json["access_token"]?.stringValue)
             #expect(try header(plain)["typ"] == "JWT")
             #expect(try await verdict(plain, served)["claims"]?["aud"] == nil)
             let exchanged = try await ask(served, exchange(plain, jwt), client)
-            #expect(exchanged.json["issued_token_type"] == .string(OAuthTokenEndpoint.jwtType))
+            #expect(exchanged.json["issued_token_type"] == .string(OAuthName.jwtType))
             #expect(try header(try #require(exchanged.json["access_token"]?.stringValue))["typ"] == "JWT")
             let minted = try await served.mint("alice", ["read"], ["type": "at+jwt"])
             let claims = try await verdict(minted, served)["claims"]
@@ -223,7 +224,7 @@ struct OAuthTokenTests {
 
     private func exchange(_ token: String, _ more: [String: String] = [:]) -> [String: String] {
         [
-            "grant_type": OAuthTokenEndpoint.tokenExchange, "subject_token": token, "subject_token_type": OAuthTokenEndpoint.accessTokenType,
+            "grant_type": OAuthName.tokenExchange, "subject_token": token, "subject_token_type": OAuthName.accessTokenType,
         ].merging(more) { $1 }
     }
 
@@ -233,7 +234,7 @@ struct OAuthTokenTests {
             let client = try await trusted(served)
             let parent = try await served.mint("alice", ["write", "reports"], ["expires_in": 60])
             let answer = try await ask(served, exchange(parent, ["scope": "read", "audience": "backend"]), client)
-            #expect(answer.status == 200 && answer.json["issued_token_type"] == .string(OAuthTokenEndpoint.accessTokenType), "\(answer)")
+            #expect(answer.status == 200 && answer.json["issued_token_type"] == .string(OAuthName.accessTokenType), "\(answer)")
             let token = try #require(answer.json["access_token"]?.stringValue)
             let seen = try await verdict(token, served)
             #expect(seen["subject"] == "alice" && seen["scopes"] == ["read"] && seen["claims"]?["aud"] == "backend")
@@ -269,7 +270,7 @@ struct OAuthTokenTests {
             let own = try await served.mint("alice", ["read"], ["certificate_fingerprint": .string(client.fingerprint)])
             let other = try await trusted(served)
             let rebound = try await ask(
-                served, exchange(own, ["certificate_bound": "true", "client_assertion": try assertion(other, served), "client_assertion_type": OAuthTokenEndpoint.assertionType]), client)
+                served, exchange(own, ["certificate_bound": "true", "client_assertion": try assertion(other, served), "client_assertion_type": OAuthName.assertionType]), client)
             #expect(rebound.json["error"] == "invalid_request", "a bound token stays bound to its certificate: \(rebound)")
             let narrowed = try #require(try await ask(served, exchange(own), client).json["access_token"]?.stringValue)
             #expect(try await served.send("GET", "/auth/verify", token: narrowed).status == 401, "still bound")
@@ -360,7 +361,7 @@ struct OAuthTokenTests {
                 (["grant_type": "client_credentials", "certificate_bound": "maybe"], "invalid_request"),
                 (["grant_type": "client_credentials", "client_assertion": "x"], "invalid_request"),
                 (["grant_type": "client_credentials", "client_id": "nobody"], "invalid_client"),
-                (["grant_type": OAuthTokenEndpoint.tokenExchange], "invalid_request"),
+                (["grant_type": OAuthName.tokenExchange], "invalid_request"),
                 (exchange("x", ["subject_token_type": "saml"]), "invalid_request"), (exchange("x", ["actor_token": "y"]), "invalid_request"),
                 (exchange("x"), "invalid_request"),
             ]

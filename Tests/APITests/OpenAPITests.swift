@@ -1,3 +1,4 @@
+import Bodies
 import FoundationEssentials
 import HTTPTypes
 import JOSE

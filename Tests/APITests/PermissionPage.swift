@@ -3,7 +3,7 @@ import TrustStore
 
 @testable import API
 
-/// Generates `docs/reference/permissions.md` from the tables that the authorization checks use.
+/// Generates `docs/reference/permissions.md` from the declarations of the endpoints, which the authorization checks use too.
 enum PermissionPage {
     static var text: String {
         """
@@ -43,9 +43,8 @@ enum PermissionPage {
 
         Cross-site browser requests can reach only the public `GET` operations outside `/1.0`, even if the browser has a trusted certificate. The plain HTTP listener (`--listen-loopback`) serves only these paths:
 
-
         """
-            + loopbackPaths + """
+            + loopbackPaths + roleOperations + """
 
                 ## JSON-RPC methods
 
@@ -57,8 +56,18 @@ enum PermissionPage {
                 """ + RPCMethod.all.map { "| `\($0.name)` | `\($0.permission.rawValue)` | \($0.summary) |\n" }.joined()
     }
 
+    private static var roleOperations: String {
+        let rows: [String] = RolePermission.allCases.map { permission in
+            let operations = EndpointTable.all.endpoints.filter { $0.document.role == permission }
+            return
+                "| `\(permission.rawValue)` | \(operations.map { "`\($0.method.rawValue) \($0.path.template)`" }.joined(separator: ", ")) |\n"
+        }
+        return "\n## Operations that a role opens\n\n| Permission | Operations |\n| --- | --- |\n" + rows.joined()
+    }
+
     private static var loopbackPaths: String {
-        let paths: [String] = EndpointTable.all.endpoints.filter { $0.isServedInClear }.map { "\($0.path.template)" }
+        let paths: [String] = EndpointTable.all.endpoints.filter { $0.document.availability.contains(.inPlaintext) }.map
+        { "\($0.path.template)" }
         return Set(paths).sorted().map { "- `\($0)`\n" }.joined()
     }
 }

@@ -221,15 +221,6 @@ struct PermissionTests {
         }
     }
 
-    @Test("the permission table has exactly one row for each operation and JSON-RPC method")
-    func rows() {
-        let served = EndpointTable.all.endpoints.filter { $0.document.access == nil }.map {
-            "\($0.method.rawValue) \($0.path.template)"
-        }
-        #expect(Set(served) == Set(PermissionTable.operations.keys) && served.count == PermissionTable.operations.count)
-        #expect(Set(RPCMethod.all.map(\.name)) == Set(PermissionTable.methods.keys))
-    }
-
     /// The exceptions are repeated here on purpose, so that a mistake in the table cannot expose an operation.
     @Test("every operation other than GET requires admin, except those listed here")
     func changes() {

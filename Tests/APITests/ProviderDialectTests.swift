@@ -8,6 +8,7 @@ import Synchronization
 import Testing
 
 @testable import API
+@testable import SignIn
 
 @Suite("Sign-in follows the provider's dialect", .timeLimit(.minutes(5)))
 struct ProviderDialectTests {

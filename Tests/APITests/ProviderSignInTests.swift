@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import JOSE
@@ -8,6 +9,7 @@ import Testing
 import TrustStore
 
 @testable import API
+@testable import SignIn
 
 @Suite("Sign-ins at an identity provider end when they are revoked", .timeLimit(.minutes(5)))
 struct ProviderSignInTests {
@@ -53,7 +55,7 @@ struct ProviderSignInTests {
 
     private func exchange(_ token: String, _ more: String, _ served: ServedMember) async throws -> Reception {
         let body =
-            "grant_type=\(OAuthTokenEndpoint.tokenExchange)&subject_token_type=\(OAuthTokenEndpoint.idTokenType)&subject_token=\(token)"
+            "grant_type=\(OAuthName.tokenExchange)&subject_token_type=\(OAuthName.idTokenType)&subject_token=\(token)"
         return try await served.send("POST", "/oauth2/token", body: body + more, fields: Self.form)
     }
 

@@ -7,6 +7,7 @@ import Tokens
 import TrustStore
 
 @testable import API
+@testable import Health
 
 /// Renewals that succeed need time to pass. `ClusterRenewalTests` and `ClientRenewalTests` cover them.
 @Suite("Renewable certificates in the API", .timeLimit(.minutes(5)))

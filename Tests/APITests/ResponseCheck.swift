@@ -1,3 +1,4 @@
+import Bodies
 import HTTP
 import HTTPTypes
 import JOSE

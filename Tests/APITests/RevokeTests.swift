@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
@@ -105,7 +106,8 @@ struct RevokeTests {
             let literal = try await served.operate("POST", "/1.0/revocations", ["subject": "other"])
             #expect(literal["still_works"] == nil && literal["warnings"]?.arrayValue?.count == 1)
             let planned = try await plan("fleet", served)
-            #expect(planned["stops"]?.arrayValue?.count == PlanReport.entriesMax && planned["stops_count"] == 10_001)
+            #expect(
+                planned["stops"]?.arrayValue?.count == PlanEntryFields.listedMax && planned["stops_count"] == 10_001)
         }
     }
 

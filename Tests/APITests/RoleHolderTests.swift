@@ -168,7 +168,7 @@ struct RoleHolderTests {
     func issuerRules() async throws {
         try await withKit { kit, served in
             _ = try await kit.holder(of: RoleKit.shop)
-            let issuer: MockTokenIssuer = try MockTokenIssuer()
+            let issuer = try MockTokenIssuer()
             try await issuer.add(to: served, match: ["sub": "app"], scopes: ["role:shop"])
             _ = try await served.operate(
                 "POST", "/1.0/issuers/corp/rules",
@@ -186,7 +186,7 @@ struct RoleHolderTests {
     func certificateTokens() async throws {
         try await withKit { kit, served in
             let id: JSON = try await served.operate("POST", "/1.0/roles", .object(RoleKit.shop))["id"] ?? .null
-            let client: TestClient = try TestClient()
+            let client = try TestClient()
             _ = try await served.operate(
                 "POST", "/1.0/certificates",
                 ["type": "client", "restricted": true, "certificate": .string(client.certificate.pem)])
@@ -274,7 +274,7 @@ struct RoleHolderTests {
             #expect(try await served.send("POST", "/1.0/certificates", existing, token: holder).status == 403)
 
             let issued: Reception = try await kit.issueCertificate(by: holder)
-            let own: Certificate = try Certificate(
+            let own = try Certificate(
                 pem: #require(issued.metadata["certificate"]?.stringValue, "\(issued)"))
             #expect(own.notAfterAt <= WallClock.nowSeconds() + 10 * Self.day + 5)
             let other: String =
@@ -302,7 +302,7 @@ struct RoleHolderTests {
             let kept: JSON = try await kit.issueCertificate(by: holder, ["name": "sensor2"]).metadata
             let removed: JSON = try await served.operate("DELETE", "/1.0/roles/plant")
             #expect(removed["certificates"] == [["fingerprint": kept["fingerprint"] ?? .null, "name": "sensor2"]])
-            let certificate: Certificate = try Certificate(pem: kept["certificate"]?.stringValue ?? "")
+            let certificate = try Certificate(pem: kept["certificate"]?.stringValue ?? "")
             #expect(try await served.send("GET", "/1.0/cluster", over: .tlsWith(certificate)).status == 200)
         }
     }
@@ -348,7 +348,7 @@ struct RoleHolderTests {
                 "POST", "/1.0/certificates", body, over: .tlsWith(TestClient(through: 11 * Self.day).certificate))
             #expect(long.status == 403 && long.error.contains("lifetime"), "\(long)")
             // A self-signed certificate can usually be renewed for its whole span, and this one claims a long past.
-            let backdated: TestClient = try TestClient(from: -365 * Self.day, through: Self.day)
+            let backdated = try TestClient(from: -365 * Self.day, through: Self.day)
             #expect(
                 try await served.send("POST", "/1.0/certificates", body, over: .tlsWith(backdated.certificate)).status
                     == 201)

@@ -27,7 +27,7 @@ struct RoleSequenceTests {
                 return values[Int(seed >> 33) % values.count]
             }
             let kits: [RoleKit] = members.served.suffix(2).map(RoleKit.init)
-            var model: Model = Model()
+            var model = Model()
             var holders: [(token: String, life: Int)] = []
             var issued: [(token: String, subject: String, scope: String, life: Int)] = []
             var outcomes: [String: Int] = [:]

@@ -58,7 +58,7 @@ struct RoleTests {
     @Test("scopes that were in use before a role existed do not hold it, even after an exchange")
     func earlierScopes() async throws {
         try await ServedMember.with { served async throws in
-            let kit: RoleKit = RoleKit(served: served)
+            let kit = RoleKit(served: served)
             func create() async throws -> Reception {
                 try await served.send("POST", "/1.0/roles", .object(RoleKit.shop), over: ServedMember.root)
             }

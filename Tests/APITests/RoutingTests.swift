@@ -38,13 +38,13 @@ struct RoutingTests {
             ["1.0", "tokens", ""], ["1.0", "token"], ["1.0", "tokens", "a", "b"], ["HEALTHZ"], ["2.0"], ["1.0", "event"],
         ])
     func unknown(path: [String]) {
-        #expect(throws: Problem.notFound()) { try route(.get, path) }
+        #expect(throws: Problem.unknownRoute) { try route(.get, path) }
     }
 
     @Test("the clear listener knows verification and health, and nothing else", arguments: EndpointTable.all.endpoints)
     func clear(endpoint: Endpoint) {
         let served: Set = ["/auth/verify", "/auth/envoy/{path}", "/auth/certificate/{header}", "/auth/envoy-certificate/{path}", "/auth/bound/{header}", "/1.0/tokens/verify", "/healthz", "/readyz", "/.well-known/jwks.json"]
-        #expect(endpoint.isServedInClear == served.contains(endpoint.path.template))
+        #expect(endpoint.document.availability.contains(.inPlaintext) == served.contains(endpoint.path.template))
     }
 
     @Test("no two endpoints share method and path")

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HashTreeCollections
@@ -12,7 +13,7 @@ import TrustStore
 struct SignInRejectionTests {
     private func exchange(_ token: String, _ served: ServedMember) async throws -> Reception {
         let body =
-            "grant_type=\(OAuthTokenEndpoint.tokenExchange)&subject_token_type=\(OAuthTokenEndpoint.idTokenType)&subject_token=\(token)"
+            "grant_type=\(OAuthName.tokenExchange)&subject_token_type=\(OAuthName.idTokenType)&subject_token=\(token)"
         return try await served.send(
             "POST", "/oauth2/token", body: body, fields: ["Content-Type: application/x-www-form-urlencoded"])
     }

@@ -9,7 +9,7 @@ struct SignatureCacheMetricsTests {
     @Test("request threads share the cache, and the metrics count their lookups")
     func sharedBetweenThreads() async throws {
         try await ServedMember.with { served in
-            let other: ServedMember = ServedMember(
+            let other = ServedMember(
                 serving: served.member, adminToken: served.adminToken, on: served.loop,
                 settings: served.handler.settings)
             let token: String = try await served.mint("alice", ["read"])
@@ -34,7 +34,7 @@ struct SignatureCacheMetricsTests {
             #expect(try await served.send("GET", "/auth/verify", token: token).status == 200)
             let shared: SharedSignatureCache = served.handler.settings.signatures
             let view: MemberView = served.member.view
-            let stale: MemberView = MemberView(tokens: view.tokens, index: view.index, proven: FreshnessPoint())
+            let stale = MemberView(tokens: view.tokens, index: view.index, proven: FreshnessPoint())
             let bytes: [UInt8] = Array(token.utf8)
             let verdict: Verdict = served.member.verify(
                 bytes.span, in: stale, expecting: Tokens.Expectation(), cache: SignatureCache(shared: shared))

@@ -1,8 +1,10 @@
+import Health
 import JOSE
 import Testing
 import TrustStore
 
 @testable import API
+@testable import Health
 
 @Suite("The doctor's capacity check", .timeLimit(.minutes(5)))
 struct TableCapacityTests {

@@ -1,6 +1,7 @@
 import Foundation
 import HistoryChecker
 import JOSE
+import Notation
 import Synchronization
 
 /// A token as the run knows it.

@@ -17,9 +17,9 @@ extension ClusterTests {
 
         /// Creates at least one resource of every kind with the ordinary commands.
         private static func fill(_ member: Member) async throws {
-            let authority: OpenSSLClient = try await OpenSSLClient(
+            let authority = try await OpenSSLClient(
                 in: member.directory, name: "office", isAuthority: true)
-            let laptop: OpenSSLClient = try await OpenSSLClient(in: member.directory, name: "laptop")
+            let laptop = try await OpenSSLClient(in: member.directory, name: "laptop")
             try await run(member, "config", "set", "token_seconds_default=600")
             try await run(
                 member, "role", "create", "shop", "--allow", "tokens,revoke", "--subject", "shop/*", "--scope",
@@ -65,7 +65,7 @@ extension ClusterTests {
                     stopped.exitCode == 1 && stopped.errorOutput.contains("Applied 3 of 8 changes"),
                     "\(stopped.transcript)")
 
-                let result: JSON = try JSON(
+                let result = try JSON(
                     parsing: try await Self.run(target, "apply", "-f", file, "--format", "json").output)
                 let client: JSON = try #require(result["changes"]?.arrayValue?.last)
                 let credentials: String =
@@ -94,7 +94,7 @@ extension ClusterTests {
                 #expect(try await Self.run(member, "apply", "-f", file).output.hasSuffix("Applied 6 changes.\n"))
                 #expect(try await Self.run(member, "apply", "-f", file, "--prune").output == "No changes are needed.\n")
 
-                let revoked: OpenSSLClient = try await OpenSSLClient(
+                let revoked = try await OpenSSLClient(
                     in: member.directory, name: "stolen", isAuthority: true)
                 try await Self.run(member, "authority", "add", revoked.certificateFile)
                 try await Self.run(member, "revoke", "certificate", revoked.fingerprint)

@@ -103,7 +103,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member: Member = await cluster[0]
                 try await setInterval(on: member)
-                let lxc: LXC = try LXC(home: "\(cluster.directory)/lxc")
+                let lxc = try LXC(home: "\(cluster.directory)/lxc")
                 try await lxc.succeed("remote", "add", "S", try await run(member, "trust", "add", "laptop").line)
                 try await lxc.succeed("config", "trust", "list", "S:")
                 try await day(of: "laptop", in: "certificates", on: member)

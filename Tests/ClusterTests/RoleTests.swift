@@ -177,7 +177,7 @@ extension ClusterTests {
             try succeed(await run(["trust", "add", "sensor3", "--restricted"], as: plant))
             try succeed(await run(["revoke", "certificate", "sensor1"], as: plant))
             try succeed(await run(["trust", "remove", "sensor1"], as: plant))
-            let stored: JSON = try JSON(
+            let stored = try JSON(
                 parsing: succeed(
                     await member.operate("token", "create", "--subject", "sensor4", "--name", "s4", "--format", "json"))
             )

@@ -5,6 +5,7 @@ import JOSE
 import Testing
 import TrustStore
 
+@testable import Commands
 @testable import credence
 
 @Suite("Exports of the audit record")

@@ -5,6 +5,7 @@ import FoundationEssentials
 import TLS
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("Server verification with --ca")

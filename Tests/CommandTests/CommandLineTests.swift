@@ -1,4 +1,5 @@
 import ArgumentParser
+import Bodies
 import Crypto
 import EventLoop
 import FoundationEssentials
@@ -6,6 +7,7 @@ import JOSE
 import Logging
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("The command line")
@@ -83,17 +85,17 @@ struct CommandLineTests {
             ])
         let body = try #require(command as? TokenCommand.Create).body(now: 0)
         #expect(
-            JSON.object(body)
+            body.json
                 == .object([
                     "subject": "a", "scopes": ["read", "foo", "bar"], "audience": ["x"], "expires_in": 7200, "not_before": 5,
                     "algorithm": "EdDSA", "name": "n", "claims": .object(["k": 1]),
                 ]))
     }
 
-    @Test("revoking tells a token from an id", arguments: [("a.b.c", ["token"]), ("-5ePTu9CAOIyUp-huJIF5Q", nil)])
-    func revokeBody(text: String, names: [String]?) throws {
+    @Test("revoking tells a token from an id", arguments: [("a.b.c", true), ("-5ePTu9CAOIyUp-huJIF5Q", false)])
+    func revokeBody(text: String, isToken: Bool) throws {
         let command = try Credence.parseAsRoot(["revoke", "token", "--", text])
-        #expect(TokenRevocation.body(ofToken: try #require(command as? RevokeCommand.Token).revocation.token)?.names == names)
+        #expect(TokenArgument.looksLikeToken(try #require(command as? RevokeCommand.Token).revocation.token) == isToken)
     }
 
     @Test("an id that starts with a hyphen is an id, wherever it stands; options stay options", arguments: [

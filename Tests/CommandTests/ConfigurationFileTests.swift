@@ -1,31 +1,13 @@
 import Crypto
 import JOSE
+import Notation
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("The configuration file of export and apply")
 struct ConfigurationFileTests {
-    /// SplitMix64, so that a failure can be repeated.
-    private struct Generator: RandomNumberGenerator {
-        var state: UInt64
-
-        mutating func next() -> UInt64 {
-            state &+= 0x9E37_79B9_7F4A_7C15
-            let mixed: UInt64 = (state ^ state >> 30) &* 0xBF58_476D_1CE4_E5B9
-            return mixed ^ mixed >> 27
-        }
-
-        mutating func text() -> String {
-            let pieces: [String] = [
-                "a", "no", "null", "~", "007", ": ", " #", "\"", "'", "\\", "[", "{", ",", "*", "&", "-", "|", "é",
-                "日本", "😀",
-            ]
-            return (0..<Int.random(in: 1...4, using: &self)).compactMap { _ in pieces.randomElement(using: &self) }
-                .joined()
-        }
-    }
-
     private static let sample: String = """
         version: 1
         settings:
@@ -113,15 +95,15 @@ struct ConfigurationFileTests {
 
     @Test("any text survives export and apply, in YAML and in JSON", arguments: UInt64(0)..<20)
     func roundTrip(seed: UInt64) throws {
-        var random: Generator = Generator(state: seed)
+        var random = SplitMix64(seed: seed)
         let key: PrivateKey = try PrivateKey.generate(.p256)
-        let template: CertificateTemplate = CertificateTemplate(
+        let template = CertificateTemplate(
             commonName: "CA", notBeforeAt: 1_700_000_000, notAfterAt: 4_000_000_000, isAuthority: true, usages: [])
         let pem: JSON = .string(try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key).pem)
         let rule: JSON = [
             "name": "1", "match": ["sub": .strings([random.text(), random.text()])], "scopes": ["a:b"], "version": 1,
         ]
-        var original: TrustConfiguration = TrustConfiguration()
+        var original = TrustConfiguration()
         original.entries[.clients] = (0..<5).map { _ in
             ConfigurationEntry(.clients, ["name": .string(random.text()), "scopes": ["read"]])
         }
@@ -145,7 +127,7 @@ struct ConfigurationFileTests {
 
     @Test("a damaged file is read or rejected with a line of the file", arguments: UInt64(0)..<10)
     func damage(seed: UInt64) {
-        var random: Generator = Generator(state: seed)
+        var random = SplitMix64(seed: seed)
         for _ in 0..<30 {
             var bytes: [UInt8] = Array(Self.sample.utf8)
             let start: Int = Int.random(in: bytes.indices, using: &random)
@@ -155,5 +137,15 @@ struct ConfigurationFileTests {
                 #expect((1...21).contains(problem.line) && !problem.message.isEmpty, "\(problem)")
             }
         }
+    }
+}
+
+extension SplitMix64 {
+    fileprivate mutating func text() -> String {
+        let pieces: [String] = [
+            "a", "no", "null", "~", "007", ": ", " #", "\"", "'", "\\", "[", "{", ",", "*", "&", "-", "|", "é", "日本",
+            "😀",
+        ]
+        return (0..<Int.random(in: 1...4, using: &self)).compactMap { _ in pieces.randomElement(using: &self) }.joined()
     }
 }

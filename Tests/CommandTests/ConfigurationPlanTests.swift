@@ -2,6 +2,7 @@ import Crypto
 import JOSE
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("The plan of apply")
@@ -13,7 +14,7 @@ struct ConfigurationPlanTests {
     private static func plan(_ file: String, on cluster: String, prunes: Bool = false, caller: JSON = .null) throws
         -> ConfigurationPlan
     {
-        var current: ClusterConfiguration = ClusterConfiguration()
+        var current = ClusterConfiguration()
         current.configuration = try ConfigurationReader.read(cluster)
         current.caller = CallerAccess(caller)
         return try ConfigurationPlan(try ConfigurationReader.read(file), for: current, prunes: prunes, now: now)
@@ -132,7 +133,7 @@ struct ConfigurationPlanTests {
     func unmanagedCertificates() throws {
         func resource(until: Int64, _ more: JSONObject = [:]) throws -> JSON {
             let key: PrivateKey = try PrivateKey.generate(.p256)
-            let template: CertificateTemplate = CertificateTemplate(
+            let template = CertificateTemplate(
                 commonName: "c", notBeforeAt: 1, notAfterAt: until, isAuthority: false, usages: [])
             var object: JSONObject = more
             object["name"] = object["name"] ?? "c"
@@ -141,22 +142,22 @@ struct ConfigurationPlanTests {
             return .object(object)
         }
         let revoked: JSON = try resource(until: Self.now + 1, ["revoked": true])
-        var cluster: ClusterConfiguration = ClusterConfiguration()
+        var cluster = ClusterConfiguration()
         cluster.configuration.entries[.certificates] = try [
             revoked, resource(until: Self.now - 1),
             resource(until: Self.now + 1, ["name": "sensor", "renewable": true]),
         ].map { ClusterConfiguration.entry(.certificates, $0, now: Self.now) }
         #expect(ConfigurationText.json(cluster.exported)["certificates"] == .array([]))
 
-        var file: TrustConfiguration = TrustConfiguration()
+        var file = TrustConfiguration()
         file.entries[.certificates] = try [
             revoked, resource(until: Self.now - 1), resource(until: Self.now + 1, ["name": "sensor"]),
         ]
         .map { ConfigurationEntry(.certificates, $0) }
-        let plan: ConfigurationPlan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
+        let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now)
         #expect(plan.changes.isEmpty && plan.notices.count == 3, "\(plan.notices)")
 
-        let replaced: ConfigurationEntry = ConfigurationEntry(.certificates, try resource(until: Self.now + 1))
+        let replaced = ConfigurationEntry(.certificates, try resource(until: Self.now + 1))
         let successor: JSON = try resource(until: Self.now + 1, ["former_fingerprints": [.string(replaced.id)]])
         cluster.configuration.entries[.certificates] = [
             ClusterConfiguration.entry(.certificates, successor, now: Self.now)

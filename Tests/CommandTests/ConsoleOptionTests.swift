@@ -4,6 +4,7 @@ import Notation
 import Testing
 
 @testable import API
+@testable import Commands
 @testable import credence
 
 @Suite("The values of serve --console")

@@ -1,6 +1,7 @@
 import Glibc
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("A member's log lines on standard error", .timeLimit(.minutes(5)))

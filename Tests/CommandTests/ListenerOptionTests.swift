@@ -4,6 +4,7 @@ import EventLoop
 import HTTP
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("Addresses and listener options")

@@ -3,6 +3,7 @@ import JOSE
 import Notation
 import Testing
 
+@testable import Commands
 @testable import credence
 
 /// Keystores as Forest and Lotus write them, made here. A keystore that Forest itself made stands in its repository

@@ -1,6 +1,8 @@
+import Bodies
 import JOSE
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("What programs read")
@@ -53,12 +55,13 @@ struct OutputFormatTests {
     }
 
     @Test("an endless list: JSON by line, CSV with one head, YAML by document")
-    func endless() {
-        let entry: JSON = ["index": 7, "time": "T", "kind": "k", "actor": ["id": "a", "method": "m", "address": "h"], "outcome": "applied", "code": .null, "summary": .object([:])]
+    func endless() throws {
+        let json: JSON = ["index": 7, "term": 1, "chain": "00", "time": "1970-01-01T00:00:00Z", "kind": "k", "actor": ["id": "a", "method": "m", "address": "h"], "outcome": "applied", "code": .null, "summary": .object([:])]
+        let entry = try json.decoded(as: AuditEntryFields.self)
         #expect(AuditTable.head(.csv) == "index,time,kind,actor,by,from,outcome,summary" && AuditTable.head(.json) == nil)
-        #expect(AuditTable.line(entry, .csv) == "7,T,k,a,m,h,applied,")
-        #expect(AuditTable.line(entry, .json) == entry.encodedString && AuditTable.line(entry, .yaml).hasPrefix("---\nindex: 7\n"))
-        #expect(AuditTable.line(entry, .table).hasPrefix("7  T  k  a  m  h  applied"))
+        #expect(AuditTable.line(entry, .csv) == "7,1970-01-01T00:00:00Z,k,a,m,h,applied,")
+        #expect(AuditTable.line(entry, .json) == json.encodedString && AuditTable.line(entry, .yaml).hasPrefix("---\nindex: 7\n"))
+        #expect(AuditTable.line(entry, .table).hasPrefix("7  1970-01-01T00:00:00Z  k  a  m  h  applied"))
     }
 
     @Test("colours only on a terminal that has them, and never with NO_COLOR", arguments: [

@@ -3,6 +3,7 @@ import JOSE
 import Testing
 
 @testable import TrustStore
+@testable import Commands
 @testable import credence
 
 @Suite("The reference and the manual pages")

@@ -2,6 +2,7 @@ import JOSE
 import Testing
 
 @testable import HTTP
+@testable import Commands
 @testable import credence
 
 @Suite("Server-sent events as the command line reads them")

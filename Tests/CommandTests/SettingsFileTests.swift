@@ -5,6 +5,7 @@ import Logging
 import Testing
 import TrustStore
 
+@testable import Commands
 @testable import credence
 
 @Suite("The file of options")

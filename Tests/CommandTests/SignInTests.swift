@@ -6,6 +6,8 @@ import Notation
 import Testing
 
 @testable import API
+@testable import Commands
+@testable import SignIn
 @testable import credence
 
 /// Tests the logic of signing in at an identity provider, without running a provider.

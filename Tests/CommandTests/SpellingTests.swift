@@ -2,6 +2,7 @@ import ArgumentParser
 import JOSE
 import Testing
 
+@testable import Commands
 @testable import credence
 
 @Suite("Guessed and earlier spellings")

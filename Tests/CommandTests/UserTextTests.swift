@@ -1,9 +1,11 @@
+import Bodies
 import Intake
 import JOSE
 import Notation
 import Testing
 
 @testable import API
+@testable import Commands
 @testable import credence
 
 @Suite("Text from users in IDs, errors and output")
@@ -85,8 +87,8 @@ struct UserTextTests {
 
     @Test("a revocation that the member does not confirm is an error")
     func confirmation() throws {
-        #expect(throws: CommandFailure.self) { try RevocationCheck.require(["confirmed": 1], count: 2) }
-        try RevocationCheck.require(["confirmed": 2], count: 2)
+        #expect(throws: CommandFailure.self) { try RevocationCheck.require(Body { $0.confirmed = 1 }, count: 2) }
+        try RevocationCheck.require(Body { $0.confirmed = 2 }, count: 2)
         #expect(!RevocationCheck.summary(count: 2, stored: nil).contains("Confirmed"))
     }
 
@@ -151,8 +153,8 @@ struct UserTextTests {
         "a member that cannot decide does not make a credential invalid",
         arguments: ["member_stale", "clock_unsure", "secret_required"])
     func undecided(reason: String) throws {
-        let failure = #expect(throws: CommandFailure.self) { try Verdict.requireDecided(["reason": .string(reason)]) }
+        let failure = #expect(throws: CommandFailure.self) { try Verdict.requireDecided(reason) }
         #expect(failure?.status == .refused)
-        try Verdict.requireDecided(["reason": "expired"])
+        try Verdict.requireDecided("expired")
     }
 }

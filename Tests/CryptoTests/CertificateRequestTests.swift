@@ -54,7 +54,7 @@ struct CertificateRequestTests {
 
     @Test("random changes never trap and never pass", arguments: 0..<4)
     func mutations(seed: Int) throws {
-        var random = SeededRandom(seed)
+        var random = SplitMix64(seed: UInt64(seed))
         let der = try CertificateRequest.make(commonName: "member-1", uriNames: [uri], key: PrivateKey.generate(.p256))
         for _ in 0..<1500 {
             let changed = random.mutation(of: der)

@@ -141,7 +141,7 @@ struct CertificateTests {
 
     @Test("random changes to a certificate never trap, and never keep its issuer's word", arguments: 0..<8)
     func mutations(seed: Int) throws {
-        var random = SeededRandom(seed)
+        var random = SplitMix64(seed: UInt64(seed))
         let original = try seed.isMultiple(of: 2) ? authorities.server() : authorities.member()
         for _ in 0..<1500 {
             let bytes = random.mutation(of: original.der)
@@ -155,7 +155,7 @@ struct CertificateTests {
 
     @Test("random changes to PEM text never trap", arguments: 0..<4)
     func pemMutations(seed: Int) throws {
-        var random = SeededRandom(seed)
+        var random = SplitMix64(seed: UInt64(seed))
         let text = Array(try authorities.server().pem.utf8)
         for _ in 0..<1500 {
             let changed = String(decoding: random.mutation(of: text), as: UTF8.self)
@@ -165,7 +165,7 @@ struct CertificateTests {
 
     @Test("random bytes never trap")
     func garbage() {
-        var random = SeededRandom(99)
+        var random = SplitMix64(seed: UInt64(99))
         for _ in 0..<3000 {
             let bytes = (0..<Int.random(in: 0...300, using: &random)).map { _ in UInt8.random(in: 0...255, using: &random) }
             #expect(throws: CryptoError.self) { try Certificate(der: bytes) }

@@ -1,4 +1,5 @@
 import Crypto
+import Notation
 import Testing
 
 @Suite("Keys")
@@ -82,7 +83,7 @@ struct KeyTests {
 
     @Test("random changes to key encodings are refused or give a usable key, and never trap", arguments: 0..<4)
     func mutations(seed: Int) throws {
-        var random = SeededRandom(seed)
+        var random = SplitMix64(seed: UInt64(seed))
         let key = try PrivateKey.generate(seed.isMultiple(of: 2) ? .p256 : .ed25519)
         let spki = key.publicKey.spki
         let pkcs8 = key.pkcs8().withSpan { span in span.indices.map { span[$0] } }

@@ -1,3 +1,5 @@
+import Notation
+
 /// Linearizable pages of revocations: what had been acknowledged before the question, and lies in the stretch of the
 /// log that the page covers, must stand in it.
 enum TailReads {
@@ -18,17 +20,5 @@ enum TailReads {
                 .count { $0.change.returned < call.invoked && !page.contains($0.token) }
         }
         return missing
-    }
-}
-
-extension Array {
-    /// Where the elements begin for which `isBehind` holds, in an array that has them last.
-    package func partitioningIndex(_ isBehind: (Element) -> Bool) -> Int {
-        var low = 0, high = count
-        while low < high {
-            let middle = (low + high) / 2
-            if isBehind(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
     }
 }

@@ -6,7 +6,7 @@ import Testing
 struct Base64Tests {
     @Test("every length comes back", arguments: 0...70)
     func roundTrip(count: Int) {
-        var generator = SeededGenerator(seed: UInt64(count))
+        var generator = SplitMix64(seed: UInt64(count))
         let bytes = (0..<count).map { _ in UInt8.random(in: 0...255, using: &generator) }
         #expect(Base64URL.decode(Base64URL.encode(bytes)) == bytes)
         #expect(Base64.decode(Base64.encode(bytes)) == bytes)

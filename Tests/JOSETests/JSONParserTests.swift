@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 
 @Suite("JSON parsing")
@@ -115,7 +116,7 @@ struct JSONParserTests {
 
     @Test("damaged texts never trap, and what parses comes out the same again", arguments: UInt64(0)..<40)
     func fuzz(seed: UInt64) throws {
-        var generator = SeededGenerator(seed: seed)
+        var generator = SplitMix64(seed: seed)
         let original = Array(
             #"{"iss":"https://a","n":[1,-2.5e3,true,null,{"d":"\ud83d\ude00\u0000"}],"exp":1700000000,"é":"x\\y"}"#.utf8)
         for _ in 0..<250 {

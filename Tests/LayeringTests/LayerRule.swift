@@ -35,13 +35,17 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("TrustStore", imports: ["JOSE", "Raft", "Notation"]),
         LayerRule("Tokens", imports: ["TrustStore", "Raft", "Intake", "JOSE", "Crypto", "Notation"]),
         LayerRule("Storage", imports: ["CSQLite", "Raft", "TrustStore", "JOSE", "Crypto", "EventLoop", "Notation"], c: true),
-        LayerRule("MemberCore", imports: ["Raft", "TrustStore", "Tokens", "JOSE", "Instants"]),
+        LayerRule("MemberCore", imports: ["Raft", "TrustStore", "Tokens", "JOSE", "Instants", "Notation"]),
         LayerRule("Cluster", imports: ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
         LayerRule("Console"),
-        LayerRule("API", imports: ["Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),
+        LayerRule("Bodies", imports: ["TrustStore", "Tokens", "JOSE", "Crypto", "Notation"]),
+        LayerRule("Health", imports: ["Bodies", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation"]),
+        LayerRule("SignIn", imports: ["Bodies", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
+        LayerRule("Commands", imports: ["Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax"]),
+        LayerRule("API", imports: ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),
         LayerRule(
             "credence",
-            imports: ["API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax", "Systemd"]),
+            imports: ["Commands", "Bodies", "API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax", "Systemd"]),
         LayerRule("CredenceClient"),
         LayerRule("CredenceHummingbird", imports: ["CredenceClient"]),
     ]
@@ -49,7 +53,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
     /// Asking for a passphrase without showing it is a matter of the terminal, which no layer below has a use for.
     /// `WordScan` calls `memchr` and `memcmp`.
     static let filesThatMayImportC: Set = [
-        "credence/Terminal.swift", "credence/InheritedState.swift", "credence/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
-        "credence/Renewal/StagedFile.swift", "credence/Renewal/RenewalLock.swift", "credence/Renewal/RenewalHook.swift",
+        "Commands/Terminal.swift", "credence/InheritedState.swift", "Commands/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
+        "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/Renewal/RenewalHook.swift",
     ]
 }

@@ -37,7 +37,7 @@ struct LayeringTests {
         }
     }
 
-    @Test("no layer but the executable needs the essentials of Foundation, and none Dispatch or the rest", arguments: LayerRule.bottomUp)
+    @Test("no layer but the command line needs the essentials of Foundation, and none Dispatch or the rest", arguments: LayerRule.bottomUp)
     func noFoundation(layer: LayerRule) throws {
         // The client library is not part of the server. It imports Foundation on macOS, which has no FoundationEssentials.
         guard layer.name != "CredenceClient" else { return }
@@ -45,7 +45,7 @@ struct LayeringTests {
             // All of Foundation brings ICU along: 40 MB of the program, and some of each member's memory.
             #expect(file.imports.isDisjoint(with: ["Dispatch", "Foundation"]), "\(file.name)")
             let found = file.imports.intersection(["FoundationEssentials"])
-            #expect(found.isEmpty || layer.name == "credence", "\(file.name) imports \(found.sorted())")
+            #expect(found.isEmpty || ["Commands", "credence"].contains(layer.name), "\(file.name) imports \(found.sorted())")
         }
     }
 

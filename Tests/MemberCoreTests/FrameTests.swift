@@ -1,3 +1,4 @@
+import Notation
 import Raft
 import Testing
 import TrustStore
@@ -102,7 +103,7 @@ struct FrameTests {
 
     @Test("no bytes make the decoder trap, and what it accepts encodes to the same bytes", arguments: UInt64(1)...20)
     func mutations(seed: UInt64) {
-        var random = SplitMix(state: seed)
+        var random = SplitMix64(seed: seed)
         for _ in 0..<2_000 {
             var body = Array(Self.encoded([Self.examples[random.below(Self.examples.count)]]).dropFirst(4))
             for _ in 0..<random.below(4) { body[random.below(body.count)] = UInt8(random.below(256)) }
@@ -114,17 +115,7 @@ struct FrameTests {
 }
 
 /// Numbers that a failing test can replay.
-struct SplitMix: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-        return mixed ^ (mixed >> 31)
-    }
-
+extension SplitMix64 {
     mutating func below(_ bound: Int) -> Int {
         bound <= 0 ? 0 : Int(next() % UInt64(bound))
     }

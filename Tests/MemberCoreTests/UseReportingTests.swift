@@ -1,6 +1,7 @@
 import HashTreeCollections
 import Instants
 import JOSE
+import Notation
 import Raft
 import Testing
 
@@ -12,7 +13,7 @@ struct UseReportingTests {
     /// The state and the clocks that all members share.
     private struct World {
         static let start: Int64 = 1_800_000_000
-        var state: TrustState = TrustState()
+        var state = TrustState()
         var elapsed: Int64 = 0
 
         init(tokens: Int = 2, level: Int64 = UseTracking.featureLevel) {
@@ -27,12 +28,12 @@ struct UseReportingTests {
                     serverCertificate: [[1]], sealedServerKey: [1], member: member(leader), signingKeys: []))
             apply(RaiseFeatureLevel(level))
             for id in [follower, verifier] {
-                var record: MemberRecord = MemberRecord(member(id), joinedAt: 0, joinedIndex: .zero)
+                var record = MemberRecord(member(id), joinedAt: 0, joinedIndex: .zero)
                 record.isVerifier = id == verifier
                 record.put(into: &state)
             }
             for number in 0..<tokens {
-                var record: NamedTokenRecord = NamedTokenRecord()
+                var record = NamedTokenRecord()
                 record.token.id = token(number).id
                 record.put(into: &state)
             }
@@ -44,7 +45,7 @@ struct UseReportingTests {
 
         mutating func apply(_ change: any Change) {
             let index: LogIndex = state.lastCommandIndex
-            let proposal: TrustStore.Proposal = TrustStore.Proposal(
+            let proposal = TrustStore.Proposal(
                 requestID: RequestID(high: 1, low: index.rawValue), proposedAfter: index, actor: .system, change: change
             )
             _ = state.apply(Command(proposal, stampedAtMilliseconds: time * 1_000), at: index.next)
@@ -60,9 +61,9 @@ struct UseReportingTests {
         func note(_ tokens: Int...) -> NoteUse { NoteUse(tokens.map(token), on: today) }
     }
 
-    private static let leader: MemberID = MemberID(high: 1, low: 1)
-    private static let follower: MemberID = MemberID(high: 1, low: 2)
-    private static let verifier: MemberID = MemberID(high: 1, low: 3)
+    private static let leader = MemberID(high: 1, low: 1)
+    private static let follower = MemberID(high: 1, low: 2)
+    private static let verifier = MemberID(high: 1, low: 3)
 
     private static func token(_ number: Int) -> UsedCredential { UsedCredential(.token, "t\(number)") }
 
@@ -72,14 +73,14 @@ struct UseReportingTests {
 
     @Test("a follower reports once per interval and to each new leader, until its state has the day")
     func followerRepeats() {
-        var world: World = World()
-        var member: UseReporting = UseReporting(own: Self.follower, now: world.now)
+        var world = World()
+        var member = UseReporting(own: Self.follower, now: world.now)
         #expect(world.step(&member) == [.send(.report(world.note()), to: Self.leader)])
         member.add([Self.token(0): world.today])
         #expect(world.step(&member, after: 599).isEmpty)
         #expect(world.step(&member, after: 1) == [.send(.report(world.note(0)), to: Self.leader)])
         #expect(world.step(&member, after: 600, leader: nil).isEmpty)
-        let heir: MemberID = MemberID(high: 1, low: 9)
+        let heir = MemberID(high: 1, low: 9)
         #expect(world.step(&member, leader: heir) == [.send(.report(world.note(0)), to: heir)])
         world.apply(world.note(0))
         #expect(world.step(&member, after: 600, leader: heir) == [.send(.report(world.note()), to: heir)])
@@ -88,8 +89,8 @@ struct UseReportingTests {
 
     @Test("the leader proposes at most once per interval, and nothing if nothing is used")
     func leaderProposes() {
-        var world: World = World()
-        var member: UseReporting = UseReporting(own: Self.leader, now: world.now)
+        var world = World()
+        var member = UseReporting(own: Self.leader, now: world.now)
         member.receive(.report(world.note()), from: Self.follower, in: world.state, time: world.time)
         #expect(proposals(world.step(&member, after: 6_000)).isEmpty)
         member.receive(.report(world.note(0, 7)), from: Self.verifier, in: world.state, time: world.time)
@@ -104,21 +105,21 @@ struct UseReportingTests {
 
     @Test("the leader takes no day in the future, and rounds very old days up")
     func reportedDays() {
-        var world: World = World()
-        var member: UseReporting = UseReporting(own: Self.leader, now: world.now)
+        var world = World()
+        var member = UseReporting(own: Self.leader, now: world.now)
         for (token, days) in [(0, 1), (1, -400)] as [(Int, Int64)] {
-            let note: NoteUse = NoteUse([Self.token(token)], on: UTCDay(containing: world.time + days * UTCDay.seconds))
+            let note = NoteUse([Self.token(token)], on: UTCDay(containing: world.time + days * UTCDay.seconds))
             member.receive(.report(note), from: Self.verifier, in: world.state, time: world.time)
         }
-        let oldest: UTCDay = UTCDay(containing: world.time - UseReporting.reportedDaysMax * UTCDay.seconds)
+        let oldest = UTCDay(containing: world.time - UseReporting.reportedDaysMax * UTCDay.seconds)
         #expect(proposals(world.step(&member, after: 600)) == [NoteUse([Self.token(1)], on: oldest)])
     }
 
     @Test("a long list is spread over several entries and steps, and a stopping member sends a bounded part")
     func longList() {
         let count: Int = UseReporting.credentialsAtStopMax + 1
-        var world: World = World(tokens: count)
-        var member: UseReporting = UseReporting(own: Self.leader, now: world.now)
+        var world = World(tokens: count)
+        var member = UseReporting(own: Self.leader, now: world.now)
         member.add(Dictionary(uniqueKeysWithValues: (0..<count).map { (Self.token($0), world.today) }))
         var stopping: UseReporting = member
         #expect(stopping.finalNotes(in: world.state, time: world.time).flatMap(\.credentials).count == count - 1)
@@ -131,10 +132,10 @@ struct UseReportingTests {
 
     @Test("nothing is sent below feature level 3, or while tracking is off", arguments: [true, false])
     func silent(isOld: Bool) {
-        var world: World = World(level: isOld ? 2 : 3)
+        var world = World(level: isOld ? 2 : 3)
         if !isOld { world.apply(ChangeSettings(SettingsChange([.trackUse: false]))) }
         for own in [Self.leader, Self.follower] {
-            var member: UseReporting = UseReporting(own: own, now: world.now)
+            var member = UseReporting(own: own, now: world.now)
             member.add([Self.token(0): world.today])
             member.receive(.report(world.note(1)), from: Self.follower, in: world.state, time: world.time)
             #expect(
@@ -144,15 +145,15 @@ struct UseReportingTests {
 
     @Test("members learn from the leader when the others reported, and verifiers have no say in that")
     func reportTimes() {
-        var world: World = World()
-        var member: UseReporting = UseReporting(own: Self.leader, now: world.now)
+        var world = World()
+        var member = UseReporting(own: Self.leader, now: world.now)
         member.receive(.report(world.note()), from: Self.follower, in: world.state, time: world.time)
         #expect(world.step(&member).count == 1)
         world.elapsed = 5
         member.receive(.report(world.note()), from: Self.verifier, in: world.state, time: world.time)
         let times: [MemberID: Int64] = [Self.leader: world.time, Self.follower: World.start, Self.verifier: world.time]
         #expect(world.step(&member) == [.send(.reportTimes(times), to: Self.follower)])
-        var other: UseReporting = UseReporting(own: Self.follower, now: world.now)
+        var other = UseReporting(own: Self.follower, now: world.now)
         other.receive(.reportTimes(times), from: Self.verifier, in: world.state, time: world.time)
         #expect(other.reportedAt.isEmpty)
         other.receive(.reportTimes(times), from: Self.leader, in: world.state, time: world.time)
@@ -169,7 +170,7 @@ struct UseReportingTests {
         "a frame survives its bytes, and a damaged one never yields an entry that the log rejects",
         arguments: UInt64(0)..<4)
     func frames(seed: UInt64) throws {
-        var random: SplitMix64 = SplitMix64(seed: seed)
+        var random = SplitMix64(seed: seed)
         let all: [UsedCredential] = [
             Self.token(1), UsedCredential(.certificate, "abc"), UsedCredential(client: "c", secretHash: [1]),
         ]

@@ -1,3 +1,4 @@
+import Notation
 import Raft
 import Testing
 import TrustStore
@@ -139,7 +140,7 @@ struct VoterPlanTests {
 
     @Test("whatever the operators ask for and whoever is away, every step leaves a majority within reach, and the plan ends", arguments: 0..<400)
     func anything(seed: UInt64) throws {
-        var random = SplitMix(state: seed)
+        var random = SplitMix64(seed: seed)
         let count = UInt64.random(in: 1...7, using: &random)
         var members = (1...count).map { number in
             Candidate(

@@ -19,7 +19,7 @@ private struct Leader {
     private(set) var duties: Duties
     private(set) var now = MonotonicInstant(nanoseconds: 1_000_000_000_000)
     private(set) var time = Self.start
-    private(set) var errands: [String] = []
+    private(set) var jobs: [String] = []
     var applied: [MemberID: LogIndex] = [:]
     var heardAt: [MemberID: MonotonicInstant] = [:]
     var commonFeatureLevel = TrustState.featureLevel
@@ -54,7 +54,7 @@ private struct Leader {
             commonFeatureLevel: commonFeatureLevel,
             proposals: duties.proposals)
         duties.perform(&round)
-        errands = round.errands.map(\.name)
+        jobs = round.jobs.map(\.name)
         return round.changes
     }
 
@@ -86,7 +86,7 @@ struct DutyTests {
     func nothing() throws {
         var leader = try Leader()
         for _ in 1...100 { #expect(try leader.names(after: .milliseconds(200)) == []) }
-        #expect(leader.errands == [])
+        #expect(leader.jobs == [])
     }
 
     @Test("only a replica is removed automatically, only if configured, and timed from its last contact")
@@ -203,7 +203,7 @@ struct DutyTests {
             try leader.apply(RevokeTokens(some, reason: nil))
         }
         _ = leader.round(after: .seconds(1))
-        #expect(leader.errands == ["find ended revocations"])
+        #expect(leader.jobs == ["find ended revocations"])
         let ended = (0..<count - 1).map { "0-\($0)" } + ["1-0"]
         #expect(
             leader.end("find ended revocations") { duties, _ in
@@ -239,7 +239,7 @@ extension Leader {
                     certificate: certificate.der, featureLevel: TrustState.featureLevel)))
     }
 
-    mutating func end(_ name: String, _ end: @escaping Errand.End) -> [any Change] {
-        duties.end(Errand(name: name) { _ in end }, end, now: now)
+    mutating func end(_ name: String, _ end: @escaping DutyJob.End) -> [any Change] {
+        duties.end(DutyJob(name: name) { _ in end }, end, now: now)
     }
 }

@@ -1,4 +1,5 @@
 import Cluster
+import Intake
 import JOSE
 import Notation
 import Testing

@@ -2,6 +2,7 @@ import Cluster
 import Crypto
 import EventLoop
 import HashTreeCollections
+import Intake
 import JOSE
 import Logging
 import Notation

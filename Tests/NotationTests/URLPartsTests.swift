@@ -23,7 +23,7 @@ struct URLPartsTests {
     @Test("random text is split without a crash, and no character is lost")
     func randomText() throws {
         let pieces = ["[", "]", ":", "/", "?", "#", "@", "%", "1", "h", " ", "\u{301}", "\r\n", "://"]
-        var random = SeededRandom(1)
+        var random = SplitMix64(seed: 1)
         for _ in 0..<2_000 {
             var rest = "h"
             for _ in 0..<6 { rest += pieces.randomElement(using: &random) ?? "" }

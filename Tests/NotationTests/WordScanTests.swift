@@ -23,7 +23,7 @@ struct WordScanTests {
 
     @Test("finds what a look at each byte finds, from wherever it starts", arguments: 1...40)
     func agrees(seed: Int) throws {
-        var generator = SeededRandom(seed)
+        var generator = SplitMix64(seed: UInt64(seed))
         for _ in 0..<200 {
             var text = (0..<Int.random(in: 0...40, using: &generator)).map { _ in Self.plain.randomElement(using: &generator) ?? 0 }
             for _ in 0..<Int.random(in: 0...2, using: &generator) where !text.isEmpty {

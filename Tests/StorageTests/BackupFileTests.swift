@@ -55,7 +55,7 @@ struct BackupFileTests {
     func flippedByte() throws {
         try save()
         let whole = scratch.read("backup")
-        var random = SeededRandom(seed: 41)
+        var random = SplitMix64(seed: 41)
         let headCount = whole.count - 4096
         let places = Array(0..<min(600, headCount)) + (0..<300).map { _ in Int.random(in: 0..<whole.count, using: &random) } + Array((whole.count - 40)..<whole.count)
         for place in places {

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 import Testing
 import TrustStore
@@ -32,7 +33,7 @@ struct BundleTableTests {
     /// Revokes tokens, extends revocations and removes them in random order, before and after feature level 2. Old
     /// request outcomes drop out of their retention window.
     private static func eventful(seed: UInt64) -> History {
-        var (history, random) = (History(), SeededRandom(seed: seed))
+        var (history, random) = (History(), SplitMix64(seed: seed))
         func numbers(_ countMax: Int) -> [Int] {
             let first = Int.random(in: 0..<900, using: &random)
             return (0..<Int.random(in: 1...countMax, using: &random)).map { first + $0 - $0 % 7 / 6 * 3 }

@@ -167,7 +167,7 @@ struct KeystoreTests {
     func damaged(seed: UInt64) throws {
         try create(.passphrase(passphrase))
         var bytes = scratch.read("keystore.json")
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         bytes[Int.random(in: 0..<bytes.count - 1, using: &random)] ^= 1 << UInt8.random(in: 0..<8, using: &random)
         scratch.write("keystore.json", bytes)
         let error = try #require(throws: KeystoreError.self) { try Keystore.open(path: path, lock: .passphrase(passphrase)) }

@@ -1,4 +1,5 @@
 import EventLoop
+import Notation
 import Raft
 import Storage
 import Testing
@@ -97,7 +98,7 @@ struct LogFaultTests {
     func anyBit(seed: UInt64) throws {
         try closedLog()
         let original = scratch.read("log.db")
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         for _ in 0..<40 {
             var damaged = original
             let bit = Int.random(in: 0..<original.count * 8, using: &random)
@@ -117,7 +118,7 @@ struct LogFaultTests {
         let mark = scratch.read("log.db.mark")
         let entries = Samples.entries(1...300)
         let pageBytes = 4_096
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var recovered = 0
         for page in 0..<original.count / pageBytes {
             var damaged = original

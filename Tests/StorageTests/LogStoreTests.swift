@@ -1,4 +1,5 @@
 import EventLoop
+import Notation
 import Raft
 @testable import Storage
 import Testing
@@ -80,7 +81,7 @@ struct LogStoreTests {
 
     @Test("random operations, closings and kills: the log is what a list would be", arguments: 0..<UInt64(12))
     func model(seed: UInt64) throws {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var expected: [Entry] = []
         var hardState = HardState()
         var term: UInt64 = 1

@@ -1,3 +1,4 @@
+import Notation
 import Testing
 
 @testable import Storage
@@ -24,7 +25,7 @@ struct RowBundleTests {
     }
 
     /// Uses few distinct bytes, so that rows match in many places. Some values contain their key.
-    private static func samples(_ random: inout SeededRandom) -> [Pair] {
+    private static func samples(_ random: inout SplitMix64) -> [Pair] {
         func bytes(_ countMax: Int) -> [UInt8] {
             (0..<Int.random(in: 0...countMax, using: &random)).map { _ in UInt8.random(in: 0...2, using: &random) }
         }
@@ -36,7 +37,7 @@ struct RowBundleTests {
 
     @Test("rows round-trip with any bytes and lengths", arguments: 0..<UInt64(10))
     func roundTrip(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         let pairs = Self.samples(&random)
         let bytes = Self.bundle(pairs).encoded
         #expect(Self.pairs(in: bytes) == pairs)
@@ -93,7 +94,7 @@ struct RowBundleTests {
 
     @Test("corrupt input never traps, and both readers agree on it", arguments: 0..<UInt64(4))
     func mutations(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         let sound = Self.bundle(Self.samples(&random)).encoded
         for _ in 0..<100 {
             var bytes = sound

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 @testable import Storage
 import Testing
@@ -274,7 +275,7 @@ struct StateStoreTests {
         try replay(into: store, batch: 100)
         try store.close()
         let original = scratch.read("state.db")
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         for _ in 0..<30 {
             var damaged = original
             let bit = Int.random(in: 0..<original.count * 8, using: &random)
@@ -294,7 +295,7 @@ struct StateStoreTests {
         try store.close()
         let original = scratch.read("state.db")
         let pageBytes = 4_096
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var refused = 0
         for page in 0..<original.count / pageBytes {
             var damaged = original

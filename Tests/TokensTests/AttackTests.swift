@@ -284,7 +284,7 @@ struct AttackTests {
         let good = try world.token()
         let cache = SignatureCache()
         #expect(verdict(good, view, cache: cache).accepted != nil)
-        var generator = SeededGenerator(seed: 1)
+        var generator = SplitMix64(seed: 1)
         let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.=".utf8)
         for position in good.indices {
             var changes: Set<UInt8> = [good[position] ^ 1, good[position] ^ 0x20, good[position] ^ 0x80]
@@ -302,7 +302,7 @@ struct AttackTests {
         let world = try World(.edDSA, .hs256)
         let view = try world.view()
         let tokens = [try world.token(), try world.token(key: 1)]
-        var generator = SeededGenerator(seed: seed)
+        var generator = SplitMix64(seed: seed)
         for _ in 0..<80 {
             let original = tokens[Int.random(in: 0...1, using: &generator)]
             var token = original

@@ -1,6 +1,7 @@
 import Crypto
 import HashTreeCollections
 import JOSE
+import Notation
 import Raft
 import Testing
 import Tokens
@@ -200,7 +201,7 @@ struct DescendantRevocationTests {
 
     @Test("a trace survives encoding, and a damaged one is rejected or encodes again", arguments: UInt64(0)..<4)
     func encoding(seed: UInt64) throws {
-        var random = SeededGenerator(seed: seed)
+        var random = SplitMix64(seed: seed)
         var rejected = 0
         for _ in 0..<200 {
             var trace = IssuanceTrace()

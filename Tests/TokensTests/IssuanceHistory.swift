@@ -28,7 +28,7 @@ struct IssuanceHistory {
     }
 
     var history: TrustHistory
-    var random: SeededGenerator
+    var random: SplitMix64
     private(set) var nodes: [Node] = []
     private(set) var log: [String] = []
     private var certificates: [Certificate]
@@ -37,7 +37,7 @@ struct IssuanceHistory {
     init(seed: UInt64, key: JWSSigningKey, certificates: [Certificate], fault: Fault?) {
         let start = certificates.map(\.notBeforeAt).max() ?? 0
         history = TrustHistory(now: start, signing: key, featureLevel: TrustState.featureLevel)
-        random = SeededGenerator(seed: seed)
+        random = SplitMix64(seed: seed)
         self.certificates = certificates
         self.fault = fault
     }

@@ -8,8 +8,8 @@ import TrustStore
 @Suite("Choosing among an issuer's keys")
 struct IssuerKeyChoiceTests {
     private func world(keys count: Int, named name: (Int) -> String? = { _ in nil }) throws -> World {
-        var world: World = try World(.es256)
-        var issuer: World.Issuer = try World.Issuer("corp", .es256)
+        var world = try World(.es256)
+        var issuer = try World.Issuer("corp", .es256)
         issuer.keys = try (0..<count).map { .init(signing: try .generate(.es256), keyID: name($0), algorithm: .es256) }
         world.issuers = [issuer]
         world.featureLevel = IssuerFeatures.level
@@ -38,7 +38,7 @@ struct IssuerKeyChoiceTests {
     func derivedToken() throws {
         var world: World = try world(keys: 2)
         let parent: VerifiedToken = try #require(verdict(try world.issuers[0].token(key: 1), try world.view()).accepted)
-        var request: MintRequest = MintRequest(subject: parent.subject, scopes: [])
+        var request = MintRequest(subject: parent.subject, scopes: [])
         request.client = MintRequest.Client(id: parent.subject, narrowing: parent, at: World.now)
         let derived: [UInt8] = Array(try TokenMinter.mint(request, in: try world.view(), now: World.now).token.utf8)
         #expect(try reason(derived, world) == nil)

@@ -1,5 +1,6 @@
 import HashTreeCollections
 import JOSE
+import Notation
 import Testing
 import Tokens
 import TrustStore
@@ -24,7 +25,7 @@ extension NobodyGainsTests {
         let key: JWSSigningKey = try TestKeys.make(.es256)
         var (accepted, rejected, held): (Int, Int, Int) = (0, 0, 0)
         for seed in UInt64(0)..<40 {
-            var search: RoleSearch = RoleSearch(seed: seed, key: key, fault: nil)
+            var search = RoleSearch(seed: seed, key: key, fault: nil)
             let violation: String? = try search.run()
             #expect(violation == nil, "seed \(seed): \(violation ?? "")")
             accepted += search.acceptedCount
@@ -39,7 +40,7 @@ extension NobodyGainsTests {
         let key: JWSSigningKey = try TestKeys.make(.es256)
         #expect(
             try (UInt64(0)..<200).contains { seed in
-                var search: RoleSearch = RoleSearch(seed: seed, key: key, fault: fault)
+                var search = RoleSearch(seed: seed, key: key, fault: fault)
                 return try search.run() != nil
             })
     }
@@ -71,7 +72,7 @@ private struct RoleSearch {
     ]
 
     let fault: NobodyGainsTests.RoleFault?
-    var random: SeededGenerator
+    var random: SplitMix64
     var history: TrustHistory
     var roles: [String: Role] = [:]
     /// What the second member knows.
@@ -79,14 +80,14 @@ private struct RoleSearch {
     var view: TokenView
     var tokens: [Token] = []
     var livesCount: Int = 0
-    let cache: SignatureCache = SignatureCache()
+    let cache = SignatureCache()
     var acceptedCount: Int = 0
     var rejectedCount: Int = 0
     var heldCount: Int = 0
 
     init(seed: UInt64, key: JWSSigningKey, fault: NobodyGainsTests.RoleFault?) {
         self.fault = fault
-        random = SeededGenerator(seed: seed)
+        random = SplitMix64(seed: seed)
         history = TrustHistory(now: World.now, signing: key, featureLevel: TrustState.featureLevel)
         view = history.view
         lagging = (view, [:])
@@ -120,7 +121,7 @@ private struct RoleSearch {
 
     private mutating func putRole() {
         let name: String = pick(["p", "q"])
-        let limits: RoleLimits = RoleLimits(
+        let limits = RoleLimits(
             allow: pick([[.tokens], [.tokens, .revoke], [.tokens, .revoke], [.revoke]]),
             subjects: pick([["a/*"], ["a/1"], ["**"]]), scopes: pick([["s:*"], ["s:r"], ["s:*", "read"]]),
             audiences: pick([["x"], ["x", "y"], ["**"]]), secondsMax: pick([0, 100, 1_000]))
@@ -148,7 +149,7 @@ private struct RoleSearch {
     private mutating func issueThroughRole() {
         let ((view, known), name) = (member(), pick(["p", "q"]))
         guard let role: Role = known[name] else { return }
-        var request: MintRequest = MintRequest(
+        var request = MintRequest(
             subject: pick(["a/1", "a/1", "a/2", "a/1/x", "b"]),
             scopes: pick([["s:r"], ["s:r"], ["s:r", "s:w"], ["read"], ["admin"], ["role:p"]]))
         request.audiences = pick([["x"], ["x"], ["x"], ["x", "y"], []])
@@ -162,7 +163,7 @@ private struct RoleSearch {
         guard !tokens.isEmpty else { return }
         let (parent, view): (Token, TokenView) = (pick(tokens), member().view)
         guard case .accepted(let verified) = verdict(parent.bytes, view, now: history.now) else { return }
-        var request: MintRequest = MintRequest(
+        var request = MintRequest(
             subject: parent.request.subject, scopes: pick([parent.request.scopes, [pick(parent.request.scopes)]]))
         request.audiences = pick([parent.request.audiences, ["y"]])
         request.expiresAtMax = parent.expiresAt
@@ -188,7 +189,7 @@ private struct RoleSearch {
     private mutating func revoke() -> String? {
         let (name, subject): (String, String) = (pick(["p", "q"]), pick(["a/1", "a/2", "b"]))
         guard let record: RoleRecord = lagging.view.state.role(named: name) else { return nil }
-        var actor: Actor = Actor(id: "holder", method: "token", address: nil)
+        var actor = Actor(id: "holder", method: "token", address: nil)
         if fault != .changeWithoutRole { actor.role = ActingRole(record) }
         let isAllowed: Bool =
             roles[name].map {

@@ -46,7 +46,7 @@ struct NobodyGainsTests {
     fileprivate struct Run {
         let cast: TrustCast
         var history: TrustHistory
-        var random: SeededGenerator
+        var random: SplitMix64
         var tokens: [Token] = []
         /// Maps each certificate to the certificates that it was renewed from.
         var formers: [Int: Set<Int>] = [:]
@@ -62,7 +62,7 @@ struct NobodyGainsTests {
             history = TrustHistory(
                 now: cast.beginsAt, signing: key,
                 featureLevel: seed % 5 == 0 && fault == nil ? 1 : TrustState.featureLevel)
-            random = SeededGenerator(seed: seed)
+            random = SplitMix64(seed: seed)
         }
 
         func powers() -> [Credential: TrustHistory.Power] {
@@ -366,7 +366,9 @@ extension NobodyGainsTests.Run {
                 using: &random)
         else { return nil }
         let removal = history.view.removal(ofAuthority: record.fingerprint, at: history.now)
-        guard fault == .removalForced || !removal.givesMore else { return nil }
+        guard fault == .removalForced || (removal.successors + removal.freed + removal.overdueEntries).isEmpty else {
+            return nil
+        }
         for command in removal.commands(removing: record) {
             guard isDone("remove the CA \(record.name): \(command.kind)", command) else { return nil }
         }

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 import TrustStore
 
@@ -6,7 +7,7 @@ import TrustStore
 
 @Suite("Shared signature cache")
 struct SharedSignatureCacheTests {
-    private let shared: SharedSignatureCache = SharedSignatureCache(bytesMax: 1 << 20, salt: Array(0..<32))
+    private let shared = SharedSignatureCache(bytesMax: 1 << 20, salt: Array(0..<32))
 
     /// Verifies as a thread that has not seen the token.
     private func reason(
@@ -17,11 +18,11 @@ struct SharedSignatureCacheTests {
 
     @Test("a signature is checked once for all threads", arguments: [JWSAlgorithm.es256, .edDSA, .rs256])
     func checkedOnce(algorithm: JWSAlgorithm) throws {
-        let world: World = try World(algorithm)
+        let world = try World(algorithm)
         let token: [UInt8] = try world.token()
         #expect(shared.statistics.byteCount == 0)
         #expect(try reason(token, world) == nil)
-        let thread: SignatureCache = SignatureCache(shared: shared)
+        let thread = SignatureCache(shared: shared)
         for _ in 0..<3 { #expect(verdict(token, try world.view(), cache: thread).accepted?.subject == "bob") }
         let statistics: SharedSignatureCache.Statistics = shared.statistics
         #expect([statistics.misses, statistics.sharedHits, statistics.threadHits] == [1, 1, 2])
@@ -30,7 +31,7 @@ struct SharedSignatureCacheTests {
 
     @Test("expiry, revocation, scope and audience are enforced on a hit")
     func rules() throws {
-        var world: World = try World(.es256)
+        var world = try World(.es256)
         let token: [UInt8] = try world.token()
         #expect(try reason(token, world) == nil)
         #expect(try reason(token, world, at: World.now + 600) == .expired)
@@ -43,7 +44,7 @@ struct SharedSignatureCacheTests {
 
     @Test("a cached token is rejected when its key is retired, replaced under the same kid, or removed")
     func keyChanges() throws {
-        var world: World = try World(.es256)
+        var world = try World(.es256)
         world.keys[0].keyID = "the-kid"
         let token: [UInt8] = try world.token()
         #expect(try reason(token, world) == nil)
@@ -59,7 +60,7 @@ struct SharedSignatureCacheTests {
 
     @Test("a token signed by a certificate's key is rejected when the certificate is removed")
     func certificateRemoved() throws {
-        var world: World = try World(.es256)
+        var world = try World(.es256)
         world.clients = [try World.Client(.es256)]
         let token: [UInt8] = try world.clients[0].token()
         for _ in 0..<2 { #expect(try reason(token, world) == nil) }
@@ -70,8 +71,8 @@ struct SharedSignatureCacheTests {
 
     @Test("an issuer's token is cached under the one of its keys that signed it")
     func issuerKeys() throws {
-        var world: World = try World(.es256)
-        var issuer: World.Issuer = try World.Issuer("corp", .es256)
+        var world = try World(.es256)
+        var issuer = try World.Issuer("corp", .es256)
         issuer.keys = try (0..<3).map { _ in .init(signing: try .generate(.es256), keyID: "same", algorithm: .es256) }
         world.issuers = [issuer]
         world.featureLevel = IssuerFeatures.level
@@ -84,10 +85,10 @@ struct SharedSignatureCacheTests {
 
     @Test("a token that differs in one byte is rejected, and does not enter the cache")
     func alteredTokens() throws {
-        let world: World = try World(.es256)
+        let world = try World(.es256)
         let (token, view): ([UInt8], TokenView) = (try world.token(), try world.view())
         #expect(try reason(token, world) == nil)
-        let thread: SignatureCache = SignatureCache(shared: shared)
+        let thread = SignatureCache(shared: shared)
         for position in token.indices {
             var altered: [UInt8] = token
             altered[position] ^= 1
@@ -98,23 +99,23 @@ struct SharedSignatureCacheTests {
 
     @Test("expired tokens and HMAC tokens are not stored, and a limit of zero stores nothing")
     func notStored() throws {
-        let world: World = try World(.es256, .hs256)
+        let world = try World(.es256, .hs256)
         #expect(try reason(try world.token(), world, at: World.now + 600) == .expired)
         #expect(try reason(try world.token(key: 1), world) == nil)
         #expect(shared.statistics.count == 0)
-        let disabled: SharedSignatureCache = SharedSignatureCache(bytesMax: 0, salt: Array(0..<32))
+        let disabled = SharedSignatureCache(bytesMax: 0, salt: Array(0..<32))
         #expect(verdict(try world.token(), try world.view(), cache: SignatureCache(shared: disabled)).reason == nil)
         #expect(disabled.statistics.byteCount == 0)
     }
 
     private func digests(_ count: Int, seed: UInt64 = 1) -> [SignatureDigest] {
-        var generator: SeededGenerator = SeededGenerator(seed: seed)
+        var generator = SplitMix64(seed: seed)
         return (0..<count).map { _ in SignatureDigest(first: generator.next(), second: generator.next(), third: 7) }
     }
 
     @Test("a table keeps every digest below its limit, in at most 48 bytes each", arguments: UInt64(1)...3)
     func growth(seed: UInt64) {
-        var table: SignatureDigestTable = SignatureDigestTable(bytesMax: 1 << 20)
+        var table = SignatureDigestTable(bytesMax: 1 << 20)
         let digests: [SignatureDigest] = digests(6_000, seed: seed)
         for digest in digests[..<3_000] {
             table.insert(digest, expiresAt: nil, now: World.now)
@@ -126,7 +127,7 @@ struct SharedSignatureCacheTests {
 
     @Test("expired tokens make room, so short-lived tokens do not grow a table")
     func expiry() {
-        var table: SignatureDigestTable = SignatureDigestTable(bytesMax: 1 << 20)
+        var table = SignatureDigestTable(bytesMax: 1 << 20)
         for (second, digest) in digests(5_000).enumerated() {
             table.insert(digest, expiresAt: World.now + Int64(second) + 100, now: World.now + Int64(second))
         }
@@ -135,7 +136,7 @@ struct SharedSignatureCacheTests {
 
     @Test("a table never exceeds its limit", arguments: [0, 24, 48, 100, 4_096])
     func limit(bytesMax: Int) {
-        var table: SignatureDigestTable = SignatureDigestTable(bytesMax: bytesMax)
+        var table = SignatureDigestTable(bytesMax: bytesMax)
         for digest in digests(500) {
             table.insert(digest, expiresAt: nil, now: World.now)
             #expect(table.byteCount <= bytesMax && table.contains(digest) == (bytesMax >= 48))
@@ -147,7 +148,7 @@ struct SharedSignatureCacheTests {
         arguments: [(1_000, 100), (1_100, 70), (1_280, 50), (2_048, 12)])
     func roundRobin(tokenCount: Int, hitPercentMin: Int) {
         // Room for 1,023 digests.
-        var table: SignatureDigestTable = SignatureDigestTable(bytesMax: 32_768)
+        var table = SignatureDigestTable(bytesMax: 32_768)
         let digests: [SignatureDigest] = digests(tokenCount)
         var hits: Int = 0
         for round in 0..<10 {

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 import Testing
 import Tokens
@@ -176,7 +177,7 @@ struct SignatureCacheTests {
         let view = try world.view()
         let tokens = try (0..<12).map { try world.token(claims: ["jti": .string("t\($0)"), "x": .string(String(repeating: "x", count: $0 * 20))]) }
         let cache = SignatureCache(entriesMax: 5, tokenBytesMax: 2500)
-        var generator = SeededGenerator(seed: seed)
+        var generator = SplitMix64(seed: seed)
         for _ in 0..<200 {
             let token = tokens[Int.random(in: tokens.indices, using: &generator)]
             #expect(verdict(token, view, cache: cache).accepted != nil, "replay with seed \(seed)")

@@ -131,27 +131,4 @@ struct TokenMinterTests {
         #expect(verdict(token, try world.view()).reason == .notYetValid)
         #expect(verdict(token, try world.view(), now: World.now + 95).reason == nil)
     }
-
-    @Test("the body of a request is read strictly")
-    func body() throws {
-        let request = try MintRequest(JSON(parsing:
-            #"{"subject":"a","scopes":["read"],"audience":"x","expires_in":60,"not_before":5,"algorithm":"EdDSA","claims":{"k":1},"name":"n","certificate_fingerprint":"ab"}"#))
-        #expect(request.subject == "a" && request.scopes == ["read"] && request.audiences == ["x"] && request.lifetimeSeconds == 60)
-        #expect(request.notBeforeAt == 5 && request.algorithm == .edDSA && request.claims["k"] == 1 && request.name == "n")
-        #expect(try MintRequest(["subject": "a", "scopes": [], "audience": ["x", "y"]]).audiences == ["x", "y"])
-        func message(_ text: String) -> String? {
-            do {
-                _ = try MintRequest(JSON(parsing: text))
-                return nil
-            } catch {
-                return "\(error)"
-            }
-        }
-        #expect(message(#"{"scopes":[]}"#) == #"field "subject" is required"#)
-        #expect(message(#"{"subject":"a","scopes":"read"}"#) == #"field "scopes" must be an array"#)
-        #expect(message(#"{"subject":"a","scopes":[],"expires":5}"#) == #"unknown field "expires""#)
-        #expect(message(#"{"subject":"a","scopes":[],"algorithm":"none"}"#) == #"field "algorithm" must be one of ES256, ES384, ES512, EdDSA, RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512"#)
-        #expect(message(#"{"subject":"a","scopes":[],"claims":[]}"#) == #"field "claims" must be a JSON object"#)
-        #expect(message(#"{"subject":"a","scopes":[],"audience":5}"#) == #"field "audience" must be an array"#)
-    }
 }

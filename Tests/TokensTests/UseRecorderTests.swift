@@ -6,9 +6,9 @@ import TrustStore
 
 @Suite("Collecting the uses of tokens")
 struct UseRecorderTests {
-    private let recorder: UseRecorder = UseRecorder()
-    private let today: UTCDay = UTCDay(containing: World.now)
-    private let stored: UsedCredential = UsedCredential(.token, "token-1")
+    private let recorder = UseRecorder()
+    private let today = UTCDay(containing: World.now)
+    private let stored = UsedCredential(.token, "token-1")
     private var world: World
 
     init() throws {
@@ -27,7 +27,7 @@ struct UseRecorderTests {
         var state: TrustState = first.state
         for change in changes {
             let index: LogIndex = state.lastCommandIndex
-            let proposal: TrustStore.Proposal = TrustStore.Proposal(
+            let proposal = TrustStore.Proposal(
                 requestID: RequestID(high: 1, low: index.rawValue), proposedAfter: index,
                 actor: TrustStore.Actor(id: "alice", method: "token", address: nil), change: change)
             _ = state.apply(Command(proposal, stampedAtMilliseconds: World.now * 1_000), at: index.next)

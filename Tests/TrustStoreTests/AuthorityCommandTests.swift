@@ -1,4 +1,5 @@
 import HashTreeCollections
+import Notation
 import Raft
 import Testing
 @testable import TrustStore
@@ -211,7 +212,7 @@ struct AuthorityCommandTests {
 
     @Test("look-up finds all that is there and nothing else, over many chunks", arguments: 0..<UInt64(4))
     func lookup(seed: UInt64) throws {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var log = logWithAuthority()
         var all: [[UInt8]] = []
         for length in [1, 2, 15, 16] {

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 import Testing
 @testable import TrustStore
@@ -108,7 +109,7 @@ struct CommandCodingTests {
 
     @Test("changed bytes give an error or another command, never a trap", arguments: 0..<UInt64(40))
     func mutated(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         for body in Fixtures.allBodies {
             var bytes = Command(proposal(body), stampedAtMilliseconds: 12).encode()
             for _ in 0..<Int.random(in: 1...3, using: &random) {
@@ -128,7 +129,7 @@ struct CommandCodingTests {
 
     @Test("whatever a leader accepts as a proposal, every member reads as a command", arguments: 0..<UInt64(40))
     func proposalsBecomeCommands(seed: UInt64) throws {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         for body in Fixtures.allBodies {
             var bytes = proposal(body).encode()
             bytes[Int.random(in: 0..<bytes.count, using: &random)] = UInt8.random(in: 0x20...0x7E, using: &random)

@@ -8,7 +8,7 @@ import Testing
 @Suite("Changes that expect a version")
 struct ConditionalChangeTests {
     private static let clientID: String = OAuthClientID.of(random: String(repeating: "a", count: 20))
-    private static let fingerprint: String = String(repeating: "b", count: 64)
+    private static let fingerprint = String(repeating: "b", count: 64)
 
     private static func rule(_ name: String) -> IssuerRule {
         IssuerRule(name: name, match: [ClaimMatch("sub", [name])], scopes: ["read"])
@@ -43,7 +43,7 @@ struct ConditionalChangeTests {
         var log: Log = Log.founded()
         log.apply(NewIssuer(name: "corp", issuer: "https://corp.example", audiences: ["a"]))
         let created: LogIndex = log.state.lastCommandIndex
-        var change: ChangeIssuer = ChangeIssuer(name: "corp")
+        var change = ChangeIssuer(name: "corp")
         for names in [["a"], ["a", "b"]] {
             change.rules = names.map(Self.rule)
             #expect(log.apply(change).refusal == nil)

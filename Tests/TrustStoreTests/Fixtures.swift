@@ -3,21 +3,6 @@ import JOSE
 import Raft
 @testable import TrustStore
 
-/// A random source that a failing test's seed brings back.
-struct SeededRandom: RandomNumberGenerator {
-    private var state: UInt64
-
-    init(seed: UInt64) { state = seed }
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-        return mixed ^ (mixed >> 31)
-    }
-}
-
 extension ClusterSettings {
     init(_ values: [ClusterSetting: JSON]) {
         var object = JSONObject(ClusterSetting.allCases.filter { $0 != .issuer }.map { ($0.rawValue, ClusterSettings()[$0]) })

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 
 @testable import TrustStore
@@ -21,7 +22,7 @@ struct IssuerRuleIndexTests {
 
     @Test("it selects the same rules as checking each rule", arguments: UInt64(0)..<4)
     func equivalence(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         func some(_ choices: [String], _ counts: ClosedRange<Int>) -> [String] {
             (0..<Int.random(in: counts, using: &random)).compactMap { _ in choices.randomElement(using: &random) }
         }

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 
 @testable import TrustStore
@@ -22,7 +23,7 @@ struct IssuerRuleRemovalTests {
 
     @Test("the check reports a removal exactly if some token gains access", arguments: 0..<UInt64(10))
     func agreesWithGrants(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         let names = ["a", "b", "c", "d"]
         let memberships = (0..<16).map { bits in names.indices.filter { bits >> $0 & 1 == 1 }.map { names[$0] } }
         var outcomes: Set<Bool> = []

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Testing
 
 @testable import TrustStore
@@ -81,7 +82,7 @@ struct IssuerRuleTests {
 
     @Test("random patterns match as in the reference implementation", arguments: 0..<UInt64(20))
     func definition(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         func text(_ letters: String, _ max: Int) -> String {
             String(
                 (0..<Int.random(in: 0...max, using: &random)).compactMap { _ in letters.randomElement(using: &random) })

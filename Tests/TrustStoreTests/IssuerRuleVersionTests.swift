@@ -20,7 +20,7 @@ struct IssuerRuleVersionTests {
             ("name", "Admin", false, false),
         ])
     func versions(claim: String, pattern: String, old: Bool, new: Bool) {
-        var rule: IssuerRule = IssuerRule(match: [ClaimMatch(claim, [pattern])], scopes: [])
+        var rule = IssuerRule(match: [ClaimMatch(claim, [pattern])], scopes: [])
         #expect(rule.matches(Self.claims) == old)
         rule.version = 2
         #expect(rule.matches(Self.claims) == new)
@@ -28,7 +28,7 @@ struct IssuerRuleVersionTests {
 
     @Test("Changes that version 0.2.0 cannot decode require feature level 3")
     func featureLevels() {
-        var rule: IssuerRule = IssuerRule(match: [ClaimMatch("sub", ["a"])], scopes: [])
+        var rule = IssuerRule(match: [ClaimMatch("sub", ["a"])], scopes: [])
         #expect(AddIssuerRule(rule.asNew(in: TrustState()), to: "corp").featureLevel == 2)
         rule.version = 2
         #expect(AddIssuerRule(rule, to: "corp").featureLevel == 3)
@@ -37,9 +37,9 @@ struct IssuerRuleVersionTests {
                 2, 3,
             ])
 
-        var key: IssuerKey = IssuerKey(keyID: "k", algorithm: .es256, publicKey: [1])
+        var key = IssuerKey(keyID: "k", algorithm: .es256, publicKey: [1])
         key.thumbprints = ["AAAA"]
-        let list: IssuerKeyList = IssuerKeyList([key], skipped: [SkippedIssuerKey("too short")])
+        let list = IssuerKeyList([key], skipped: [SkippedIssuerKey("too short")])
         for level: Int64 in [2, 3] {
             var change: ChangeIssuer = ChangeIssuer(name: "corp", keys: list.storable(atFeatureLevel: level).keys)
             change.skippedKeys = list.storable(atFeatureLevel: level).skipped

@@ -1,5 +1,6 @@
 import HashTreeCollections
 import JOSE
+import Notation
 import Raft
 import Testing
 
@@ -8,8 +9,8 @@ import Testing
 @Suite("The last use of credentials in the replicated state")
 struct LastUseTests {
     private static let dayMilliseconds: Int64 = UTCDay.seconds * 1_000
-    private let token: UsedCredential = UsedCredential(.token, "j1")
-    private let certificate: UsedCredential = UsedCredential(.certificate, Fixtures.fingerprint("a"))
+    private let token = UsedCredential(.token, "j1")
+    private let certificate = UsedCredential(.certificate, Fixtures.fingerprint("a"))
     private let clientID: String = Fixtures.client(1).id
 
     /// Counted from the day on which the cluster was founded.
@@ -100,10 +101,10 @@ struct LastUseTests {
 
     @Test("the largest entry fits into the log, and a larger one is rejected")
     func limit() throws {
-        let longest: UsedCredential = UsedCredential(
+        let longest = UsedCredential(
             .token, String(repeating: "\"", count: StateLimits.tokenIDBytesMax))
-        let full: NoteUse = NoteUse(Array(repeating: longest, count: NoteUse.credentialsMax), on: day(0))
-        let proposal: TrustStore.Proposal = TrustStore.Proposal(
+        let full = NoteUse(Array(repeating: longest, count: NoteUse.credentialsMax), on: day(0))
+        let proposal = TrustStore.Proposal(
             requestID: RequestID(high: 1, low: 1), proposedAfter: .zero, actor: Fixtures.actor, change: full)
         #expect(try TrustStore.Proposal(decoding: proposal.encode()) == proposal && full.featureLevel == 3)
         #expect(throws: CommandRefusal.self) { try NoteUse(full.credentials + [token], on: day(0)).check() }
@@ -111,9 +112,9 @@ struct LastUseTests {
 
     @Test("a day survives its text, and other text is rejected")
     func dayText() {
-        var random: SeededRandom = SeededRandom(seed: 1)
+        var random = SplitMix64(seed: 1)
         for _ in 0..<200 {
-            let day: UTCDay = UTCDay(containing: .random(in: -1_000...300_000_000_000, using: &random))
+            let day = UTCDay(containing: .random(in: -1_000...300_000_000_000, using: &random))
             #expect(UTCDay(day.description) == day)
         }
         for text in ["", "2026-02-30", "2026-1-1", "1969-12-31", "2026-01-01T00:00:00Z", "90d"] {

@@ -1,4 +1,5 @@
 import JOSE
+import Notation
 import Raft
 import Testing
 @testable import TrustStore
@@ -96,7 +97,7 @@ struct LoadingTests {
 
     @Test("damaged rows give an error, never a trap", arguments: 0..<UInt64(30))
     func damaged(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         for position in Self.rows.indices {
             var rows = Self.rows
             let byte = Int.random(in: rows[position].value.indices, using: &random)

@@ -1,4 +1,5 @@
 import Foundation
+import Notation
 import Testing
 
 @testable import TrustStore
@@ -41,13 +42,13 @@ struct RefusalWordingTests {
 
     @Test("every row is reachable and keeps random values in order")
     func valuesAreKept() {
-        var random: SeededRandom = SeededRandom(seed: 1)
+        var random = SplitMix64(seed: 1)
         for row in RefusalWording.all {
             let count: Int = RefusalWording.fixedParts(of: row.stored).count - 1
             #expect(RefusalWording.fixedParts(of: row.displayed).count - 1 == count, "\(row.stored)")
             for _ in 0..<10 {
                 let values: [String] = (0..<count).map { _ in "é{}\(random.next())" }
-                let refusal: CommandRefusal = CommandRefusal(.invalid, Self.filling(row.stored, with: values))
+                let refusal = CommandRefusal(.invalid, Self.filling(row.stored, with: values))
                 #expect(RefusalWording.text(for: refusal) == Self.filling(row.displayed, with: values))
             }
         }

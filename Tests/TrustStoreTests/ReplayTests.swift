@@ -1,5 +1,6 @@
 import JOSE
 import HashTreeCollections
+import Notation
 import Raft
 import Testing
 @testable import TrustStore
@@ -10,7 +11,7 @@ struct ReplayTests {
     ///
     /// - Parameter kinds: of those in `body`. A history that was written down keeps to those that were there then.
     static func commands(seed: UInt64, count: Int, kinds: Int = 34) -> [(command: Command, gap: UInt64)] {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var clock = Fixtures.start
         var index: UInt64 = 0
         var begun = LogIndex(2)
@@ -30,7 +31,7 @@ struct ReplayTests {
         }
     }
 
-    private static func body(_ random: inout SeededRandom, begun: LogIndex, issuerSince: LogIndex, kinds: Int) -> any Change {
+    private static func body(_ random: inout SplitMix64, begun: LogIndex, issuerSince: LogIndex, kinds: Int) -> any Change {
         let small = UInt64.random(in: 1...4, using: &random)
         let kid = "k\(UInt64.random(in: 0...4, using: &random))"
         let jti = "j\(UInt64.random(in: 0...9, using: &random))"
@@ -119,7 +120,7 @@ struct ReplayTests {
         }
     }
 
-    private static func issuerBody(_ small: UInt64, _ since: LogIndex, _ random: inout SeededRandom) -> any Change {
+    private static func issuerBody(_ small: UInt64, _ since: LogIndex, _ random: inout SplitMix64) -> any Change {
         let issuer = Fixtures.issuer("i\(small % 2)", issuer: "https://i\(small % 3)")
         var rule = Fixtures.rule
         if Bool.random(using: &random) { rule.name = "" }
@@ -134,7 +135,7 @@ struct ReplayTests {
     }
 
     /// An import is of several entries that must meet, so each step is likely to find the one before it.
-    private static func listBody(_ digit: String, _ begun: LogIndex, _ random: inout SeededRandom) -> any Change {
+    private static func listBody(_ digit: String, _ begun: LogIndex, _ random: inout SplitMix64) -> any Change {
         let id = RevocationListRecord.id(begun)
         switch Int.random(in: 0..<6, using: &random) {
         case 0, 1:
@@ -164,7 +165,7 @@ struct ReplayTests {
 
     @Test("a member that restarts at any entry goes on as if it had not", arguments: 0..<UInt64(12))
     func restarts(seed: UInt64) throws {
-        var random = SeededRandom(seed: seed &+ 1_000)
+        var random = SplitMix64(seed: seed &+ 1_000)
         var live = Log()
         var restarting = TrustState()
         for (command, gap) in Self.commands(seed: seed, count: 200) {

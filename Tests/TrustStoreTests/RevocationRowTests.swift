@@ -24,7 +24,7 @@ struct RevocationRowTests {
 
     private func row(_ record: RevocationRecord) -> [UInt8] { record.json.encoded() }
 
-    private func record(_ random: inout SeededRandom) -> RevocationRecord {
+    private func record(_ random: inout SplitMix64) -> RevocationRecord {
         func time() -> Int64 { [0, 1_800_000_000, (1 << 39) - 1, 1 << 39, .random(in: 0..<(1 << 40), using: &random)].randomElement(using: &random) ?? 0 }
         let texts = ["", "lost laptop", "caf\u{E9}", "a \"quote\"", "back\\slash", "tab\t", "uid:0", "{}", "\u{7F}", String(repeating: "x", count: 4_096)]
         func text() -> String { texts.randomElement(using: &random) ?? "" }
@@ -37,7 +37,7 @@ struct RevocationRowTests {
 
     @Test("the usual row is read quickly, and as JSON reads it")
     func usual() throws {
-        var random = SeededRandom(seed: 1)
+        var random = SplitMix64(seed: 1)
         var quick = 0
         for _ in 0..<3_000 {
             let one = record(&random)
@@ -55,7 +55,7 @@ struct RevocationRowTests {
 
     @Test("whatever is read quickly of a damaged row is what JSON reads of it", arguments: 0..<UInt64(40))
     func damaged(seed: UInt64) {
-        var random = SeededRandom(seed: 1_000 + seed)
+        var random = SplitMix64(seed: 1_000 + seed)
         for _ in 0..<200 {
             var row = row(record(&random))
             for _ in 0..<Int.random(in: 1...3, using: &random) {
@@ -125,7 +125,7 @@ struct RevocationRowTests {
 
     @Test("a table that was loaded at once has every id, and goes on growing and shrinking")
     func large() {
-        var random = SeededRandom(seed: 6)
+        var random = SplitMix64(seed: 6)
         func next() -> RevocationRecord {
             let id = Base64URL.encode((0..<16).map { _ in UInt8.random(in: 0...255, using: &random) })
             return RevocationRecord(tokenID: id, reason: nil, expiresAt: nil, createdAt: 1, createdBy: "a", index: LogIndex(1))
@@ -143,7 +143,7 @@ struct RevocationRowTests {
 
     @Test("rows that are read in either way come into one table, the last of an id counting, and a row under another key is refused")
     func loading() throws {
-        var random = SeededRandom(seed: 5)
+        var random = SplitMix64(seed: 5)
         var records: [String: RevocationRecord] = [:]
         var first: String?
         var loader = RevocationTableLoader()

@@ -15,11 +15,11 @@ struct RevocationTableTests {
             tokenID: tokenID, reason: reason, expiresAt: expiresAt, createdAt: createdAt, createdBy: by, index: LogIndex(index))
     }
 
-    private func id(_ random: inout SeededRandom) -> String { Base64URL.encode((0..<16).map { _ in UInt8.random(in: 0...255, using: &random) }) }
+    private func id(_ random: inout SplitMix64) -> String { Base64URL.encode((0..<16).map { _ in UInt8.random(in: 0...255, using: &random) }) }
 
     @Test("an id of the cluster's form survives its 128 bits, and no other text has them")
     func compactIDs() throws {
-        var random = SeededRandom(seed: 1)
+        var random = SplitMix64(seed: 1)
         for _ in 0..<2_000 {
             let text = id(&random)
             #expect(try #require(CompactTokenID(text)).text == text)
@@ -36,7 +36,7 @@ struct RevocationTableTests {
 
     @Test("every record comes back as it went in, whatever its form")
     func roundTrip() {
-        var random = SeededRandom(seed: 2)
+        var random = SplitMix64(seed: 2)
         var table = RevocationTable()
         let records = [
             record(id(&random)), record(id(&random), reason: nil), record(id(&random), expiresAt: nil), record(id(&random), expiresAt: 0, createdAt: 0),
@@ -58,7 +58,7 @@ struct RevocationTableTests {
 
     @Test("a table is equal to one filled in another order, and not to one that differs in a cause")
     func equality() {
-        var random = SeededRandom(seed: 3)
+        var random = SplitMix64(seed: 3)
         let records = (0..<100).map { record(id(&random), reason: "r\($0 % 7)", by: "b\($0 % 3)", index: UInt64($0)) }
         var first = RevocationTable(), second = RevocationTable()
         for record in records { first.insert(record) }
@@ -72,7 +72,7 @@ struct RevocationTableTests {
 
     @Test("more causes than are numbered are kept whole")
     func manyCauses() {
-        var random = SeededRandom(seed: 4)
+        var random = SplitMix64(seed: 4)
         var table = RevocationTable()
         let count = 65_538
         var last = record(id(&random))
@@ -85,7 +85,7 @@ struct RevocationTableTests {
 
     @Test("pages are the oldest after a place, whatever the form of the record")
     func pages() {
-        var random = SeededRandom(seed: 6)
+        var random = SplitMix64(seed: 6)
         var table = RevocationTable()
         var records: [RevocationRecord] = []
         for position in 0..<500 {
@@ -104,7 +104,7 @@ struct RevocationTableTests {
 
     @Test("what has ended is found, oldest revocation first, and no more than asked for")
     func ended() {
-        var random = SeededRandom(seed: 5)
+        var random = SplitMix64(seed: 5)
         var table = RevocationTable()
         let old = (0..<5).map { record($0 == 2 ? "other form" : id(&random), expiresAt: 100, index: UInt64(10 - $0)) }
         for record in old { table.insert(record) }
@@ -116,13 +116,13 @@ struct RevocationTableTests {
     }
 
     /// Ids of both forms.
-    private func ids(_ count: Int, _ random: inout SeededRandom) -> [String] {
+    private func ids(_ count: Int, _ random: inout SplitMix64) -> [String] {
         (0..<count).map { $0 % 10 == 0 ? "form \($0) \(UInt32.random(in: 0...UInt32.max, using: &random))" : id(&random) }
     }
 
     @Test("every id that was put in is found: after growth, in any order, after removals and putting in again, and in copies", arguments: 0..<UInt64(4))
     func nothingIsMissed(seed: UInt64) {
-        var random = SeededRandom(seed: 100 + seed)
+        var random = SplitMix64(seed: 100 + seed)
         let all = ids(20_000, &random)
         var table = RevocationTable()
         var kept: [(table: RevocationTable, ids: Set<String>)] = []
@@ -150,7 +150,7 @@ struct RevocationTableTests {
 
     @Test("a filter never misses what was put in, fills up, and takes few others for its own")
     func filter() {
-        var random = SeededRandom(seed: 7)
+        var random = SplitMix64(seed: 7)
         #expect(!RevocationFilter().mayContain(0) && !RevocationFilter().mayContain(.max) && RevocationFilter().room == 0)
         for count in [1, 31, 32, 33, 1_000, 5_000] {
             var filter = RevocationFilter(twice: count)
@@ -174,7 +174,7 @@ struct RevocationTableTests {
 
     @Test("ids that differ in their case, their last digit or one bit are different ids")
     func neighbours() {
-        var random = SeededRandom(seed: 8)
+        var random = SplitMix64(seed: 8)
         var table = RevocationTable()
         let bytes = (0..<16).map { _ in UInt8.random(in: 0...255, using: &random) }
         table.insert(record(Base64URL.encode(bytes)))
@@ -189,7 +189,7 @@ struct RevocationTableTests {
 
     @Test("each record is there once, around the number of recent ones that go to their parts", arguments: -1...3)
     func recent(beyond: Int) {
-        var random = SeededRandom(seed: 9)
+        var random = SplitMix64(seed: 9)
         var records = (0..<RecentRevocations.countMax + beyond).map { record(id(&random), index: UInt64($0)) }
         var table = RevocationTable()
         for record in records { table.insert(record) }

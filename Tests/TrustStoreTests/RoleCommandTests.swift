@@ -1,4 +1,5 @@
 import HashTreeCollections
+import Notation
 import Raft
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
 
 @Suite("Roles in the log")
 struct RoleCommandTests {
-    private static let limits: RoleLimits = RoleLimits(
+    private static let limits = RoleLimits(
         allow: RolePermission.allCases, subjects: ["shop/*"], scopes: ["shop:*"], audiences: ["shop"], projects: ["p*"],
         secondsMax: Fixtures.hour)
 
@@ -15,13 +16,13 @@ struct RoleCommandTests {
         var log: Log = Log.founded()
         log.apply(RaiseFeatureLevel(RoleRecord.featureLevel))
         log.apply(PutRole(name: "shop", newID: "r1", limits: limits))
-        var holder: Actor = Actor(id: "portal", method: "token", address: nil)
+        var holder = Actor(id: "portal", method: "token", address: nil)
         holder.role = ActingRole(try #require(log.state.role(named: "shop")))
         return (log, holder)
     }
 
     private static func token(_ id: String, subject: String = "shop/a", seconds: Int64 = Fixtures.hour) -> RecordToken {
-        var token: RecordToken = RecordToken(
+        var token = RecordToken(
             id: id, name: id, subject: subject, scopes: ["shop:read"], keyID: "k0", issuedAt: Fixtures.startSeconds,
             expiresAt: Fixtures.startSeconds + seconds)
         token.audiences = ["shop"]
@@ -44,7 +45,7 @@ struct RoleCommandTests {
 
     @Test("a pattern matches exactly what the same pattern of an issuer rule matches")
     func patterns() {
-        var random: SeededRandom = SeededRandom(seed: 1)
+        var random = SplitMix64(seed: 1)
         func text(_ parts: [String]) -> String {
             (0..<Int.random(in: 0...4, using: &random)).map { _ in parts.randomElement(using: &random) ?? "" }.joined()
         }
@@ -74,7 +75,7 @@ struct RoleCommandTests {
     func updates() throws {
         var (log, _) = try withRole()
         let version: LogIndex = try #require(log.state.roles["r1"]).version
-        var update: PutRole = PutRole(name: "shop")
+        var update = PutRole(name: "shop")
         #expect(log.apply(update).refusal == nil && log.state.roles["r1"]?.version == version)
         update.audiences = []
         #expect(log.apply(update).refusal == .invalid)
@@ -107,14 +108,14 @@ struct RoleCommandTests {
     @Test("a change is checked against the role as it is when the change is applied")
     func checkedWhenApplied() throws {
         let (start, holder) = try withRole()
-        var whole: RevokeToken = RevokeToken(tokenID: "j9", expiresAt: nil, reason: nil)
+        var whole = RevokeToken(tokenID: "j9", expiresAt: nil, reason: nil)
         whole.verifiedSubject = "shop/a"
         let changes: [any Change] = [
             Self.token("j1"), Self.issued("a"), Self.addToken(), Revoke(.subject("shop/a", before: nil), reason: nil),
             whole,
             NoteIssuedToken(tokenID: "j2", subject: "shop/a", scopes: [], audiences: ["shop"], expiresAt: 9),
         ]
-        var narrowing: PutRole = PutRole(name: "shop")
+        var narrowing = PutRole(name: "shop")
         narrowing.subjects = ["shop/b"]
         let replacement: [any Change] = [
             RemoveRole(name: "shop"), PutRole(name: "shop", newID: "r2", limits: Self.limits),
@@ -136,7 +137,7 @@ struct RoleCommandTests {
         var (log, holder) = try withRole()
         log.apply(Self.token("theirs", subject: "billing"))
         log.apply(Self.issued("f"))
-        var disguised: RevokeToken = RevokeToken(tokenID: "theirs", expiresAt: nil, reason: nil)
+        var disguised = RevokeToken(tokenID: "theirs", expiresAt: nil, reason: nil)
         disguised.verifiedSubject = "shop/a"
         let changes: [any Change] = [
             Self.token("j1", seconds: Fixtures.hour + 1), disguised, RemoveNamedToken(id: "theirs", reason: nil),
@@ -162,7 +163,7 @@ struct RoleCommandTests {
         #expect(log.apply(redemption).refusal == .roleForbids)
         redemption.expiresAt = Fixtures.startSeconds + Fixtures.hour
         var (narrowed, removed): (Log, Log) = (log, log)
-        var narrowing: PutRole = PutRole(name: "shop")
+        var narrowing = PutRole(name: "shop")
         narrowing.projects = ["p1"]
         narrowed.apply(narrowing)
         #expect(narrowed.apply(redemption).refusal == .roleForbids)
@@ -188,7 +189,7 @@ struct RoleCommandTests {
     func revocationQuota() throws {
         var (log, holder) = try withRole()
         for number in 1..<StateLimits.broadRevocationsMax / 2 {
-            let record: BroadRevocationRecord = BroadRevocationRecord(target: .subject("shop/\(number)", before: 1))
+            let record = BroadRevocationRecord(target: .subject("shop/\(number)", before: 1))
             log.insert(record)
         }
         func revocation(_ subject: String) -> Revoke { Revoke(.subject(subject, before: nil), reason: nil) }
@@ -196,7 +197,7 @@ struct RoleCommandTests {
         #expect(log.apply(revocation("shop/more"), by: holder).refusal == .limitReached)
         #expect(log.apply(revocation("shop/last"), by: holder, after: 2_000).refusal == nil, "this needs no new entry")
         log.apply(Self.issued("a"), by: holder)
-        let replacement: ChangeCertificate.Replacement = ChangeCertificate.Replacement(
+        let replacement = ChangeCertificate.Replacement(
             fingerprint: Fixtures.fingerprint("b"), certificate: [1],
             formerUntil: Fixtures.startSeconds + Fixtures.hour, allowance: .until(0))
         #expect(
@@ -210,7 +211,7 @@ struct RoleCommandTests {
         var (log, holder) = try withRole()
         log.apply(PutRole(name: "other", newID: "r2", limits: Self.limits))
         for number in 0..<StateLimits.namedTokensMax / 2 {
-            let record: NamedTokenRecord = NamedTokenRecord(
+            let record = NamedTokenRecord(
                 token: Self.token("t\(number)"), roleID: number == 0 ? "r2" : "r1")
             log.insert(record)
         }

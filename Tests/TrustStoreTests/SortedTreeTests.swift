@@ -1,3 +1,4 @@
+import Notation
 import Synchronization
 import Testing
 
@@ -23,7 +24,7 @@ struct SortedTreeTests {
 
     @Test("it behaves like a sorted set, and copies keep their contents", arguments: UInt64(0)..<3)
     func model(seed: UInt64) {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var tree = SortedTree<Int>()
         var model: Set<Int> = []
         var copies: [(tree: SortedTree<Int>, elements: [Int])] = []

@@ -1,4 +1,5 @@
 import HashTreeCollections
+import Notation
 import Raft
 import Testing
 
@@ -17,7 +18,7 @@ struct StackedRevocationTests {
 
     @Test("undoing them in any order leaves the widest remaining one in effect", arguments: UInt64(0)..<12)
     func undo(seed: UInt64) throws {
-        var random = SeededRandom(seed: seed)
+        var random = SplitMix64(seed: seed)
         var cutoffs = Array(Int64(1)...5).shuffled(using: &random)
         var log = Self.log(level: 4, cutoffs: cutoffs + cutoffs)
         cutoffs.shuffle(using: &random)

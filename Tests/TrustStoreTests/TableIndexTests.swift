@@ -9,7 +9,7 @@ import Testing
 struct TableIndexTests {
     @Test("tokens are listed by creation, name and expiry while they are added, replaced and removed")
     func tokens() {
-        var random = SeededRandom(seed: 1)
+        var random = SplitMix64(seed: 1)
         var state = TrustState()
         for _ in 0..<1_500 {
             let id: String = "t\(Int.random(in: 0..<400, using: &random))"
@@ -84,7 +84,7 @@ struct TableIndexTests {
 
     @Test("revoked tokens are listed in both directions after removals, replacements and loading")
     func revokedTokens() {
-        var random = SeededRandom(seed: 2)
+        var random = SplitMix64(seed: 2)
         var table = RevocationTable()
         var loader = RevocationTableLoader()
         var records: [RevocationRecord] = (0..<2 * RecentRevocations.countMax + 300).map { number in
@@ -120,7 +120,7 @@ struct TableIndexTests {
 
     @Test("a position finds its revocation in a part that has more lists than the position has bits for")
     func largePart() {
-        var random = SeededRandom(seed: 3)
+        var random = SplitMix64(seed: 3)
         let elements: [CompactRevocations.Element] = (0..<70_000).compactMap { number in
             let high: UInt64 = random.next()
             let digits: String = "1\(high % 10_000_000_000 + 10_000_000_000)\(100_000_000 + number)A"

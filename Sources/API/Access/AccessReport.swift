@@ -1,3 +1,4 @@
+import Bodies
 import HashTreeCollections
 import JOSE
 import Notation
@@ -9,42 +10,30 @@ enum AccessReport {
     static let itemsMax = 1_000
 
     /// If not all items fit, working ones come first. Among those, tokens come last, because there can be very many.
-    static func json(of items: [AccessItem], in state: TrustState) -> JSON {
+    static func list(_ items: [AccessItem], in state: TrustState) -> [Body<AccessItemFields>] {
         var working = items.filter { $0.standing == .works }
         if working.count > itemsMax {
             working = working.filter { $0.kind != .token } + working.filter { $0.kind == .token }
         }
         let ordered = working + items.filter { $0.standing != .works }
-        return .array(ordered.prefix(itemsMax).map { json(of: $0, in: state) })
+        return ordered.prefix(itemsMax).map { describe($0, in: state) }
     }
 
-    static let itemSchema: Schema = .component(
-        "AccessItem", "A stored credential, or another item that grants access.",
-        [
-            .required("kind", .values(AccessItem.Kind.allCases.map(\.rawValue))),
-            .required("id", .string), .required("name", .string), .optional("subject", .string),
-            .optional("scopes", .strings),
-            .required("state", .values(["works", "revoked", "expired"])),
-            .required("own", .boolean, "True if the item belongs to the owner, and false if it is a descendant."),
-            .required("created_at", .time), .required("created_by", .string),
-            .required("created_by_name", .nullable(.string)),
-            .required("expires_at", .nullable(.time)),
-        ] + LastUseFields.clientProperties)
-
-    private static func json(of item: AccessItem, in state: TrustState) -> JSON {
-        var object: JSONObject = [
-            "kind": .string(item.kind.rawValue), "id": .string(item.id), "name": .string(item.name),
-        ]
-        object["subject"] = item.subject.map(JSON.string)
-        object["scopes"] = item.scopes.map(JSON.strings)
-        object["state"] = .string(item.standing.rawValue)
-        object["own"] = .bool(!item.isMade)
-        object["created_at"] = .string(RFC3339.text(item.createdAt))
-        object["created_by"] = .string(item.createdBy)
-        object["created_by_name"] = state.certificates[item.createdBy].map { .string($0.name) } ?? .null
-        object["expires_at"] = item.expiresAt.map { .string(RFC3339.text($0)) } ?? .null
-        LastUseFields.add(ofKind: item.kind.rawValue, id: item.id, in: state, to: &object)
-        return .object(object)
+    private static func describe(_ item: AccessItem, in state: TrustState) -> Body<AccessItemFields> {
+        Body {
+            $0.kind = item.kind.rawValue
+            $0.id = item.id
+            $0.name = item.name
+            $0.subject = item.subject
+            $0.scopes = item.scopes
+            $0.state = item.standing.rawValue
+            $0.own = !item.isMade
+            $0.createdAt = item.createdAt
+            $0.createdBy = item.createdBy
+            $0.createdByName = state.certificates[item.createdBy]?.name
+            $0.expiresAt = item.expiresAt
+            $0.use = Body<ClientUseFields>(ofKind: item.kind.rawValue, id: item.id, in: state)
+        }
     }
 
     /// Nil if every token that can still be valid, and that was issued at `since` or later, has a trace.

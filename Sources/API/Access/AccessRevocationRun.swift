@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import JOSE
 import Raft
@@ -6,31 +7,24 @@ import TrustStore
 
 /// Carries out one `POST /1.0/access/revoke`.
 struct AccessRevocationRun {
-    private let request: AccessRevocationRequest
+    private let request: Body<AccessRevocationRequestFields>
     private let exchange: Exchange
     private var run: RevocationRun
 
-    init(_ request: AccessRevocationRequest, _ exchange: Exchange) throws(Problem) {
+    init(_ request: Body<AccessRevocationRequestFields>, _ exchange: Exchange) throws(Problem) {
         self.request = request
         self.exchange = exchange
+        let extent: AccessRevocation.Extent =
+            request.onlyDescendants ? .descendants : request.withDescendants ? .ownAndDescendants : .own
+        guard request.since == nil || extent != .own else {
+            throw request.problem(\.since, "requires with_descendants")
+        }
         run = try RevocationRun(
             AccessRevocation(
-                of: .holder(request.holder), extent: request.extent, since: request.since, reason: request.reason),
-            exchange)
+                of: .holder(request.of), extent: extent, since: request.since ?? 0, reason: request.reason), exchange)
     }
 
-    static let schema: Schema = .component(
-        "AccessRevocationResult", "The result of revoking an owner's access.",
-        RevocationEffect.properties + [
-            .required("of", .string),
-            .required("complete", .boolean, "If false, repeat the request."),
-            .required("revoked", .array(AccessReport.itemSchema)),
-            .required("remaining", .array(AccessReport.itemSchema)),
-            .required("revoked_count", .integer), .required("remaining_count", .integer),
-            .required("warnings", .strings),
-        ] + PlanReport.stillWorksProperties)
-
-    mutating func perform() async throws(Problem) -> JSON {
+    mutating func perform() async throws(Problem) -> Body<AccessRevocationResultFields> {
         do throws(ProposeError) { try await exchange.member.readBarrier() } catch { throw Problem(error) }
         let before = try await currentItems()
         let advice: [String] = try await run.evaluate {
@@ -44,20 +38,21 @@ struct AccessRevocationRun {
         let listed = Set((remaining + revoked).map(\.id))
         revoked += before.filter { $0.standing == .works && $0.kind == .token && !listed.contains($0.id) }
 
-        var answer = await RevocationEffect.json(
-            id: run.revocationID ?? String(index.rawValue), index: index, waitsEverywhere: request.waitsEverywhere,
+        var answer = Body<AccessRevocationResultFields>()
+        answer.effect = await RevocationEffect.report(
+            id: run.revocationID ?? String(index.rawValue), index: index, waitsEverywhere: request.wait == "everywhere",
             at: exchange.member)
         let state = exchange.member.view.state
-        answer["of"] = .string(request.holder)
-        answer["complete"] = .bool(!remaining.contains(where: run.revocation.includes))
-        answer["revoked"] = AccessReport.json(of: revoked.map(\.afterRevocation), in: state)
-        answer["revoked_count"] = .integer(Int64(revoked.count))
-        answer["remaining"] = AccessReport.json(of: remaining, in: state)
-        answer["remaining_count"] = .integer(Int64(remaining.count))
+        answer.of = request.of
+        answer.complete = !remaining.contains(where: run.revocation.includes)
+        answer.revoked = AccessReport.list(revoked.map(\.afterRevocation), in: state)
+        answer.revokedCount = Int64(revoked.count)
+        answer.remaining = AccessReport.list(remaining, in: state)
+        answer.remainingCount = Int64(remaining.count)
         let plan: RevocationPlan = try await run.plan(isApplied: true)
-        answer["warnings"] = .strings(warnings(before: before, remaining: remaining) + advice + plan.warnings)
-        PlanReport.add(plan.stillWorks, as: "still_works", to: &answer)
-        return .object(answer)
+        answer.warnings = warnings(before: before, remaining: remaining) + advice + plan.warnings
+        answer.remainder = PlanReport.remainder(plan.stillWorks)
+        return answer
     }
 
     private func currentItems() async throws(Problem) -> [AccessItem] {
@@ -66,12 +61,12 @@ struct AccessRevocationRun {
 
     private func warnings(before: [AccessItem], remaining: [AccessItem]) -> [String] {
         var warnings: [String] = []
-        if request.extent != .descendants, !before.contains(where: { !$0.isMade }) {
-            warnings.append(AccessReport.unknownHolderWarning(request.holder))
+        if run.revocation.extent != .descendants, !before.contains(where: { !$0.isMade }) {
+            warnings.append(AccessReport.unknownHolderWarning(request.of))
         }
-        guard request.extent != .own else { return warnings }
+        guard run.revocation.extent != .own else { return warnings }
         let untraced = AccessReport.untracedWarning(
-            since: request.since, in: exchange.member.view.tokens, at: exchange.member.time.roughSeconds)
+            since: request.since ?? 0, in: exchange.member.view.tokens, at: exchange.member.time.roughSeconds)
         if let untraced { warnings.append(untraced) }
         if remaining.contains(where: \.kind.isShared) { warnings.append(AccessReport.sharedItemsWarning) }
         return warnings

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -36,23 +37,10 @@ enum BootstrapEndpoint {
     private static let refusal = Problem(
         .forbidden, "not authorized: the proof does not match a cluster secret of this member")
 
-    /// The JSON of a `BootstrapResponse`.
-    private static let schema: Schema = .component(
-        "BootstrapResult", "The state of a process during bootstrap. Internal to Credence.",
-        [
-            .required("state", .values(["empty", "member", "admitted", "not_admitted"])),
-            .required("proof", .string), .optional("instance", .string), .optional("addresses", .strings),
-            .optional("peers", .strings),
-            .optional("cluster_id", .string), .optional("join_token", .string), .optional("reason", .string),
-        ])
-
     private static let document = EndpointDocument(
-        id: "bootstrapCluster", tag: .cluster, result: schema,
+        id: "bootstrapCluster", tag: .cluster, access: .proof(.clusterSecret), availability: .whileJoining,
+        result: BootstrapResultFields.schema,
         summary:
             "Report this member's cluster, or create a join token (used internally by members with --cluster-secret-file)",
-        body: [
-            .required("proof", .string, "HMAC of the TLS channel binding with the cluster secret, in base64url."),
-            .optional("server_name", .string, "Name of the member to create a join token for."),
-        ],
-        unknownMembers: .ignored, statuses: [200, 403, 429])
+        body: BootstrapRequestFields.requestProperties, unknownMembers: .ignored, statuses: [200, 403, 429])
 }

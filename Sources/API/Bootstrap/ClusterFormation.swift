@@ -2,6 +2,7 @@ import Cluster
 import Crypto
 import EventLoop
 import HTTP
+import Intake
 import Logging
 import Notation
 import TLS

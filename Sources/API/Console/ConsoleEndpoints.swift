@@ -1,3 +1,4 @@
+import Bodies
 import Console
 import HTTP
 import HTTPTypes
@@ -9,7 +10,7 @@ enum ConsoleEndpoints {
         .get(
             "/ui",
             EndpointDocument(
-                id: "redirectToConsole", tag: .console, result: .noJSON,
+                id: "redirectToConsole", tag: .console, access: .open, availability: .whileJoining, result: .noJSON,
                 summary: "Redirect to the web console at /ui/", statuses: [308, 404])
         ) {
             (exchange) throws(Problem) in
@@ -20,7 +21,7 @@ enum ConsoleEndpoints {
         .get(
             "/ui/",
             EndpointDocument(
-                id: "getConsolePage", tag: .console, result: .noJSON,
+                id: "getConsolePage", tag: .console, access: .open, availability: .whileJoining, result: .noJSON,
                 summary: "Open the web console", statuses: [200, 304, 404], plainType: "text/html")
         ) {
             (exchange) throws(Problem) in
@@ -29,7 +30,7 @@ enum ConsoleEndpoints {
         .get(
             "/ui/{version}/{file}",
             EndpointDocument(
-                id: "getConsoleAsset", tag: .console, result: .noJSON,
+                id: "getConsoleAsset", tag: .console, access: .open, availability: .whileJoining, result: .noJSON,
                 summary: "Get a static asset of the web console", statuses: [200, 404], plainType: "*/*")
         ) {
             (exchange) throws(Problem) in

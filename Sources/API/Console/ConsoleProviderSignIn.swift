@@ -1,9 +1,11 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
+import SignIn
 import Tokens
 import TrustStore
 
@@ -15,12 +17,18 @@ enum ConsoleProviderSignIn {
     static let answer = "/ui/sign-in-answer"
 
     static let all: [Endpoint] = [
-        .post(beginning, beginningDocument, reading: Beginning.init) { (exchange, body) async throws(Problem) in
+        .post(beginning, beginningDocument, reading: ProviderSignInRequestFields.self) {
+            (exchange, body) async throws(Problem) in
+            // The provider decides whether this redirect URI is allowed.
+            guard let url = try? WebURL(body.redirect), url.target.hasSuffix("/ui/") else {
+                throw body.problem(\.redirect, "must be the URL of the console, https://…/ui/")
+            }
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
             return try await ProviderSignInFlow(exchange: exchange).sendAway(body)
         },
-        .post(answer, answerDocument, reading: Ending.init) { (exchange, body) async throws(Problem) in
+        .post(answer, answerDocument, reading: ProviderAnswerRequestFields.self) {
+            (exchange, body) async throws(Problem) in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
             return try await ProviderSignInFlow(exchange: exchange).takeBack(body.answer)
@@ -28,65 +36,27 @@ enum ConsoleProviderSignIn {
     ]
 
     private static let beginningDocument = EndpointDocument(
-        id: "startProviderSignIn", tag: .console, result: ProviderSignInFlow.redirectSchema,
-        summary: "Start a console sign-in at an identity provider (used by the console)",
-        body: [
-            .required("provider", .string, "Name of the identity provider."),
-            .required("redirect", .string, "URL of the console, to which the browser returns after sign-in."),
-            .optional("page", .string, "Console page to show after sign-in."),
-        ])
+        id: "startProviderSignIn", tag: .console, access: .open, availability: .whenStale,
+        result: ProviderRedirectFields.schema,
+        summary: "Start a console sign-in at an identity provider (used by the console)")
     private static let answerDocument = EndpointDocument(
-        id: "completeProviderSignIn", tag: .console, result: ConsoleSessions.schema,
-        summary: "Complete a console sign-in at an identity provider, or extend the session (used by the console)",
-        body: [
-            .optional(
-                "answer", .string,
-                "Query string of the provider's redirect. If omitted, the current session is extended.")
-        ])
-
-    struct Beginning {
-        let provider, redirect, page: String
-
-        init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-            provider = try reader.string("provider", min: 1)
-            redirect = try reader.string("redirect")
-            // This only checks that the URL has the console's path. The provider decides whether the redirect is
-            // allowed.
-            guard let url = try? WebURL(redirect), url.target.hasSuffix("/ui/") else {
-                throw reader.error("redirect", "must be the URL of the console, https://…/ui/")
-            }
-            page = try reader.optionalString("page", max: 1_024) ?? ""
-            guard page.isEmpty || page.hasPrefix("#") else { throw reader.error("page", "must start with #") }
-        }
-    }
-
-    struct Ending {
-        let answer: String?
-        private static let answerBytesMax = 8 << 10
-
-        init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-            answer = try reader.optionalString("answer", max: Self.answerBytesMax)
-        }
-    }
+        id: "completeProviderSignIn", tag: .console, access: .open, availability: .whenStale,
+        result: ConsoleSessionFields.schema,
+        summary: "Complete a console sign-in at an identity provider, or extend the session (used by the console)")
 }
 
 /// Performs the two steps of a console sign-in at an identity provider.
 private struct ProviderSignInFlow {
     let exchange: Exchange
 
-    static let redirectSchema: Schema = .component(
-        "ProviderRedirect", "The URL at which the user signs in.",
-        [
-            .required("location", .string)
-        ])
-
-    func sendAway(_ beginning: ConsoleProviderSignIn.Beginning) async throws(Problem) -> Answer {
+    func sendAway(_ beginning: Body<ProviderSignInRequestFields>) async throws(Problem) -> Answer {
         let grant = CodeGrant.begin(redirect: beginning.redirect)
         let location = try await ProviderCalls(to: beginning.provider, for: exchange).location(for: grant)
         let cookie = ProviderCookie.away(provider: beginning.provider, grant: grant, page: beginning.page)
         return ConsoleCookies(exchange: exchange).keeping(
             cookie, seconds: ProviderCookie.awaySecondsMax,
-            in: Answer.json(["location": .string(location)]).with(.cacheControl, "no-store"))
+            in: Answer.json(Body<ProviderRedirectFields> { $0.location = location }.json).with(
+                .cacheControl, "no-store"))
     }
 
     /// Signs in with the provider's authorization response. Without a response, renews the session with the refresh
@@ -122,7 +92,7 @@ private struct ProviderSignInFlow {
         let refreshToken = tokens.refreshToken ?? previous?.refreshToken
         let (answer, session) = try await signedIn(
             by: tokens.idToken ?? "", continuing: previous?.history,
-            ["renewable": .bool(refreshToken != nil), "page": .string(page)])
+            Body { ($0.renewable, $0.page) = (refreshToken != nil, page) })
         guard let refreshToken else { return ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) }
         let renewal = ConsoleRenewal(
             provider: provider, refreshToken: refreshToken, session: session, after: previous,
@@ -131,7 +101,7 @@ private struct ProviderSignInFlow {
             .renewable(renewal), seconds: ConsoleSession.secondsMax, in: answer)
     }
 
-    private func signedIn(by idToken: String, continuing history: SignInHistory?, _ more: JSONObject)
+    private func signedIn(by idToken: String, continuing history: SignInHistory?, _ more: Body<ConsoleSessionFields>)
         async throws(Problem) -> (answer: Answer, session: VerifiedToken)
     {
         var later = exchange

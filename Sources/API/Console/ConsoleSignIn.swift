@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -6,6 +7,7 @@ import HTTPTypes
 import HashTreeCollections
 import JOSE
 import Notation
+import SignIn
 import Tokens
 import TrustStore
 
@@ -21,7 +23,8 @@ enum ConsoleSignIn {
         .getWaiting(
             path,
             EndpointDocument(
-                id: "getConsoleSession", tag: .console, result: ConsoleSessions.schema,
+                id: "getConsoleSession", tag: .console, access: .open, availability: .whenStale,
+                result: ConsoleSessionFields.schema,
                 summary: "Get an access token for the current console session (used by the console)",
                 statuses: [200, 403, 404, 429])
         ) {
@@ -33,9 +36,10 @@ enum ConsoleSignIn {
         .post(
             path,
             EndpointDocument(
-                id: "createConsoleSession", tag: .console, result: ConsoleSessions.schema,
+                id: "createConsoleSession", tag: .console, access: .read, availability: .whenStale,
+                result: ConsoleSessionFields.schema,
                 summary: "Sign in to the console with a token or a client certificate", body: []),
-            reading: SignInRequest.init
+            reading: NoFields.self
         ) {
             (exchange, _) async throws(Problem) in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
@@ -45,7 +49,8 @@ enum ConsoleSignIn {
         .delete(
             path,
             EndpointDocument(
-                id: "deleteConsoleSession", tag: .console, result: ConsoleSessions.signOutSchema,
+                id: "deleteConsoleSession", tag: .console, access: .proof(.consoleCookie), availability: .whenStale,
+                result: ConsoleSignOutFields.schema,
                 summary: "Sign out of the console and revoke the session's tokens")
         ) {
             (exchange) async throws(Problem) in
@@ -53,11 +58,6 @@ enum ConsoleSignIn {
             return try await ConsoleSessions(exchange: exchange).endSession()
         },
     ]
-}
-
-/// The body has no fields. The credential is in the request headers or on the TLS connection.
-struct SignInRequest {
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {}
 }
 
 extension Caller {
@@ -93,9 +93,11 @@ struct ConsoleSessions {
     // MARK: Starting a session
 
     /// - Parameter more: Additional fields for the response.
-    func beginSession(_ more: JSONObject = [:], continuing history: SignInHistory? = nil) async throws(Problem) -> (
-        answer: Answer, session: VerifiedToken
-    ) {
+    func beginSession(_ more: Body<ConsoleSessionFields> = Body(), continuing history: SignInHistory? = nil)
+        async throws(Problem) -> (
+            answer: Answer, session: VerifiedToken
+        )
+    {
         var mint = try sessionRequest()
         history?.backdate(&mint)
         mint.audiences = [ConsoleSession.audience]
@@ -188,7 +190,7 @@ struct ConsoleSessions {
         switch judge(session: text, in: exchange.view) {
         case .accepted(let session):
             return try page(
-                of: session, in: exchange.view, ["renewable": .bool(ConsoleCookies(exchange: exchange).isRenewable)])
+                of: session, in: exchange.view, Body { $0.renewable = ConsoleCookies(exchange: exchange).isRenewable })
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):
             return signedOut(refused: reason).with(.setCookie, ConsoleCookies.cookie(cookieName, "", seconds: 0))
@@ -204,27 +206,10 @@ struct ConsoleSessions {
             asLastKnown: true)
     }
 
-    private static let certificateSchema: Schema = .component(
-        "ConsoleCertificate", "A client certificate with which the user can sign in.",
-        [
-            .required("name", .string), .required("scopes", .strings),
-        ])
-
-    /// Describes the results of `page` and `signedOut`.
-    static let schema: Schema = .component(
-        "ConsoleSession", "The state of a console session.",
-        [
-            .required("token", .nullable(.string), "A short-lived access token, or null if the user is signed out."),
-            .required("cluster", .string), .optional("expires_in", .integer), .optional("ends_at", .nullable(.time)),
-            .optional("user", .string), .optional("scopes", .strings), .optional("renewable", .boolean),
-            .optional("page", .string),
-            .optional("refused", .nullable(.string), "When signed out: the reason why the session was rejected."),
-            .optional("certificate", .nullable(certificateSchema)),
-            .optional("providers", .strings),
-        ])
-
     /// Returns the short-lived access token and the session details that the page uses.
-    private func page(of session: VerifiedToken, in view: MemberView, _ more: JSONObject) throws(Problem) -> Answer {
+    private func page(of session: VerifiedToken, in view: MemberView, _ more: Body<ConsoleSessionFields>)
+        throws(Problem) -> Answer
+    {
         var mint = MintRequest(subject: session.subject, scopes: session.scopes.names)
         mint.client = MintRequest.Client(
             id: ConsoleSession.client, narrowing: session, at: exchange.member.time.roughSeconds)
@@ -237,46 +222,42 @@ struct ConsoleSessions {
         mint.lifetimeSeconds = min(ConsoleSession.pageSeconds, view.state.settings.tokenSecondsMax)
         mint.expiresAtMax = session.expiresAt
         let token = try mintAsLastKnown(mint)
-        var answer: JSONObject = [
-            "token": .string(token.token), "expires_in": .integer(token.expiresAt - token.issuedAt),
-            "ends_at": session.expiresAt.map { .string(RFC3339.text($0)) } ?? .null,
-            "user": .string(
-                view.state.certificateEntry(presented: session.subject)?.name ?? IDToken.person(session.claimsKept)
-                    ?? session.subject),
-            "scopes": .strings(session.scopes.names),
-            "cluster": .string(view.state.cluster?.name ?? ""),
-        ]
-        for member in more.members { answer[member.name] = member.value }
-        return exchange.markingAge(Answer.json(.object(answer)).with(.cacheControl, "no-store"))
+        var answer = Body<ConsoleSessionFields>()
+        answer.token = token.token
+        answer.expiresIn = token.expiresAt - token.issuedAt
+        answer.endsAt = session.expiresAt
+        answer.user =
+            view.state.certificateEntry(presented: session.subject)?.name ?? IDToken.person(session.claimsKept)
+            ?? session.subject
+        answer.scopes = session.scopes.names
+        answer.cluster = view.state.cluster?.name ?? ""
+        (answer.renewable, answer.page) = (more.renewable, more.page)
+        return exchange.markingAge(Answer.json(answer.json).with(.cacheControl, "no-store"))
     }
 
     /// Being signed out is a successful response, because a browser would log an error status.
     private func signedOut(refused reason: RejectionReason?) -> Answer {
-        var certificate = JSON.null
+        var certificate: Body<ConsoleCertificateFields>?
         if case .certificate(let record, nil) = exchange.caller,
             exchange.state.certificateEntry(presented: record.fingerprint) != nil,
             let scope = ConsoleSession.highestScope(of: exchange.caller)
         {
-            certificate = ["name": .string(record.name), "scopes": [.string(scope)]]
+            certificate = Body { ($0.name, $0.scopes) = (record.name, [scope]) }
         }
         // A session that was rejected for any reason other than expiry must not be renewed automatically.
         let isOver = reason.map { $0 != .expired } ?? false
-        let answer = Answer.json([
-            "token": .null, "refused": reason.map { .string($0.disclosed) } ?? .null, "certificate": certificate,
-            "renewable": .bool(ConsoleCookies(exchange: exchange).isRenewable && !isOver),
-            "providers": .strings(SignInProviderList(exchange: exchange).signInProviders.map(\.name)),
-            "cluster": .string(exchange.state.cluster?.name ?? ""),
-        ]).with(.cacheControl, "no-store")
+        var session = Body<ConsoleSessionFields>()
+        session.token = nil
+        session.refused = reason?.disclosed
+        session.certificate = certificate
+        session.renewable = ConsoleCookies(exchange: exchange).isRenewable && !isOver
+        session.providers = SignInProviderList(exchange: exchange).signInProviders.map(\.name)
+        session.cluster = exchange.state.cluster?.name ?? ""
+        let answer = Answer.json(session.json).with(.cacheControl, "no-store")
         return exchange.markingAge(isOver ? ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) : answer)
     }
 
     // MARK: Ending a session
-
-    static let signOutSchema: Schema = .component(
-        "ConsoleSignOut", "The result of signing out.",
-        [
-            .required("revoked", .boolean)
-        ])
 
     fileprivate func endSession() async throws(Problem) -> Answer {
         var session: VerifiedToken?
@@ -288,7 +269,7 @@ struct ConsoleSessions {
         )
         .perform()
         return ConsoleCookies(exchange: exchange).forgettingProvider(
-            in: Answer.json(["revoked": .bool(isRevoked)]).with(
+            in: Answer.json(Body<ConsoleSignOutFields> { $0.revoked = isRevoked }.json).with(
                 .setCookie, ConsoleCookies.cookie(cookieName, "", seconds: 0)
             )
             .with(.cacheControl, "no-store"))

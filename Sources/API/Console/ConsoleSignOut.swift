@@ -2,6 +2,7 @@ import Cluster
 import EventLoop
 import HTTP
 import HashTreeCollections
+import SignIn
 import Tokens
 import TrustStore
 

@@ -3,6 +3,7 @@ import HTTP
 import HTTPTypes
 import JOSE
 import Notation
+import SignIn
 import TrustStore
 
 /// The state of a sign-in at an identity provider, in a cookie that scripts cannot read. Because the browser stores the

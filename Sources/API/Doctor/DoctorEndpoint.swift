@@ -1,5 +1,7 @@
+import Bodies
 import Cluster
 import HashTreeCollections
+import Health
 import JOSE
 import TrustStore
 
@@ -10,7 +12,8 @@ enum DoctorEndpoint {
         .getWaiting(
             "/1.0/doctor",
             EndpointDocument(
-                id: "runDoctor", tag: .monitoring, result: .array(Finding.schema),
+                id: "runDoctor", tag: .monitoring, access: .read,
+                availability: [.whileJoining, .whenStale, .onVerifierSocket], result: .array(FindingFields.schema),
                 summary: "Run health checks on this member and the cluster, with advice for each problem")
         ) {
             (exchange) async throws(Problem) in

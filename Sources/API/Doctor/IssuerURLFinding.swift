@@ -1,11 +1,12 @@
 import Cluster
 import Crypto
 import HashTreeCollections
+import Health
 import TrustStore
 
 /// Checks that applications can use the issuer URL, also while one member is down.
 struct IssuerURLFinding {
-    static let check = "issuer URL"
+    static let check = StateCheck.issuerURL
     private static let alarm = "the-issuer-url-is-not-reliable"
 
     let issuer: String

@@ -1,16 +1,12 @@
+import Bodies
 import Crypto
 import HashTreeCollections
+import Health
 import Tokens
 import TrustStore
 
 /// Whether a client certificate renews itself or needs an administrator.
-enum RenewalStatus: String, Sendable, CaseIterable {
-    case manual, automatic
-    /// It is renewable, but its holder has used up half of the time in which it should renew.
-    case overdue
-    /// The previous certificate tried to renew with another key.
-    case conflict
-
+extension RenewalStatus {
     init(_ record: TrustedCertificateRecord, expiresAt: Int64, at now: Int64) {
         self.init(
             lifetime: record.renewsForSeconds, hasConflict: record.history?.conflictAt != nil, expiresAt: expiresAt,
@@ -31,8 +27,8 @@ enum RenewalStatus: String, Sendable, CaseIterable {
 
 /// The doctor's check of client certificates. It reads every entry, so it must not run on a request loop.
 enum RenewalFindings {
-    static let check = "client certificates"
-    static let expiryCheck = "expiring client certificates"
+    static let check = StateCheck.renewal
+    static let expiryCheck = StateCheck.expiry
     static let namesMax = 5
     /// The same period as in the console's overview.
     private static let expiryWarningSeconds: Int64 = 7 * 86_400

@@ -1,14 +1,10 @@
 import HashTreeCollections
+import Health
 import TrustStore
 
 /// The doctor's checks that read the replicated state directly. The CLI gets them from `GET /1.0/doctor`.
-package enum StateFindings {
+enum StateFindings {
     static let warningPercent = 80
-    private static let capacityCheck = "capacity"
-    private static let issuerNameCheck = "issuer name"
-    package static let checks: [String] = [
-        IssuerURLFinding.check, capacityCheck, issuerNameCheck, RenewalFindings.check, RenewalFindings.expiryCheck,
-    ]
 
     static func all(in state: TrustState) -> [Finding] {
         capacity(TableUsage.all(in: state)) + issuerNames(in: state)
@@ -20,12 +16,14 @@ package enum StateFindings {
         guard !crowded.isEmpty else {
             return [
                 Finding(
-                    check: capacityCheck, outcome: .good, detail: "all tables are less than \(warningPercent)% full")
+                    check: StateCheck.capacity, outcome: .good,
+                    detail: "all tables are less than \(warningPercent)% full")
             ]
         }
         return crowded.map { table in
             Finding(
-                check: capacityCheck, outcome: .warning, detail: "\(table.name): \(table.count) of \(table.limit) used",
+                check: StateCheck.capacity, outcome: .warning,
+                detail: "\(table.name): \(table.count) of \(table.limit) used",
                 advice: table.remedy,
                 alarm: "a-table-is-almost-full")
         }
@@ -36,7 +34,7 @@ package enum StateFindings {
         state.issuers.keys.sorted().compactMap { name in
             ReservedIssuerNames.conflict(of: name).map { conflict in
                 Finding(
-                    check: issuerNameCheck, outcome: .warning,
+                    check: StateCheck.issuerName, outcome: .warning,
                     detail: "the issuer name \(name) is reserved: \(conflict)",
                     advice: "Remove the issuer and add it again with another name.",
                     alarm: "an-issuer-has-a-reserved-name")

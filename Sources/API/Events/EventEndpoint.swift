@@ -1,9 +1,11 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
 import Raft
+import TrustStore
 
 /// `GET /1.0/events`: as server-sent events, or on a WebSocket for clients of Incus.
 enum EventEndpoint {
@@ -14,7 +16,7 @@ enum EventEndpoint {
     ]
 
     private static let document = EndpointDocument(
-        id: "streamEvents", tag: .audit, result: .noJSON,
+        id: "streamEvents", tag: .audit, access: .read, role: .audit, availability: .whileJoining, result: .noJSON,
         summary: "Stream events as server-sent events (id, event and data), or as the same objects over a WebSocket if "
             + "the client requests an upgrade. A client that reads too slowly receives a lagged event with the number of events it missed",
         query: EndpointDocument.Parameter.events, statuses: [101, 200, 409, 426], streamType: EventText.mediaType)

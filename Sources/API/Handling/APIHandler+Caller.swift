@@ -39,7 +39,7 @@ extension APIHandler {
         var expectation = Expectation(clientCertificateThumbprint: call.request.connection.clientCertificate?.fingerprint)
         if let issuer = view.tokens.state.cluster?.issuer { expectation.audience = .namedIfAny(issuer) }
         let verdict = member.authenticate(
-            token.span, in: view, expecting: expectation, cache: workspace.value.signatures, asLastKnown: call.route.endpoint.isAnsweredWhenStale)
+            token.span, in: view, expecting: expectation, cache: workspace.value.signatures, asLastKnown: call.route.endpoint.document.availability.contains(.whenStale))
         if isCounted { settings.counters.judged(verdict) }
         switch verdict {
         case .accepted(let accepted):
@@ -64,7 +64,7 @@ extension APIHandler {
         do throws(RejectionReason) {
             let record = try member.authenticate(
                 certificate, sent: call.request.connection.intermediates, in: view, paths: workspace.value.paths,
-                asLastKnown: call.route.endpoint.isAnsweredWhenStale)
+                asLastKnown: call.route.endpoint.document.availability.contains(.whenStale))
             if record.type == .metrics { return call.route.endpoint.access.isForMetrics ? .metrics(record) : nil }
             return .certificate(record, token: nil)
         } catch {
@@ -84,7 +84,7 @@ extension APIHandler {
 
     func authorise(_ exchange: Exchange, _ endpoint: Endpoint) throws(Problem) {
         do throws(Problem) {
-            try require(endpoint.access, orRole: endpoint.rolePermission, of: exchange)
+            try require(endpoint.access, orRole: endpoint.document.role, of: exchange)
         } catch {
             // A member that cannot vouch refuses nobody.
             if error.status == .forbidden || error.status == .unauthorized { settings.counters.refusedCall() }

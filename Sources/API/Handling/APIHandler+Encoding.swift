@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -71,6 +72,7 @@ extension APIHandler {
         case nil: break
         }
         if let seconds = problem.retryAfterSeconds { fields[.retryAfter] = String(seconds) }
+        fields[.errorCode] = problem.code?.rawValue
         for field in problem.fields { fields[field.name] = field.value }
         if !problem.allow.isEmpty { fields[.allow] = problem.allow.joined(separator: ", ") }
         return OutgoingResponse(
@@ -147,4 +149,8 @@ extension APIHandler {
     func loggedTarget(_ head: HTTPHead) -> String {
         LoggedTarget.redacted(head.bytes[head.targetRange])
     }
+}
+
+extension HTTPField.Name {
+    fileprivate static let errorCode = Self(ErrorCode.headerName)!
 }

@@ -100,7 +100,7 @@ extension APIHandler {
     private func parse(_ request: IncomingRequest, _ label: RequestLabel) throws(Problem) -> Call {
         let head = request.head
         let route = try table.route(head.method, path: try segments(head), inClear: request.connection.isClear && !member.isVerifier)
-        if member.isVerifier, !VerifierRoutes.has(route.endpoint, inClear: request.connection.isClear) { throw VerifierRoutes.refusal }
+        if member.isVerifier, !route.endpoint.document.availability.includesVerifier(inPlaintext: request.connection.isClear) { throw .onlyVerifies }
         if PageOfAnotherSite.sent(request), !route.endpoint.isPublicDocument {
             throw Problem(.forbidden, "not authorized: cross-site requests are not allowed")
         }
@@ -157,7 +157,7 @@ extension APIHandler {
                 if exchange.caller.isTrusted { _ = try? await member.readBarrier(timeout: Self.catchUpTimeout) }
                 exchange = self.exchange(call, member.view)
                 caller = exchange.caller
-                if lacksState(call, exchange.view) { throw JoiningRoutes.refusal }
+                if lacksState(call, exchange.view) { throw .stillJoining }
                 try authorise(exchange, call.route.endpoint)
             }
             let answer: Answer
@@ -178,7 +178,7 @@ extension APIHandler {
     }
 
     private func lacksState(_ call: Call, _ view: MemberView) -> Bool {
-        member.isBeforeItsJoin(view) && !JoiningRoutes.has(call.route.endpoint)
+        member.isBeforeItsJoin(view) && !call.route.endpoint.document.availability.contains(.whileJoining)
     }
 
     /// A change is made of what the state holds: the CA, the data key, the members' addresses. A joiner has yet to read them. One

@@ -17,6 +17,9 @@ enum Access: Sendable, Equatable {
     /// Only the proof, regardless of the caller's scopes.
     case proof(Proof)
 
+    static let read = Access.scope(.read)
+    static let admin = Access.scope(.admin)
+
     enum Proof: String, Sendable {
         /// Enrollment tokens and join tokens are single-use secrets.
         case addToken = "add-token"

@@ -1,36 +1,18 @@
+import Bodies
 import HTTPTypes
 import JOSE
-import TrustStore
 
-/// One route: what it reads, and the work that only it does. Who may use it says `PermissionTable`. Everything else
+/// One route: who may use it, what it reads, and the work that only it does. Everything else
 /// (parsing, authentication, authorisation, waiting for an index, headers, errors) is `APIHandler`'s.
 struct Endpoint: Sendable {
     let method: HTTPRequest.Method
     let path: PathPattern
-    let access: Access
-    /// The permission with which a role opens the route too.
-    let rolePermission: RolePermission?
     let document: EndpointDocument
-    /// Also served on the clear-text loopback listener: verification and health only.
-    var isServedInClear = false
-    /// See `PermissionTable`.
-    let isAnsweredWhenStale: Bool
     /// Of a body that an administrator announces, when the usual bound is too low.
     var adminBodyBytesMax: Int?
     let work: Work
 
-    init(
-        method: HTTPRequest.Method, path: PathPattern, document: EndpointDocument, isServedInClear: Bool = false, work: Work
-    ) {
-        self.method = method
-        self.path = path
-        access = document.access ?? PermissionTable.access(method, path)
-        rolePermission = PermissionTable.roles["\(method.rawValue) \(path.template)"]
-        isAnsweredWhenStale = PermissionTable.answeredWhenStale.contains("\(method.rawValue) \(path.template)")
-        self.document = document
-        self.isServedInClear = isServedInClear
-        self.work = work
-    }
+    var access: Access { document.access }
 
     enum Work: Sendable {
         /// `/auth/verify`, which `APIHandler` answers before it looks for an endpoint.
@@ -70,46 +52,42 @@ extension Endpoint {
     }
 
     /// The body is read whole, and unknown members are refused, before anything is done with it.
-    static func post<Body>(
-        _ path: String, _ document: EndpointDocument,
-        reading read: @escaping @Sendable (inout JSONObjectReader) throws(JSONFieldError) -> Body,
-        _ answer: @escaping @Sendable (Exchange, Body) async throws(Problem) -> Answer
+    static func post<Request>(
+        _ path: String, _ document: EndpointDocument, reading request: Request.Type,
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
     ) -> Endpoint {
-        reading(.post, path, document, read, answer)
+        reading(.post, path, document, answer)
     }
 
-    static func put<Body>(
-        _ path: String, _ document: EndpointDocument,
-        reading read: @escaping @Sendable (inout JSONObjectReader) throws(JSONFieldError) -> Body,
-        _ answer: @escaping @Sendable (Exchange, Body) async throws(Problem) -> Answer
+    static func put<Request>(
+        _ path: String, _ document: EndpointDocument, reading request: Request.Type,
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
     ) -> Endpoint {
-        reading(.put, path, document, read, answer)
+        reading(.put, path, document, answer)
     }
 
-    static func patch<Body>(
-        _ path: String, _ document: EndpointDocument,
-        reading read: @escaping @Sendable (inout JSONObjectReader) throws(JSONFieldError) -> Body,
-        _ answer: @escaping @Sendable (Exchange, Body) async throws(Problem) -> Answer
+    static func patch<Request>(
+        _ path: String, _ document: EndpointDocument, reading request: Request.Type,
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
     ) -> Endpoint {
-        reading(.patch, path, document, read, answer)
+        reading(.patch, path, document, answer)
     }
 
-    private static func reading<Body>(
+    private static func reading<Request>(
         _ method: HTTPRequest.Method, _ path: String, _ document: EndpointDocument,
-        _ read: @escaping @Sendable (inout JSONObjectReader) throws(JSONFieldError) -> Body,
-        _ answer: @escaping @Sendable (Exchange, Body) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
     ) -> Endpoint {
         let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
-            try await answer(exchange, try exchange.decodeBody(document.unknownMembers, read))
+            try await answer(exchange, try exchange.body(Request.self, document.unknownMembers))
         }
-        return Endpoint(method: method, path: PathPattern(path), document: document, work: .waiting(work))
+        return Endpoint(method: method, path: PathPattern(path), document: document.reading(Request.self), work: .waiting(work))
     }
 
     /// For bodies that a type of a lower layer reads, unknown members and all.
-    static func postJSON<Body>(
+    static func postJSON<Message>(
         _ path: String, _ document: EndpointDocument,
-        parsing parse: @escaping @Sendable (JSON) throws(JSONFieldError) -> Body,
-        _ answer: @escaping @Sendable (Exchange, Body) async throws(Problem) -> Answer
+        parsing parse: @escaping @Sendable (JSON) throws(JSONFieldError) -> Message,
+        _ answer: @escaping @Sendable (Exchange, Message) async throws(Problem) -> Answer
     ) -> Endpoint {
         let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
             try await answer(exchange, try exchange.decodeBody(parse))
@@ -117,15 +95,14 @@ extension Endpoint {
         return Endpoint(method: .post, path: PathPattern(path), document: document, work: .waiting(work))
     }
 
-    static func postPlain<Body>(
-        _ path: String, _ document: EndpointDocument,
-        reading read: @escaping @Sendable (inout JSONObjectReader) throws(JSONFieldError) -> Body,
-        _ answer: @escaping @Sendable (Exchange, Body) throws(Problem) -> Answer
+    static func postPlain<Request>(
+        _ path: String, _ document: EndpointDocument, reading request: Request.Type,
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) throws(Problem) -> Answer
     ) -> Endpoint {
         let work: @Sendable (Exchange) throws(Problem) -> Answer = { (exchange) throws(Problem) in
-            try answer(exchange, try exchange.decodeBody(document.unknownMembers, read))
+            try answer(exchange, try exchange.body(Request.self, document.unknownMembers))
         }
-        return Endpoint(method: .post, path: PathPattern(path), document: document, work: .plain(work))
+        return Endpoint(method: .post, path: PathPattern(path), document: document.reading(Request.self), work: .plain(work))
     }
 
     /// OAuth 2 has parameters that a server does not know ignored (RFC 6749 §3.2).
@@ -170,10 +147,12 @@ extension Endpoint {
         copy.adminBodyBytesMax = bytesMax
         return copy
     }
+}
 
-    func servedInClear() -> Endpoint {
+extension EndpointDocument {
+    fileprivate func reading(_ request: (some Fields).Type) -> EndpointDocument {
         var copy = self
-        copy.isServedInClear = true
+        if !request.requestProperties.isEmpty { copy.body = request.requestProperties }
         return copy
     }
 }

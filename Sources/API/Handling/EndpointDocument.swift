@@ -1,14 +1,21 @@
-/// What the OpenAPI file says about an endpoint beyond its path, method and access.
+import Bodies
+import TrustStore
+
+/// What an endpoint declares besides its method and path. `APIHandler` enforces it, and the OpenAPI document publishes it.
 struct EndpointDocument: Sendable {
     /// The `operationId`, from which client generators derive method names. It is permanent once released.
     var id: String
     var tag: OperationTag
+    var access: Access
+    /// The permission with which a role opens the route too. The handler must apply the role's limits through `RoleAccess`.
+    var role: RolePermission?
+    var availability: Availability = []
     /// The JSON of a successful response: the envelope's `metadata` under `/1.0`, and the whole body elsewhere.
     var result: Schema
     var summary: String
     var query: [Parameter] = []
-    /// The members of the JSON body; nil when the endpoint reads none.
-    var body: [Field]?
+    /// The fields of the body; nil when the endpoint reads none. An endpoint that is declared with `reading:` sets them.
+    var body: [Schema.Property]?
     var bodyType = BodyType.json
     /// Refused by name, except on resources shared with Incus.
     var unknownMembers = UnknownMembers.refused
@@ -22,8 +29,6 @@ struct EndpointDocument: Sendable {
     var alternativeType: String?
     /// Of an answer that goes on for as long as somebody listens.
     var streamType: String?
-    /// Who may use it, where `PermissionTable` has no row.
-    var access: Access?
 
     enum UnknownMembers: Sendable { case refused, ignored }
 
@@ -38,23 +43,5 @@ struct EndpointDocument: Sendable {
         var name: String
         var schema: Schema = .string
         var summary: String
-    }
-
-    struct Field: Sendable {
-        enum Kind: String, Sendable { case string, integer, boolean, strings, object, objects }
-        var name: String
-        var kind: Kind
-        var isRequired = false
-        var summary: String
-    }
-}
-
-extension EndpointDocument.Field {
-    static func required(_ name: String, _ kind: Kind, _ summary: String) -> Self {
-        Self(name: name, kind: kind, isRequired: true, summary: summary)
-    }
-
-    static func optional(_ name: String, _ kind: Kind, _ summary: String) -> Self {
-        Self(name: name, kind: kind, summary: summary)
     }
 }

@@ -79,10 +79,10 @@ struct EndpointTable: Sendable {
             ?? endpoints.compactMap { endpoint in
                 endpoint.path.match(parts).map { Route(endpoint: endpoint, parameters: $0) }
             }
-        if inClear { matches.removeAll { !$0.endpoint.isServedInClear } }
+        if inClear { matches.removeAll { !$0.endpoint.document.availability.contains(.inPlaintext) } }
         let wanted = method == .head ? .get : method
         if let route = matches.first(where: { $0.endpoint.method == wanted }) { return route }
-        if matches.isEmpty { throw .notFound() }
+        if matches.isEmpty { throw .unknownRoute }
         var allow = matches.map(\.endpoint.method.rawValue)
         if allow.contains("GET") { allow.append("HEAD") }
         throw .methodNotAllowed(allow.sorted())

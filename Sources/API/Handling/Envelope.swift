@@ -1,3 +1,4 @@
+import Bodies
 import JOSE
 
 /// The Incus envelope, which wraps every answer under `/1.0` (docs/guides/compatible-apis.md).

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -37,20 +38,12 @@ struct Exchange: Sendable {
         parameters[name] ?? ""
     }
 
-    /// Reads the JSON body with `read`, then refuses members that nobody read.
-    func decodeBody<Body>(
-        _ unknown: EndpointDocument.UnknownMembers,
-        _ read: (inout JSONObjectReader) throws(JSONFieldError) -> Body
-    ) throws(Problem) -> Body {
-        try decodeBody { (json) throws(JSONFieldError) in
-            var reader = try JSONObjectReader(json)
-            let body = try read(&reader)
-            try reader.finish(unknown: unknown == .refused ? .refuse : .ignore)
-            return body
-        }
+    /// Reads the JSON body, and enforces the limits of its fields.
+    func body<Request>(_: Request.Type, _ unknown: EndpointDocument.UnknownMembers = .refused) throws(Problem) -> Body<Request> {
+        try decodeBody { (json) throws(JSONFieldError) in try Body(request: json, unknown: unknown == .refused ? .refuse : .ignore) }
     }
 
-    func decodeBody<Body>(_ parse: (JSON) throws(JSONFieldError) -> Body) throws(Problem) -> Body {
+    func decodeBody<Value>(_ parse: (JSON) throws(JSONFieldError) -> Value) throws(Problem) -> Value {
         let json = try parseBody()
         do throws(JSONFieldError) {
             return try parse(json)
@@ -152,4 +145,9 @@ extension Substring {
         while rest.last == " " || rest.last == "\t" { rest.removeLast() }
         return rest
     }
+}
+
+extension Collection {
+    /// Nil in place of an empty value, which many fields of a request treat as absent.
+    var unlessEmpty: Self? { isEmpty ? nil : self }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import HTTP
 import HTTPTypes
 
@@ -35,7 +36,10 @@ struct FormBody {
         }
     }
 
-    func required(_ name: String) throws(Problem) -> String {
+    func value<Form: Fields>(_ field: KeyPath<Form, some NamedField>) throws(Problem) -> String? { try value(Body.name(of: field)) }
+
+    func required<Form: Fields>(_ field: KeyPath<Form, Field<String>>) throws(Problem) -> String {
+        let name = Body.name(of: field)
         guard let value = try value(name) else { throw .badRequest("field \"\(name)\" is required") }
         return value
     }

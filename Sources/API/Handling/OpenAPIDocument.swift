@@ -1,3 +1,4 @@
+import Bodies
 import HTTPTypes
 package import JOSE
 import TrustStore
@@ -71,7 +72,7 @@ package enum OpenAPIDocument {
             "security": security(endpoint.access),
         ]
         if endpoint.access.documented != endpoint.access.documentedScope { operation["x-credence-needs"] = .string(endpoint.access.documented) }
-        operation["x-credence-role"] = endpoint.rolePermission.map { .string($0.rawValue) }
+        operation["x-credence-role"] = endpoint.document.role.map { .string($0.rawValue) }
         let parameters = self.parameters(endpoint)
         if !parameters.isEmpty { operation["parameters"] = .array(parameters) }
         if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }
@@ -104,7 +105,7 @@ package enum OpenAPIDocument {
         return inPath + inQuery
     }
 
-    private static func requestBody(_ fields: [EndpointDocument.Field], _ document: EndpointDocument) -> JSON {
+    private static func requestBody(_ fields: [Schema.Property], _ document: EndpointDocument) -> JSON {
         var properties = JSONObject()
         for field in fields { properties[field.name] = .object(schema(field, document.bodyType)) }
         var schema: JSONObject = ["type": "object"]
@@ -120,14 +121,14 @@ package enum OpenAPIDocument {
         return .object(body)
     }
 
-    private static func schema(_ field: EndpointDocument.Field, _ type: EndpointDocument.BodyType) -> JSONObject {
+    /// Requests are published with their JSON types only. A 400 names the limit that a value exceeds.
+    private static func schema(_ field: Schema.Property, _ type: EndpointDocument.BodyType) -> JSONObject {
+        func name(of schema: Schema) -> JSON { schema.json["type"] ?? "object" }
         // In JSON null stands for a field that is left out.
-        func named(_ kind: JSON) -> JSON { field.isRequired || type != .json ? kind : [kind, "null"] }
-        return switch field.kind {
-        case .objects: ["type": named("array"), "items": ["type": "object"], "description": .string(field.summary)]
-        case .string, .integer, .boolean, .object: ["type": named(.string(field.kind.rawValue)), "description": .string(field.summary)]
-        case .strings: ["type": named("array"), "items": .object(["type": "string"]), "description": .string(field.summary)]
-        }
+        var schema: JSONObject = ["type": field.isRequired || type != .json ? name(of: field.schema) : [name(of: field.schema), "null"]]
+        if case .array(let element) = field.schema { schema["items"] = ["type": name(of: element)] }
+        schema["description"] = field.summary.map(JSON.string)
+        return schema
     }
 
     private static func response(_ status: Int, _ bodies: [OperationResponses.Body]) -> JSON {

@@ -1,3 +1,4 @@
+import Bodies
 import HTTPTypes
 
 /// The statuses that an endpoint may respond with, and the body of each. The OpenAPI document and the API tests both use it.
@@ -49,7 +50,7 @@ struct OperationResponses {
             return .json(isEnveloped ? Envelope.schema(of: result, operationID: document.id) : result)
         // Forest and Lotus also send no body.
         case 401 where endpoint.isRPC && endpoint.method == .post: return nil
-        case 400...: return .json(document.error ?? (endpoint.isOAuth ? OAuthError.schema : Envelope.errorSchema))
+        case 400...: return .json(document.error ?? (endpoint.isOAuth ? OAuthErrorFields.schema : Envelope.errorSchema))
         default: return nil
         }
     }

@@ -1,3 +1,4 @@
+import Bodies
 import EventLoop
 import JOSE
 

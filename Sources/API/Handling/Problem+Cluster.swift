@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HTTPTypes
@@ -143,6 +144,7 @@ extension Problem {
 
     init(_ refusal: CommandRefusal) {
         self = refusal.code == .roleForbids ? Problem(roleRefusal: refusal.message) : Problem(refusal.code.status, RefusalWording.text(for: refusal))
+        code = ErrorCode(rawValue: refusal.code.rawValue)
         isNewest = true
     }
 
@@ -160,6 +162,11 @@ extension Problem {
     }
 }
 
+extension Body {
+    /// The response to a request whose field breaks a rule that its declaration cannot state.
+    func problem(_ field: KeyPath<Declaration, some NamedField>, _ rule: String) -> Problem { Problem(invalid(field, rule)) }
+}
+
 extension RefusalCode {
     fileprivate var status: HTTPResponse.Status {
         switch self {
@@ -171,7 +178,7 @@ extension RefusalCode {
             .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .roleUnknown: .notFound
         case .clusterExists, .clusterNotFounded, .requestReused, .limitReached, .memberNameTaken, .memberIDTaken,
             .memberKeyTaken, .joinTokenExists, .signingKeyExists, .signingKeyState, .namedTokenExists,
-            .certificateExists, .certificateRevoked, .addTokenExists, .authorityExists, .revocationListUnknown, .revocationFinal, .clientExists, .issuerExists, .issuerRuleExists, .roleExists:
+            .certificateExists, .certificateRevoked, .addTokenExists, .authorityExists, .revocationListUnknown, .revocationFinal, .clientExists, .issuerExists, .issuerRuleExists, .roleExists, .secretRevoked:
             .conflict
         }
     }

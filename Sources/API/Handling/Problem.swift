@@ -1,3 +1,4 @@
+import Bodies
 package import HTTPTypes
 
 /// Why a request was not done: what the caller sees, decided once per kind of failure.
@@ -5,6 +6,8 @@ package struct Problem: Error, Equatable, Sendable {
     package var status: HTTPResponse.Status
     /// One line that says what to do. Most 503s start with a machine-readable code, such as `no_leader: `.
     package var message: String
+    /// Nil if the status says all that a program needs.
+    var code: ErrorCode?
     /// For 503 and 429.
     package var retryAfterSeconds: Int?
     /// For 401 and 403 (RFC 6750 §3).
@@ -23,6 +26,14 @@ package struct Problem: Error, Equatable, Sendable {
         self.message = message
     }
 
+    static var unknownRoute: Problem { Problem.notFound().with(.unknownRoute) }
+
+    func with(_ code: ErrorCode) -> Problem {
+        var problem = self
+        problem.code = code
+        return problem
+    }
+
     static func badRequest(_ message: String) -> Problem { Problem(.badRequest, message) }
     static func notFound(_ message: String = "not found") -> Problem { Problem(.notFound, message) }
 
@@ -33,6 +44,8 @@ package struct Problem: Error, Equatable, Sendable {
 
     static func unavailable(_ message: String, retryAfterSeconds: Int = 1) -> Problem {
         var problem = Problem(.serviceUnavailable, message)
+        let prefix = message.prefix { $0.isLowercase || $0 == "_" }
+        if [nil, ":"].contains(message.dropFirst(prefix.count).first) { problem.code = ErrorCode(rawValue: String(prefix)) }
         problem.retryAfterSeconds = retryAfterSeconds
         return problem
     }
@@ -53,6 +66,7 @@ package struct Problem: Error, Equatable, Sendable {
     static func notAuthorized(_ challenge: BearerChallenge, message: String = "not authorized") -> Problem {
         var problem = Problem(.forbidden, message)
         problem.challenge = challenge
+        if case .insufficientScope = challenge { problem.code = .missingScope }
         return problem
     }
 }

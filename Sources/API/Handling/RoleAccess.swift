@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HashTreeCollections
 import Tokens
@@ -5,7 +6,7 @@ import TrustStore
 
 /// Limits a request that a role admitted to what that role allows.
 ///
-/// `PermissionTable.roles` only opens a route to the holders of a permission. The route must then pass its exchange
+/// `EndpointDocument.role` only opens a route to the holders of a permission. The route must then pass its exchange
 /// through `acting`, or filter what it returns with `visibleRoles`.
 struct RoleAccess {
     let exchange: Exchange
@@ -43,7 +44,7 @@ struct RoleAccess {
 
     /// The change that revokes a token whose signature is valid. For a role, it also names the token's subject.
     func revocation(of token: VerifiedToken, reason: String?) -> RevokeToken {
-        var change: RevokeToken = RevokeToken(tokenID: token.tokenID, expiresAt: token.expiresAt, reason: reason)
+        var change = RevokeToken(tokenID: token.tokenID, expiresAt: token.expiresAt, reason: reason)
         if !isAdministrator { change.verifiedSubject = token.subject }
         return change
     }
@@ -94,7 +95,7 @@ struct RoleAccess {
 
 /// The roles whose records a caller may see.
 struct VisibleRoles: Sendable {
-    static let all: VisibleRoles = VisibleRoles(ids: nil)
+    static let all = VisibleRoles(ids: nil)
 
     /// Nil if the caller may see every record.
     fileprivate let ids: Set<String>?
@@ -146,6 +147,7 @@ extension Caller {
 extension Problem {
     /// The challenge tells clients that the credential itself is valid.
     init(roleRefusal message: String) {
-        self = .notAuthorized(.forbidden(why: "the request exceeds the limits of the role"), message: message)
+        self = .notAuthorized(.forbidden(why: "the request exceeds the limits of the role"), message: message).with(
+            .roleForbids)
     }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTP
 import HTTPTypes
@@ -12,7 +13,7 @@ enum BackChannelLogout {
     static let all: [Endpoint] = [
         .postFormWaiting(path, document) { (exchange, form) async throws(Problem) in
             try exchange.limitStrangers()
-            guard let text = try form.value("logout_token") else {
+            guard let text = try form.value(\LogoutRequestFields.logoutToken) else {
                 return OAuthError(.invalidRequest, "logout_token is required").answer
             }
             let token: LogoutToken
@@ -55,11 +56,11 @@ enum BackChannelLogout {
     }
 
     private static let document = EndpointDocument(
-        id: "backChannelLogout", tag: .issuers, result: .noJSON,
+        id: "backChannelLogout", tag: .issuers, access: .open, result: .noJSON,
         summary:
             "Receive a logout notification from an identity provider and revoke all of that user's tokens (OpenID Connect Back-Channel Logout 1.0)",
-        body: [.required("logout_token", .string, "Logout token (a JWT) signed by the provider.")], bodyType: .form,
-        statuses: [200, 400, 429, 503], error: .either([Envelope.errorSchema, OAuthError.schema]))
+        body: LogoutRequestFields.requestProperties, bodyType: .form,
+        statuses: [200, 400, 429, 503], error: .either([Envelope.errorSchema, OAuthErrorFields.schema]))
 }
 
 /// Verifies the token of a back-channel logout request.

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HTTPTypes
@@ -5,6 +6,7 @@ import HashTreeCollections
 import Intake
 import JOSE
 import Notation
+import SignIn
 import TrustStore
 
 /// Manages trusted external issuers and their rules.
@@ -15,7 +17,8 @@ enum IssuerEndpoints {
         .get(
             path,
             EndpointDocument(
-                id: "listIssuers", tag: .issuers, result: .array(schema), summary: "List trusted external issuers")
+                id: "listIssuers", tag: .issuers, access: .read, availability: .onVerifierSocket,
+                result: .array(IssuerFields.schema), summary: "List trusted external issuers")
         ) {
             (exchange) throws(Problem) in
             .sync(.array(exchange.state.issuers.values.sorted { $0.name < $1.name }.map(json)))
@@ -23,50 +26,61 @@ enum IssuerEndpoints {
         .get(
             path + "/{name}",
             EndpointDocument(
-                id: "getIssuer", tag: .issuers, result: schema,
+                id: "getIssuer", tag: .issuers, access: .read, result: IssuerFields.schema,
                 summary: "Get an issuer")
         ) { (exchange) throws(Problem) in
             let issuer = try named(exchange)
             return Answer.sync(json(issuer)).with(.eTag, VersionCondition.tag(issuer.version))
         },
-        .post(path, creation, reading: NewIssuerBody.init) { (exchange, body) async throws(Problem) in
-            if let conflict = ReservedIssuerNames.conflict(of: body.name) {
+        .post(path, creation, reading: NewIssuerFields.self) { (exchange, body) async throws(Problem) in
+            let (name, settings) = (
+                body.name.lowercased(), try IssuerSettingsBody(body.settings, audiences: body.audiences)
+            )
+            guard settings.allAudiences()?.isEmpty == false else {
+                throw body.problem(
+                    \.audiences,
+                    "must list the audiences (aud) to accept, so that tokens issued for other services are rejected")
+            }
+            if let conflict = ReservedIssuerNames.conflict(of: name) {
                 throw .field("name", "is reserved because \(conflict); choose another name")
             }
-            let settings = body.settings
-            let keysURL = settings.keysURL.flatMap { $0.isEmpty ? nil : $0 }
-            let authorities = settings.authorities.flatMap { $0.isEmpty ? nil : $0 }
-            let discoveryURL = settings.discoveryURL.flatMap { $0.isEmpty ? nil : $0 }
+
+            let keysURL = settings.fields.keysURL?.unlessEmpty
+            let authorities = settings.authorities?.unlessEmpty
+            let discoveryURL = settings.fields.discoveryURL?.unlessEmpty
             let fetch = IssuerKeysFetch(
                 issuer: body.issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL)
             let published =
                 if let keys = settings.keys { keys } else { try await IssuerUpdate(exchange: exchange).keys(by: fetch) }
             let list = published.storable(atFeatureLevel: exchange.state.featureLevel)
             var new = NewIssuer(
-                name: body.name, issuer: body.issuer, audiences: settings.allAudiences() ?? [],
-                clientID: settings.clientID.flatMap { $0.isEmpty ? nil : $0 }, authorities: authorities,
+                name: name, issuer: body.issuer, audiences: settings.allAudiences() ?? [],
+                clientID: settings.fields.clientID?.unlessEmpty, authorities: authorities,
                 source: settings.keys != nil ? .file : keysURL != nil ? .url : .discovery, keysURL: keysURL,
-                refreshSeconds: settings.refreshSeconds.flatMap { $0 == 0 ? nil : $0 }, keys: list.keys)
+                refreshSeconds: settings.fields.refreshSeconds.flatMap { $0 == 0 ? nil : $0 }, keys: list.keys)
             new.skippedKeys = list.skipped
-            new.audienceClaim = settings.audienceClaim.flatMap { $0.isEmpty ? nil : $0 }
-            new.subjectClaim = settings.subjectClaim.flatMap { $0.isEmpty ? nil : $0 }
+            new.audienceClaim = settings.fields.audienceClaim?.unlessEmpty
+            new.subjectClaim = settings.fields.subjectClaim?.unlessEmpty
             new.discoveryURL = discoveryURL
-            new.loginScopes = settings.loginScopes.flatMap { $0.isEmpty ? nil : $0 }
+            new.loginScopes = settings.fields.loginScopes?.unlessEmpty
             _ = try await exchange.propose(new)
-            return .created(now(exchange, body.name), location: "\(path)/\(body.name)")
+            return .created(now(exchange, name), location: "\(path)/\(name)")
         },
-        .patch(path + "/{name}", change, reading: IssuerChangeBody.init) { (exchange, body) async throws(Problem) in
+        .patch(path + "/{name}", change, reading: IssuerChangeFields.self) { (exchange, body) async throws(Problem) in
+            let (settings, rules) = (
+                try IssuerSettingsBody(body.settings, audiences: body.audiences), try IssuerRule.all(in: body)
+            )
             let issuer = try named(exchange)
             let condition = try VersionCondition(exchange, version: issuer.version)
-            var change = try await IssuerUpdate(exchange: exchange).change(of: issuer, to: body.settings)
-            change.rules = body.rules
+            var change = try await IssuerUpdate(exchange: exchange).change(of: issuer, to: settings)
+            change.rules = rules
             _ = try await exchange.propose(condition.applied(to: change))
             return .sync(now(exchange, issuer.name))
         },
         .delete(
             path + "/{name}",
             EndpointDocument(
-                id: "deleteIssuer", tag: .issuers, result: .empty,
+                id: "deleteIssuer", tag: .issuers, access: .admin, result: .empty,
                 summary: "Remove an issuer. Its tokens, and tokens derived from them, are rejected from then on",
                 statuses: [200, 412])
         ) {
@@ -76,18 +90,18 @@ enum IssuerEndpoints {
             _ = try await exchange.propose(condition.applied(to: RemoveIssuer(name: issuer.name)))
             return .sync(.object([:]))
         },
-        .post(path + "/{name}/rules", addition, reading: IssuerRuleBody.init) {
+        .post(path + "/{name}/rules", addition, reading: NewIssuerRuleFields.self) {
             (exchange, body) async throws(Problem) in
+            let new = try IssuerRule(body).asNew(in: exchange.state)
             let issuer = try named(exchange)
-            let new = body.rule.asNew(in: exchange.state)
             let rule = try await exchange.propose(AddIssuerRule(new, to: issuer.name)).result.id
             return .created(
-                ["name": .string(rule), "version": .integer(new.version)],
+                Body<CreatedIssuerRuleFields> { ($0.name, $0.version) = (rule, new.version) }.json,
                 location: "\(path)/\(issuer.name)/rules/\(rule)")
         },
-        .postPlain(path + "/{name}/test", IssuerRuleTest.document, reading: IssuerRuleTest.init) {
-            (exchange, test) throws(Problem) in
-            .sync(try test.result(for: try named(exchange), in: exchange.state))
+        .postPlain(path + "/{name}/test", IssuerRuleTest.document, reading: IssuerTestRequestFields.self) {
+            (exchange, body) throws(Problem) in
+            .sync(try IssuerRuleTest(body).result(for: try named(exchange), in: exchange.state).json)
         },
         .delete(path + "/{name}/rules/{rule}", ruleRemoval) { (exchange) async throws(Problem) in
             let (issuer, rule) = (try named(exchange), exchange.parameter("rule").lowercased())
@@ -98,7 +112,7 @@ enum IssuerEndpoints {
         .get(
             "/1.0/providers",
             EndpointDocument(
-                id: "listSignInProviders", tag: .issuers, result: .array(SignInProvider.schema),
+                id: "listSignInProviders", tag: .issuers, access: .open, result: .array(SignInProviderFields.schema),
                 summary: "List identity providers for sign-in (issuers that have a client ID)")
         ) { (exchange) throws(Problem) in
             .sync(.array(SignInProviderList(exchange: exchange).signInProviders.map(\.json)))
@@ -106,52 +120,23 @@ enum IssuerEndpoints {
     ]
 
     private static let creation = EndpointDocument(
-        id: "createIssuer", tag: .issuers, result: schema,
+        id: "createIssuer", tag: .issuers, access: .admin, result: IssuerFields.schema,
         summary:
             "Trust an external issuer. Its tokens have no scopes until a rule grants some. The member that handles the request fetches the issuer's keys first",
-        body: [
-            .required(
-                "name", .string, "Name of the issuer. The subjects of its tokens are prefixed with it: NAME:SUB."),
-            .required("issuer", .string, "Issuer URL, exactly as it appears in the iss claim."),
-            .optional(
-                "audiences", .strings,
-                "Accepted audiences (aud). A token must have at least one. Required unless client_id is set."),
-        ] + IssuerSettingsBody.fields, statuses: [201, 400, 409])
+        statuses: [201, 400, 409])
 
     private static let change = EndpointDocument(
-        id: "updateIssuer", tag: .issuers, result: schema,
-        summary: "Update an issuer. Its name and its iss cannot be changed",
-        body: [
-            .optional("audiences", .strings, "Accepted audiences (aud). A token must have at least one."),
-            .optional(
-                "rules", .objects,
-                "Replaces all rules in one step. Each rule has a unique name, match and scopes, and optionally projects and version."
-            ),
-        ] + IssuerSettingsBody.fields, statuses: [200, 412])
-
-    private static let createdRuleSchema: Schema = .component(
-        "CreatedIssuerRule", "A rule that was added to an issuer.",
-        [
-            .required("name", .string), .required("version", .integer),
-        ])
+        id: "updateIssuer", tag: .issuers, access: .admin, result: IssuerFields.schema,
+        summary: "Update an issuer. Its name and its iss cannot be changed", statuses: [200, 412])
 
     private static let addition = EndpointDocument(
-        id: "createIssuerRule", tag: .issuers, result: createdRuleSchema,
+        id: "createIssuerRule", tag: .issuers, access: .admin, result: CreatedIssuerRuleFields.schema,
         summary:
             "Add a rule that grants scopes to an issuer's tokens. A token gets the scopes of every rule that it matches",
-        body: [
-            .optional("name", .string, "Name of the rule, used to remove it. Default: a number."),
-            .required(
-                "match", .object,
-                "Required value of each claim: a string, or an array of alternatives. * matches any characters except /, and ** matches any characters. Write a nested claim as outer/inner. The claims scope and scp are compared word by word."
-            ),
-            .required("scopes", .strings, "Scopes granted to matching tokens."),
-            .optional("projects", .strings, "Projects to which matching tokens are restricted."),
-        ],
         statuses: [201, 404, 409])
 
     private static let ruleRemoval = EndpointDocument(
-        id: "deleteIssuerRule", tag: .issuers, result: .empty,
+        id: "deleteIssuerRule", tag: .issuers, access: .admin, result: .empty,
         summary: "Remove a rule of an issuer. Fails with 409 if the removal could give a token more access",
         query: [
             EndpointDocument.Parameter(
@@ -180,79 +165,42 @@ enum IssuerEndpoints {
         exchange.member.view.state.issuers[name].map(json) ?? .object([:])
     }
 
-    private static let keySchema: Schema = .component(
-        "IssuerKey", "A public key of an external issuer.",
-        [
-            .required("id", .nullable(.string)), .required("algorithm", .nullable(.string)),
-        ])
-
-    private static let skippedKeySchema: Schema = .component(
-        "SkippedIssuerKey", "A published key that Credence does not use.",
-        [
-            .required("reason", .string), .required("other_use", .boolean),
-        ])
-
-    private static let schema: Schema = .component(
-        "Issuer", "A trusted external issuer.",
-        [
-            .required("name", .string), .required("issuer", .string), .required("audiences", .strings),
-            .required("client_id", .nullable(.string)), .required("ca", .nullable(.string)),
-            .required("source", .values(["discovery", "url", "file"]), "Where the keys come from."),
-            .required("keys_url", .nullable(.string)), .required("discovery_url", .nullable(.string)),
-            .required("login_scopes", .nullable(.strings)), .required("refresh_seconds", .nullable(.integer)),
-            .required("keys", .array(keySchema)),
-            .required("static_keys", .nullable(.anyObject), "The keys as a JWKS, if an administrator supplied them."),
-            .required("skipped_keys", .array(skippedKeySchema)),
-            .required("audience_claim", .nullable(.string)), .required("subject_claim", .nullable(.string)),
-            .required("rules", .array(ruleSchema)),
-            .required("fetched_at", .nullable(.time)),
-            .required("fault", .nullable(.string), "Why the last fetch of the keys failed."),
-            .required("fault_since", .nullable(.time)), .required("created_at", .time),
-            .required("created_by", .string),
-        ])
-
     static func json(_ issuer: IssuerRecord) -> JSON {
-        func text(_ text: String?) -> JSON { text.map(JSON.string) ?? .null }
-        func time(_ seconds: Int64?) -> JSON { text(seconds.map(RFC3339.text)) }
-        var object: JSONObject = [
-            "name": .string(issuer.name), "issuer": .string(issuer.issuer), "audiences": .strings(issuer.audiences),
-            "client_id": text(issuer.clientID),
-            "ca": text(issuer.authoritiesText), "source": .string(issuer.source.rawValue),
-            "keys_url": text(issuer.keysURL),
-        ]
-        object["discovery_url"] = text(issuer.discoveryURL)
-        object["login_scopes"] = issuer.loginScopes.map { .strings($0) } ?? .null
-        object["refresh_seconds"] = issuer.source == .file ? .null : .integer(issuer.refreshSeconds)
-        object["keys"] = .array(
-            issuer.keys.map { key in .object(["id": text(key.keyID), "algorithm": text(key.algorithm?.rawValue)]) })
-        object["static_keys"] = StaticIssuerKeys.json(of: issuer)
-        object["skipped_keys"] = .array(
-            issuer.skippedKeys.map { ["reason": .string($0.reason), "other_use": .bool($0.isForOtherUse)] })
-        object["audience_claim"] = text(issuer.audienceClaim)
-        object["subject_claim"] = text(issuer.subjectClaim)
-        object["rules"] = .array(issuer.rules.map(json))
-        object["fetched_at"] = time(issuer.fetchedAt)
-        object["fault"] = text(issuer.fetch.fault)
-        object["fault_since"] = time(issuer.fetch.faultSince)
-        object["created_at"] = time(issuer.createdAt)
-        object["created_by"] = .string(issuer.createdBy)
-        return .object(object)
+        Body<IssuerFields> {
+            $0.name = issuer.name
+            $0.issuer = issuer.issuer
+            $0.audiences = issuer.audiences
+            $0.clientID = issuer.clientID
+            $0.ca = issuer.authoritiesText
+            $0.source = issuer.source.rawValue
+            $0.keysURL = issuer.keysURL
+            $0.discoveryURL = issuer.discoveryURL
+            $0.loginScopes = issuer.loginScopes
+            $0.refreshSeconds = issuer.source == .file ? nil : issuer.refreshSeconds
+            $0.keys = issuer.keys.map { key in Body { ($0.id, $0.algorithm) = (key.keyID, key.algorithm?.rawValue) } }
+            $0.staticKeys = StaticIssuerKeys.json(of: issuer).objectValue
+            $0.skippedKeys = issuer.skippedKeys.map { key in
+                Body { ($0.reason, $0.otherUse) = (key.reason, key.isForOtherUse) }
+            }
+            $0.audienceClaim = issuer.audienceClaim
+            $0.subjectClaim = issuer.subjectClaim
+            $0.rules = issuer.rules.map(describe)
+            $0.fetchedAt = issuer.fetchedAt
+            $0.fault = issuer.fetch.fault
+            $0.faultSince = issuer.fetch.faultSince
+            $0.createdAt = issuer.createdAt
+            $0.createdBy = issuer.createdBy
+        }.json
     }
 
-    private static let ruleSchema: Schema = .component(
-        "IssuerRule", "A rule that grants scopes to an issuer's tokens.",
-        [
-            .required("name", .string),
-            .required("match", .map(.strings), "The patterns for each claim."),
-            .required("scopes", .strings), .required("projects", .strings), .required("version", .integer),
-        ])
-
-    private static func json(_ rule: IssuerRule) -> JSON {
-        let match = rule.match.reduce(into: JSONObject()) { $0[$1.claim] = .strings($1.patterns) }
-        return [
-            "name": .string(rule.name), "match": .object(match), "scopes": .strings(rule.scopes),
-            "projects": .strings(rule.projects), "version": .integer(rule.version),
-        ]
+    private static func describe(_ rule: IssuerRule) -> Body<IssuerRuleFields> {
+        Body {
+            $0.name = rule.name
+            $0.match = rule.match.reduce(into: JSONObject()) { $0[$1.claim] = .strings($1.patterns) }
+            $0.scopes = rule.scopes
+            $0.projects = rule.projects
+            $0.version = rule.version
+        }
     }
 }
 
@@ -277,25 +225,26 @@ private struct IssuerUpdate {
 
     func change(of issuer: IssuerRecord, to body: IssuerSettingsBody) async throws(Problem) -> ChangeIssuer {
         var change = ChangeIssuer(
-            name: issuer.name, audiences: body.allAudiences(beside: issuer), clientID: body.clientID,
-            authorities: body.authorities, refreshSeconds: body.refreshSeconds)
-        change.discoveryURL = body.discoveryURL
-        change.loginScopes = body.loginScopes
-        change.audienceClaim = body.audienceClaim
-        change.subjectClaim = body.subjectClaim
+            name: issuer.name, audiences: body.allAudiences(beside: issuer), clientID: body.fields.clientID,
+            authorities: body.authorities, refreshSeconds: body.fields.refreshSeconds)
+        change.discoveryURL = body.fields.discoveryURL
+        change.loginScopes = body.fields.loginScopes
+        change.audienceClaim = body.fields.audienceClaim
+        change.subjectClaim = body.fields.subjectClaim
         guard change.audiences != [] else {
             throw .field("audiences", "must not become empty; list the audiences to accept, or remove the issuer")
         }
         var published = body.keys
         if published != nil {
             change.source = .file
-        } else if body.keysURL != nil || (body.authorities != nil || body.discoveryURL != nil) && issuer.source != .file
+        } else if body.fields.keysURL != nil
+            || (body.authorities != nil || body.fields.discoveryURL != nil) && issuer.source != .file
         {
-            let keysURL = (body.keysURL ?? issuer.keysURL).flatMap { $0.isEmpty ? nil : $0 }
-            let authorities = (body.authorities ?? issuer.authorities).flatMap { $0.isEmpty ? nil : $0 }
+            let keysURL = (body.fields.keysURL ?? issuer.keysURL)?.unlessEmpty
+            let authorities = (body.authorities ?? issuer.authorities)?.unlessEmpty
             change.source = keysURL == nil ? .discovery : .url
             change.keysURL = keysURL
-            let discoveryURL = (body.discoveryURL ?? issuer.discoveryURL).flatMap { $0.isEmpty ? nil : $0 }
+            let discoveryURL = (body.fields.discoveryURL ?? issuer.discoveryURL)?.unlessEmpty
             published = try await keys(
                 by: IssuerKeysFetch(
                     issuer: issuer.issuer, keysURL: keysURL, authorities: authorities, discoveryURL: discoveryURL))

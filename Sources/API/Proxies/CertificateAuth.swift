@@ -79,7 +79,7 @@ struct CertificateAuth {
         }
         let verdict: (record: TrustedCertificateRecord, authority: String?, freshness: Freshness)
         do throws(RejectionReason) {
-            verdict = try handler.member.vouch(certificate: certificate, in: view, paths: workspace.paths)
+            verdict = try handler.member.verify(certificate: certificate, in: view, paths: workspace.paths)
         } catch {
             throw refusal(error, certificate, error.rawValue)
         }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HashTreeCollections
 import JOSE
@@ -6,16 +7,16 @@ import TrustStore
 
 /// Adds `still_works` and `warnings` to the response of `POST /1.0/revocations`, which takes its target literally.
 enum RevocationAdvice {
-    static let properties: [Schema.Property] = PlanReport.stillWorksProperties + [.optional("warnings", .strings)]
-
     /// The report scans all stored credentials. Programs call this route often, so larger clusters get a warning instead.
     static let credentialsMax: Int = 10_000
 
     /// - Parameter token: the revoked token, if the request contained it.
-    static func adding(to response: JSON, after change: any Change, token: VerifiedToken?, _ exchange: Exchange) async
-        -> JSON
+    static func adding(
+        to response: Body<RevocationResultFields>, after change: any Change, token: VerifiedToken?, _ exchange: Exchange
+    ) async
+        -> Body<RevocationResultFields>
     {
-        guard case .object(var object) = response else { return response }
+        var response = response
         let (view, now): (TokenView, Int64) = (exchange.member.view.tokens, exchange.member.time.roughSeconds)
         let roles: [RoleRecord]? = RevokeEndpoint.roles(of: exchange)
         var (entries, warnings): ([PlanEntry], [String]) = (
@@ -23,11 +24,11 @@ enum RevocationAdvice {
         )
         if let match = match(of: change, token: token), view.mayHaveDescendants(match) {
             guard view.state.namedTokens.count + view.state.certificates.count <= credentialsMax else {
-                object["warnings"] = .strings(
+                response.warnings =
                     warnings + [
                         "This cluster stores too many credentials to check here what still works. Use `credence revoke --dry-run`."
-                    ])
-                return .object(object)
+                    ]
+                return response
             }
             let found: ([PlanEntry], [String])? = try? await exchange.offLoop {
                 let plan = RevocationPlan(
@@ -40,9 +41,9 @@ enum RevocationAdvice {
             entries = found?.0 ?? []
             warnings += found?.1 ?? ["The member was too busy to check what still works."]
         }
-        PlanReport.add(entries, as: "still_works", to: &object)
-        object["warnings"] = .strings(warnings)
-        return .object(object)
+        response.remainder = PlanReport.remainder(entries)
+        response.warnings = warnings
+        return response
     }
 
     private static func match(of change: any Change, token: VerifiedToken?) -> Match? {

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
@@ -10,51 +11,24 @@ import TrustStore
 /// The response to a stolen backup or disk.
 enum SecretRotationEndpoint {
     static let all: [Endpoint] = [
-        .post("/1.0/cluster/rotate-secrets", document, reading: Request.init) {
+        .post("/1.0/cluster/rotate-secrets", document, reading: SecretRotationRequestFields.self) {
             (exchange, request) async throws(Problem) in
-            .sync(.object(try await respond(to: request, exchange)))
+            .sync(try await respond(to: request, exchange).json)
         }
     ]
 
-    private struct Request {
-        let since: Int64
-        let isDryRun: Bool
-
-        init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-            since = try reader.integer("since", in: 0...(StateLimits.timeMillisecondsMax / 1_000))
-            isDryRun = try reader.optionalBool("dry_run") ?? false
-        }
-    }
-
-    private static let schema: Schema = .component(
-        "SecretRotationResult", "The plan or the result of replacing the cluster's secrets.",
-        [
-            .required(
-                "outcome", .values(["planned", "rotated", "incomplete"]),
-                "incomplete means that an old secret remains, or that the new ones were copied during the rotation. Repeat the request."
-            ),
-            .optional("token", .string, "A new admin token. It is returned only once."),
-            .optional("ca_certificate", .string, "The new cluster CA in PEM."),
-            .optional("effective_everywhere", .boolean), .required("warnings", .strings),
-        ] + PlanReport.properties("stops", "The secrets that are replaced.") + PlanReport.stillWorksProperties)
-
     private static let document = EndpointDocument(
-        id: "rotateSecrets", tag: .cluster, result: schema,
+        id: "rotateSecrets", tag: .cluster, access: .admin, result: SecretRotationResultFields.schema,
         summary:
             "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has issued are rejected afterwards",
-        body: [
-            .required(
-                "since", .integer,
-                "The earliest possible time of the theft, in Unix seconds. Later credentials and changes are listed for review."
-            ),
-            .optional("dry_run", .boolean, "Return the plan and change nothing."),
-        ],
         statuses: [200, 400, 409])
 
     private static let diskWarning: String =
         "A member's disk can also decrypt the new keys while that member is in the cluster. If one was copied, run `credence cluster remove NAME` and then rotate the secrets."
 
-    private static func respond(to request: Request, _ exchange: Exchange) async throws(Problem) -> JSONObject {
+    private static func respond(to request: Body<SecretRotationRequestFields>, _ exchange: Exchange)
+        async throws(Problem) -> Body<SecretRotationResultFields>
+    {
         let member: Member = exchange.member
         guard request.since <= member.time.roughSeconds else {
             throw .field("since", "is in the future, so nothing was changed")
@@ -63,32 +37,29 @@ enum SecretRotationEndpoint {
         try await requireReachableKeyHolders(member)
         let before: TrustState = member.view.state
         let replaced: [EncryptedSecret] = before.encryptedSecrets.filter { SecretRotation.canReplace($0, in: before) }
-        var response: JSONObject = ["outcome": "planned", "warnings": .strings([diskWarning])]
-        PlanReport.add(
-            replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) }, as: "stops",
-            to: &response)
-        if !request.isDryRun {
+        var response = Body<SecretRotationResultFields> { ($0.outcome, $0.warnings) = ("planned", [diskWarning]) }
+        (response.stops, response.stopsCount) = PlanReport.list(
+            replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) })
+        if !request.dryRun {
             do throws(ProposeError) { try await SecretRotation(on: member, by: exchange.actor).perform() } catch {
                 throw Problem(error)
             }
-            response["token"] = .string(try await adminToken(exchange))
-            let effect: JSONObject = await RevocationEffect.json(
-                id: "", index: member.view.index, waitsEverywhere: true, at: member)
-            response["effective_everywhere"] = effect["effective_everywhere"]
+            response.token = try await adminToken(exchange)
+            response.effectiveEverywhere = await RevocationEffect.report(
+                id: "", index: member.view.index, waitsEverywhere: true, at: member
+            ).effectiveEverywhere
             let after: TrustState = member.view.state
-            response["ca_certificate"] = after.cluster.map {
-                .string(PEM.encode(label: "CERTIFICATE", $0.caCertificate))
-            }
+            response.caCertificate = after.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) }
             let wasCopied: Bool = after.trustChanges.contains {
                 $0.index > before.lastCommandIndex && ($0.kind == .backup || $0.kind == .member)
             }
-            response["outcome"] =
+            response.outcome =
                 !wasCopied && Set(replaced).isDisjoint(with: after.encryptedSecrets) ? "rotated" : "incomplete"
         }
         let recent: [PlanEntry] = try await exchange.offLoop {
             TrustChangeReview(in: member.view.tokens, at: member.time.roughSeconds, since: request.since).everything
         }
-        PlanReport.add((irreplaceable(exchange) + recent).distinct, as: "still_works", to: &response)
+        response.remainder = PlanReport.remainder((irreplaceable(exchange) + recent).distinct)
         return response
     }
 

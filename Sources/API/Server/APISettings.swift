@@ -1,5 +1,6 @@
 import Cluster
 import Crypto
+import SignIn
 import Tokens
 
 /// What the handlers of all loops have in common besides the member.

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import JOSE
@@ -85,24 +86,6 @@ final class History: Sendable {
         }
     }
 
-    private static let series: Schema = .array(.nullable(.integer))
-
-    static let schema: Schema = .component(
-        "MetricsHistory", "Recent metrics of a member. Each series has one value per step.",
-        [
-            .required("member", .string), .required("step", .integer), .required("from", .time),
-            .required("accepted", series),
-            .required("refused", .map(series), "Rejected tokens by reason."),
-            .required("answers", .map(series), "Responses by status class, such as 2xx."),
-            .required("p50_us", series),
-            .required("p99_us", series),
-            .required("changes", series),
-            .required("log_bytes", series),
-            .required("state_bytes", series),
-            .required("audit_bytes", series),
-            .required("free_bytes", series),
-        ])
-
     /// The last hour or day, up to the last completed interval. Values are null where this member was not running.
     func json(step: Int64, member: String, at now: Int64) -> JSON? {
         guard let ring = rings.withLock({ $0.first { $0.step == step } }) else { return nil }
@@ -122,19 +105,20 @@ final class History: Sendable {
         func size(_ value: @escaping (StorageSizes) -> UInt64) -> JSON {
             each { $0.sizes.map { Int64(clamping: value($0)) } }
         }
-        return .object([
-            "member": .string(member), "step": .integer(step), "from": .string(RFC3339.text(first * step)),
-            "accepted": each { Int64($0.accepted) },
-            "refused": .object(refused),
-            "answers": [
+        return Body<MetricsHistoryFields> {
+            ($0.member, $0.step, $0.from) = (member, step, first * step)
+            $0.accepted = each { Int64($0.accepted) }
+            $0.refused = refused
+            $0.answers = [
                 "2xx": each { Int64($0.answers.1) }, "3xx": each { Int64($0.answers.2) },
                 "4xx": each { Int64($0.answers.3) }, "5xx": each { Int64($0.answers.4) },
-            ],
-            "p50_us": each { $0.median.map(Int64.init) }, "p99_us": each { $0.slowest.map(Int64.init) },
-            "changes": each { Int64($0.changes) },
-            "log_bytes": size(\.log), "state_bytes": size(\.state), "audit_bytes": size(\.audit),
-            "free_bytes": size(\.free),
-        ])
+            ]
+            $0.p50Us = each { $0.median.map(Int64.init) }
+            $0.p99Us = each { $0.slowest.map(Int64.init) }
+            $0.changes = each { Int64($0.changes) }
+            ($0.logBytes, $0.stateBytes) = (size(\.log), size(\.state))
+            ($0.auditBytes, $0.freeBytes) = (size(\.audit), size(\.free))
+        }.json
     }
 }
 
@@ -183,7 +167,8 @@ enum HistoryEndpoint {
     ]
 
     private static let document = EndpointDocument(
-        id: "getMetricsHistory", tag: .monitoring, result: History.schema,
+        id: "getMetricsHistory", tag: .monitoring, access: .read, availability: [.whileJoining, .whenStale],
+        result: MetricsHistoryFields.schema,
         summary:
             "Get this member's recent metrics from memory: the last hour in 10 s steps, or the last day in 60 s steps. Values are null for periods when the member was not running",
         query: [

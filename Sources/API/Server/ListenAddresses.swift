@@ -1,6 +1,7 @@
 import Cluster
 import EventLoop
 import HTTP
+import Intake
 import TLS
 
 /// Everything a server listens on, found out before it starts.
@@ -17,7 +18,7 @@ struct ListenAddresses: Sendable {
     init(_ options: ServerOptions, on loop: EventLoop) async throws(ServerError) {
         listen = options.listen
         tls = try await Self.resolve(options.listen, on: loop)
-        socketPath = ServerOptions.socketPath(dataDirectory: options.member.dataDirectory)
+        socketPath = MemberContact.socketPath(dataDirectory: options.member.dataDirectory)
         guard socketPath.utf8.count <= SocketAddress.unixPathBytesMax else { throw .socketPathTooLong(socketPath) }
         loopback =
             options.loopbackPort.map { port in

@@ -1,11 +1,12 @@
+import Bodies
 import Intake
 import JOSE
 import TrustStore
 
 /// The part of the cluster's settings that clients of Incus know, under their names and in their texts.
 enum ServerConfig {
-    static let addTokenExpiry = "core.remote_token_expiry"
-    static let joinTokenExpiry = "cluster.join_token_expiry"
+    static let addTokenExpiry = ServerConfigRequestFields.addTokenExpiry
+    static let joinTokenExpiry = ServerConfigRequestFields.joinTokenExpiry
 
     /// Only what differs from the default: the client sends the whole map back.
     static func json(_ settings: ClusterSettings) -> JSON {
@@ -39,17 +40,5 @@ enum ServerConfig {
         changed[.joinTokenSeconds] = values[joinTokenExpiry].map(JSON.integer)
         changed[.addTokenSeconds] = values[addTokenExpiry].map(JSON.integer)
         return SettingsChange(changed)
-    }
-}
-
-struct ServerConfigBody {
-    let config: JSONObject
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        switch reader.optionalValue("config") {
-        case nil: config = JSONObject()
-        case .object(let object): config = object
-        default: throw reader.error("config", "must be an object")
-        }
     }
 }

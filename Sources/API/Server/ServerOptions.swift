@@ -24,9 +24,4 @@ package struct ServerOptions: Sendable {
         self.requestLoops = max(1, requestLoops)
         self.ownUserID = ownUserID
     }
-
-    /// The socket for local users of a data directory.
-    package static func socketPath(dataDirectory: String) -> String {
-        dataDirectory.hasSuffix("/") ? "\(dataDirectory)credence.sock" : "\(dataDirectory)/credence.sock"
-    }
 }

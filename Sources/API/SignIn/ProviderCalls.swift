@@ -1,6 +1,7 @@
 import Cluster
 import EventLoop
 import HTTP
+import SignIn
 
 /// The calls that one console request makes to an identity provider.
 struct ProviderCalls {

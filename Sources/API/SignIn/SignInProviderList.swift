@@ -1,4 +1,5 @@
 import HashTreeCollections
+import SignIn
 import TrustStore
 
 /// Lists the identity providers at which users can sign in.

@@ -1,6 +1,7 @@
 import Cluster
 import JOSE
 import Notation
+import SignIn
 import Tokens
 import TrustStore
 

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -16,53 +17,33 @@ enum OAuthEndpoints {
 
     static let all: [Endpoint] = [
         .get("/.well-known/openid-configuration", EndpointDocument(
-            id: "getOpenIDConfiguration", tag: .discovery, result: metadataSchema,
+            id: "getOpenIDConfiguration", tag: .discovery, access: .open, result: AuthorizationServerMetadataFields.schema,
             summary: "Get the OpenID Connect discovery document", statuses: [200, 304]), discovery),
         .get("/.well-known/oauth-authorization-server", EndpointDocument(
-            id: "getAuthorizationServerMetadata", tag: .discovery, result: metadataSchema,
+            id: "getAuthorizationServerMetadata", tag: .discovery, access: .open, result: AuthorizationServerMetadataFields.schema,
             summary: "Get the OAuth authorization server metadata (RFC 8414)", statuses: [200, 304]), discovery),
         .get(authorizationPath, EndpointDocument(
-            id: "authorize", tag: .oauth, result: .noJSON,
+            id: "authorize", tag: .oauth, access: .open, result: .noJSON,
             summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
         .postForm(introspectionPath, introspection) { (exchange, form) throws(Problem) in
-            try introspect(exchange, token: try form.required("token"), claims: try RequestedClaims(try form.value("claims")))
+            try introspect(exchange, token: try form.required(\OAuthRevocationRequestFields.token), claims: try RequestedClaims(try form.value(\IntrospectionRequestFields.claims)))
         },
         .postFormWaiting(revocationPath, revocation) { (exchange, form) async throws(Problem) in
-            try await revoke(exchange, token: try form.required("token"))
+            try await revoke(exchange, token: try form.required(\OAuthRevocationRequestFields.token))
         },
     ]
 
     private static let introspection = EndpointDocument(
-        id: "introspectToken", tag: .oauth, result: introspectionSchema,
+        id: "introspectToken", tag: .oauth, access: .read, availability: .onVerifier, result: IntrospectionFields.schema,
         summary: "Introspect a token: whether it is active, and its claims (RFC 7662)",
-        body: [
-            .required("token", .string, "The token."),
-            .optional("token_type_hint", .string, "Ignored, because there is only one token type."),
-            .optional("claims", .string, "Names of up to \(RequestedClaims.countMax) claims to return in the claims field, separated by spaces."),
-        ],
-        bodyType: .form, statuses: [200, 401, 503])
+        body: IntrospectionRequestFields.requestProperties, bodyType: .form, statuses: [200, 401, 503])
 
     private static let revocation = EndpointDocument(
-        id: "revokeOAuthToken", tag: .oauth, result: .noJSON,
+        id: "revokeOAuthToken", tag: .oauth, access: .scopeOrProof(.admin, .thatToken), role: .revoke, result: .noJSON,
         summary: "Revoke a token (RFC 7009) as an administrator, as its bearer, or as the client it was issued to. Revoking an invalid token is not an error",
-        body: [
-            .required("token", .string, "The token."),
-            .optional("token_type_hint", .string, "Ignored, because there is only one token type."),
-        ],
-        bodyType: .form, statuses: [200, 401, 403, 503])
+        body: OAuthRevocationRequestFields.requestProperties, bodyType: .form, statuses: [200, 401, 403, 503])
 
     // MARK: Introspection
-
-    private static let introspectionSchema: Schema = .component(
-        "Introspection", "The result of an introspection (RFC 7662). An inactive token has only the field active.",
-        [
-            .required("active", .boolean), .optional("token_type", .string), .optional("scope", .string), .optional("sub", .string),
-            .optional("jti", .string), .optional("exp", .integer), .optional("client_id", .string), .optional("iss", .string),
-            .optional("iat", .integer), .optional("nbf", .integer),
-            .optional("aud", .either([.string, .strings])),
-            .optional("projects", .strings), .optional("cnf", .anyObject),
-            .optional("claims", .anyObject, "The claims that the request named."),
-        ])
 
     /// The caller asks for somebody else's token, which may be bound to a certificate that only he has seen: then `cnf`
     /// tells him which (RFC 8705 §3.2).
@@ -77,23 +58,23 @@ enum OAuthEndpoints {
         case .accepted(let token): good = token
         // `active: false` would make the caller throw a good token away.
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
-        case .rejected: return .json(["active": false])
+        case .rejected: return .json(Body<IntrospectionFields> { $0.active = false }.json)
         }
-        var answer: JSONObject = [
-            "active": true, "token_type": "Bearer", "scope": .string(good.scopes.text), "sub": .string(good.subject),
-            "jti": .string(good.tokenID),
-        ]
-        answer["exp"] = good.expiresAt.map(JSON.integer)
-        answer["client_id"] = good.client.map(JSON.string)
-        answer["iss"] = good.issuer.map(JSON.string)
-        answer["iat"] = good.issuedAt.map(JSON.integer)
-        answer["nbf"] = good.notBeforeAt.map(JSON.integer)
-        answer["aud"] = good.claims["aud"]
-        let projects = CallerDetails.projects(of: good, in: exchange.view.tokens)
-        if !projects.isEmpty { answer["projects"] = .strings(projects) }
-        answer["claims"] = claims?.values(in: good)
-        answer["cnf"] = good.claims["cnf"]
-        let reply = Answer.json(.object(answer))
+        var answer = Body<IntrospectionFields>()
+        (answer.active, answer.tokenType) = (true, "Bearer")
+        answer.scope = good.scopes.text
+        answer.sub = good.subject
+        answer.jti = good.tokenID
+        answer.exp = good.expiresAt
+        answer.clientID = good.client
+        answer.iss = good.issuer
+        answer.iat = good.issuedAt
+        answer.nbf = good.notBeforeAt
+        answer.aud = good.claims["aud"]
+        answer.projects = CallerDetails.projects(of: good, in: exchange.view.tokens).unlessEmpty
+        answer.claims = claims?.values(in: good).objectValue
+        answer.cnf = good.claims["cnf"]
+        let reply = Answer.json(answer.json)
         return StalenessWarning(freshness).map { reply.with(.warning, $0.value) } ?? reply
     }
 
@@ -138,43 +119,35 @@ enum OAuthEndpoints {
         OAuthError(.unsupportedResponseType, "browser authorization is not supported: applications get tokens at \(OAuthTokenEndpoint.path), and users get them from an administrator").answer
     }
 
-    private static let metadataSchema: Schema = .component(
-        "AuthorizationServerMetadata", "The server metadata of RFC 8414 and OpenID Connect Discovery.",
-        [
-            .required("issuer", .string), .required("jwks_uri", .string), .required("introspection_endpoint", .string),
-            .required("introspection_endpoint_auth_methods_supported", .strings), .required("revocation_endpoint", .string),
-            .required("revocation_endpoint_auth_methods_supported", .strings), .required("scopes_supported", .strings),
-            .required("authorization_endpoint", .string), .required("response_types_supported", .strings),
-            .required("subject_types_supported", .strings), .required("token_endpoint", .string),
-            .required("grant_types_supported", .strings), .required("token_endpoint_auth_methods_supported", .strings),
-            .required("token_endpoint_auth_signing_alg_values_supported", .strings),
-            .required("tls_client_certificate_bound_access_tokens", .boolean), .required("id_token_signing_alg_values_supported", .strings),
-        ])
-
     private static func discovery(_ exchange: Exchange) throws(Problem) -> Answer {
         guard let cluster = exchange.state.cluster, let place = exchange.view.tokens.documentsURL(at: exchange.member.id) else {
             throw .unavailable("the cluster has not been bootstrapped yet")
         }
-        func url(_ path: String) -> JSON { .string(place + path) }
+        
         let algorithms = Set(exchange.state.signingKeys.values.filter { $0.algorithm.hasPublicKey && $0.state != .retired }.map(\.algorithm.rawValue))
         let byCertificate = ["self_signed_tls_client_auth", "tls_client_auth"], bySecret = ["client_secret_basic", "client_secret_post"]
         let signatures = JWSAlgorithm.allCases.filter { !$0.isSymmetric }.map(\.rawValue)
-        let document: JSON = [
-            "issuer": .string(cluster.issuer), "jwks_uri": url("/.well-known/jwks.json"),
-            "introspection_endpoint": url(introspectionPath), "introspection_endpoint_auth_methods_supported": .strings(["Bearer"] + bySecret + byCertificate),
-            "revocation_endpoint": url(revocationPath), "revocation_endpoint_auth_methods_supported": .strings(bySecret + byCertificate),
+        let document = Body<AuthorizationServerMetadataFields> {
+            $0.issuer = cluster.issuer
+            $0.jwksURI = place + "/.well-known/jwks.json"
+            $0.introspectionEndpoint = place + introspectionPath
+            $0.introspectionEndpointAuthMethodsSupported = ["Bearer"] + bySecret + byCertificate
+            $0.revocationEndpoint = place + revocationPath
+            $0.revocationEndpointAuthMethodsSupported = bySecret + byCertificate
             // OpenID Connect Discovery §3 wants openid here, authorization_endpoint and a response type, and RS256 for id tokens, of
             // which there are none.
-            "scopes_supported": ["openid", "read", "write", "sign", "admin"], "authorization_endpoint": url(authorizationPath),
-            "response_types_supported": ["none"], "subject_types_supported": ["public"],
-            "token_endpoint": url(OAuthTokenEndpoint.path),
-            "grant_types_supported": .strings([OAuthTokenEndpoint.clientCredentials, OAuthTokenEndpoint.tokenExchange]),
-            "token_endpoint_auth_methods_supported": .strings(bySecret + ["private_key_jwt"] + byCertificate),
-            "token_endpoint_auth_signing_alg_values_supported": .strings(signatures),
-            "tls_client_certificate_bound_access_tokens": true,
-            "id_token_signing_alg_values_supported": .strings(algorithms.union(["RS256"]).sorted()),
-        ]
-        return Answer.json(document).tagged().with(.cacheControl, "public, max-age=60")
+            $0.scopesSupported = ["openid", "read", "write", "sign", "admin"]
+            $0.authorizationEndpoint = place + authorizationPath
+            $0.responseTypesSupported = ["none"]
+            $0.subjectTypesSupported = ["public"]
+            $0.tokenEndpoint = place + OAuthTokenEndpoint.path
+            $0.grantTypesSupported = [OAuthName.clientCredentials, OAuthName.tokenExchange]
+            $0.tokenEndpointAuthMethodsSupported = bySecret + ["private_key_jwt"] + byCertificate
+            $0.tokenEndpointAuthSigningAlgValuesSupported = signatures
+            $0.tlsClientCertificateBoundAccessTokens = true
+            $0.idTokenSigningAlgValuesSupported = algorithms.union(["RS256"]).sorted()
+        }
+        return Answer.json(document.json).tagged().with(.cacheControl, "public, max-age=60")
     }
 }
 

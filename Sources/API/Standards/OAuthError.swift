@@ -1,3 +1,4 @@
+import Bodies
 import HTTPTypes
 import JOSE
 
@@ -38,11 +39,7 @@ struct OAuthError: Error, Equatable {
         .invalidClient,
         "client_assertion was already used or is revoked; sign a new one with a unique jti for each request")
 
-    static let schema: Schema = .component(
-        "OAuthError", "An error in the format of RFC 6749, section 5.2.",
-        [.required("error", .string, "A machine-readable code."), .optional("error_description", .string)])
-
-    var json: JSON { ["error": .string(code.rawValue), "error_description": .string(description)] }
+    var json: JSON { Body<OAuthErrorFields> { ($0.error, $0.errorDescription) = (code.rawValue, description) }.json }
 
     var answer: Answer {
         let status: HTTPResponse.Status =

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -11,14 +12,6 @@ import TrustStore
 /// Issues the token that an authenticated client requested at the token endpoint.
 struct OAuthGrant {
     let exchange: Exchange
-
-    static let schema: Schema = .component(
-        "OAuthToken", "An access token (RFC 6749, section 5.1).",
-        [
-            .required("access_token", .string), .required("token_type", .string), .required("expires_in", .integer),
-            .required("scope", .string),
-            .optional("issued_token_type", .string, "Present after a token exchange."),
-        ])
 
     func grant(_ request: OAuthTokenRequest, to client: OAuthClient) async throws(OAuthError) -> Answer {
         var mint: MintRequest
@@ -57,16 +50,14 @@ struct OAuthGrant {
             throw OAuthError(
                 problem.status == .serviceUnavailable ? .temporarilyUnavailable : .invalidRequest, problem.message)
         }
-        var answer: JSONObject = [
-            "access_token": .string(token.token), "token_type": "Bearer",
-            "expires_in": .integer(token.expiresAt - token.issuedAt),
-            "scope": .string(token.scopes.joined(separator: " ")),
-        ]
+        var answer = Body<OAuthTokenFields>()
+        (answer.accessToken, answer.tokenType) = (token.token, "Bearer")
+        answer.expiresIn = token.expiresAt - token.issuedAt
+        answer.scope = token.scopes.joined(separator: " ")
         if case .exchange = request.grant {
-            answer["issued_token_type"] = .string(
-                request.tokenType == .jwt ? OAuthTokenEndpoint.jwtType : OAuthTokenEndpoint.accessTokenType)
+            answer.issuedTokenType = request.tokenType == .jwt ? OAuthName.jwtType : OAuthName.accessTokenType
         }
-        return Answer.json(.object(answer)).with(.cacheControl, "no-store")
+        return Answer.json(answer.json).with(.cacheControl, "no-store")
     }
 
     private func credentials(_ request: OAuthTokenRequest, _ client: OAuthClient) throws(OAuthError) -> MintRequest {

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HTTP
@@ -14,33 +15,36 @@ enum PublicEndpoints {
             .get(
                 "/.well-known/jwks.json",
                 EndpointDocument(
-                    id: "getJWKS", tag: .discovery, result: keySetSchema,
+                    id: "getJWKS", tag: .discovery, access: .open, availability: .inPlaintext,
+                    result: JWKSFields.schema,
                     summary: "Get the public signing keys as a JWKS (RFC 7517)", statuses: [200, 304])
             ) {
                 (exchange) throws(Problem) in
                 keySet(exchange)
-            }.servedInClear(),
+            },
             .get(
                 "/healthz",
                 EndpointDocument(
-                    id: "getLiveness", tag: .monitoring, result: healthSchema,
+                    id: "getLiveness", tag: .monitoring, access: .open, availability: [.inPlaintext, .whileJoining],
+                    result: HealthFields.schema,
                     summary: "Liveness check: succeeds while the process is running")
             ) {
                 (_) throws(Problem) in
-                .json(.object(["status": "ok"]))
-            }.servedInClear(),
+                health("ok")
+            },
             .get(
                 "/readyz",
                 EndpointDocument(
-                    id: "getReadiness", tag: .monitoring, result: healthSchema,
+                    id: "getReadiness", tag: .monitoring, access: .open, availability: [.inPlaintext, .whileJoining],
+                    result: HealthFields.schema,
                     summary: "Readiness check: succeeds while this member can verify tokens", statuses: [200, 503]),
                 ready
-            )
-            .servedInClear(),
+            ),
             .get(
                 "/openapi.json",
                 EndpointDocument(
-                    id: "getOpenAPIDocument", tag: .discovery, result: .anyObject,
+                    id: "getOpenAPIDocument", tag: .discovery, access: .open, availability: .whileJoining,
+                    result: .anyObject,
                     summary: "Get this OpenAPI document", statuses: [200, 304])
             ) {
                 (_) throws(Problem) in
@@ -65,11 +69,11 @@ enum PublicEndpoints {
         var document: EndpointDocument = document
         document.id += method.rawValue.prefix(1) + method.rawValue.dropFirst().lowercased()
         return Endpoint(
-            method: method, path: PathPattern(path), document: document, isServedInClear: true, work: .forwardAuth)
+            method: method, path: PathPattern(path), document: document, work: .forwardAuth)
     }
 
     private static let verifying = EndpointDocument(
-        id: "forwardAuth", tag: .verification, result: .noJSON,
+        id: "forwardAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary: "Verify the bearer token of this request (forward auth for proxies)",
         query: [
             EndpointDocument.Parameter(name: "scope", summary: "Required scopes, separated by spaces."),
@@ -77,19 +81,19 @@ enum PublicEndpoints {
             EndpointDocument.Parameter(
                 name: "claims",
                 summary:
-                    "Names of up to \(RequestedClaims.countMax) claims to return in X-Auth-Claims, separated by spaces."
+                    "Names of up to \(RequestLimits.claimsMax) claims to return in X-Auth-Claims, separated by spaces."
             ),
         ],
         statuses: [200, 401, 403, 503])
 
     private static let verifyingForEnvoy = EndpointDocument(
-        id: "envoyAuth", tag: .verification, result: .noJSON,
+        id: "envoyAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary:
             "Verify the bearer token for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Scope and Credence-Audience headers set the required scopes and audience, and Credence-Claims names the claims to return",
         statuses: [200, 401, 403, 503])
 
     private static let checkingCertificate = EndpointDocument(
-        id: "certificateAuth", tag: .verification, result: .noJSON,
+        id: "certificateAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary: "Check the client certificate that a proxy forwards in the request header that the path names",
         query: [
             EndpointDocument.Parameter(name: "project", summary: "Project that a restricted certificate must have.")
@@ -97,30 +101,16 @@ enum PublicEndpoints {
         statuses: [200, 401, 403, 503])
 
     private static let checkingCertificateForEnvoy = EndpointDocument(
-        id: "envoyCertificateAuth", tag: .verification, result: .noJSON,
+        id: "envoyCertificateAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary:
             "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project",
         statuses: [200, 401, 403, 503])
 
     private static let verifyingBoundToken = EndpointDocument(
-        id: "boundTokenAuth", tag: .verification, result: .noJSON,
+        id: "boundTokenAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary:
             "Verify the bearer token, which must be bound to the client certificate in the request header that the path names",
         query: verifying.query, statuses: [200, 401, 403, 503])
-
-    static let keySchema: Schema = .component(
-        "JWK", "A public key as a JSON Web Key (RFC 7517).",
-        [
-            .required("kty", .string), .required("kid", .string), .required("alg", .string), .required("use", .string),
-            .optional("crv", .string), .optional("x", .string), .optional("y", .string), .optional("n", .string),
-            .optional("e", .string),
-        ])
-
-    private static let keySetSchema: Schema = .component(
-        "JWKS", "The public signing keys of the cluster.",
-        [
-            .required("keys", .array(keySchema))
-        ])
 
     private static func keySet(_ exchange: Exchange) -> Answer {
         let keySet = exchange.settings.keySets.keySet(
@@ -131,13 +121,6 @@ enum PublicEndpoints {
 
     /// The cache lifetime plus one more fetch must fit within the time for which a key is published before it signs.
     private static let keySetSecondsMax = Member.keyAnnouncementSeconds / 2
-
-    private static let healthSchema: Schema = .component(
-        "Health", "The result of a successful health check.",
-        [
-            .required("status", .values(["ok", "ready"])),
-            .optional("warning", .string, "Present if the member is serving from stale state."),
-        ])
 
     /// A member that cannot write still verifies tokens, but reports here that it needs attention.
     /// A fault of the member is reported before staleness, because the staleness is only a consequence of the fault.
@@ -160,8 +143,12 @@ enum PublicEndpoints {
         }
         guard exchange.member.time.seconds != nil else { throw .clockUnsure }
         if let warning = StalenessWarning(freshness) {
-            return .json(.object(["status": "ready", "warning": .string(warning.text)])).with(.warning, warning.value)
+            return health("ready", warning: warning.text).with(.warning, warning.value)
         }
-        return .json(.object(["status": "ready"]))
+        return health("ready")
+    }
+
+    private static func health(_ status: String, warning: String? = nil) -> Answer {
+        .json(Body<HealthFields> { ($0.status, $0.warning) = (status, warning) }.json)
     }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import HTTP
 import HTTPTypes
 import JOSE
@@ -21,13 +22,12 @@ enum RPCEndpoints {
 
     private static func document(_ version: RPCVersion) -> EndpointDocument {
         EndpointDocument(
-            id: "callRPC" + version.rawValue.uppercased(), tag: .rpc, result: .either([schema, .array(schema)]),
+            id: "callRPC" + version.rawValue.uppercased(), tag: .rpc, access: .open, availability: .whileJoining, result: .either([RPCResponseFields.schema, .array(RPCResponseFields.schema)]),
             summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch "
                 + "of at most \(batchCallsMax). Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, "
                 + "the caller has the read permission",
             query: [EndpointDocument.Parameter(name: "token", summary: "The token, for clients that cannot send headers.")],
-            body: [],
-            statuses: [200, 204, 401, 429, 503])
+            body: [], statuses: [200, 204, 401, 429, 503])
     }
 
     private static func answer(_ request: RPCRequest) async throws(Problem) -> Answer {
@@ -92,22 +92,12 @@ enum RPCEndpoints {
         return try await method.work(request, call.params)
     }
 
-    private static let schema: Schema = .component(
-        "RPCResponse", "The response to a JSON-RPC call. It has either result or error.",
-        [
-            .required("jsonrpc", .string),
-            .optional("result", .any),
-            .optional("error", RPCError.schema),
-            .required("id", .any),
-        ])
-
     static func response(_ outcome: JSONObject, to id: JSON) -> JSON {
         var response: JSONObject = ["jsonrpc": "2.0"]
         for member in outcome.members { response[member.name] = member.value }
         response["id"] = id
         return .object(response)
     }
-
 }
 
 extension RPCRequest {

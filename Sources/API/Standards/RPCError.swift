@@ -1,3 +1,4 @@
+import Bodies
 import JOSE
 
 /// An error of one call, inside an HTTP answer that is a success.
@@ -26,13 +27,7 @@ struct RPCError: Error, Equatable {
         RPCError(methodFailedCode, "missing permission to invoke '\(method)' (need '\(needed.rawValue)')")
     }
 
-    static let schema: Schema = .component(
-        "RPCError", "The error of a JSON-RPC call.",
-        [
-            .required("code", .integer), .required("message", .string),
-        ])
-
-    var json: JSON { ["code": .integer(code), "message": .string(message)] }
+    var json: JSON { Body<RPCErrorFields> { ($0.code, $0.message) = (code, message) }.json }
 }
 
 /// How a call ended without a result.

@@ -18,7 +18,7 @@ extension RPCMethod {
     ]
 
     private static let authNew = RPCMethod(
-        name: "Filecoin.AuthNew",
+        name: "Filecoin.AuthNew", permission: .admin,
         summary: "Issues a token with the given permissions, for the requested lifetime or the cluster's maximum",
         parameters: [
             Parameter(name: "permissions", isRequired: true, schema: permissionList),
@@ -41,7 +41,7 @@ extension RPCMethod {
     }
 
     private static let authVerify = RPCMethod(
-        name: "Filecoin.AuthVerify", summary: "Verifies a token and returns its permissions",
+        name: "Filecoin.AuthVerify", permission: .read, summary: "Verifies a token and returns its permissions",
         parameters: [Parameter(name: "token", isRequired: true, schema: ["type": "string"])],
         result: Parameter(name: "permissions", isRequired: true, schema: ["type": "array", "items": ["type": "string"]])
     ) { (request, params) async throws(RPCFailure) in
@@ -50,7 +50,7 @@ extension RPCMethod {
     }
 
     private static let version = RPCMethod(
-        name: "Filecoin.Version", summary: "Returns the server's version", parameters: [],
+        name: "Filecoin.Version", permission: .read, summary: "Returns the server's version", parameters: [],
         result: Parameter(
             name: "version", isRequired: true,
             schema: [
@@ -63,7 +63,7 @@ extension RPCMethod {
     }
 
     private static let discover = RPCMethod(
-        name: "rpc.discover", summary: "Returns this OpenRPC document", parameters: [],
+        name: "rpc.discover", permission: .read, summary: "Returns this OpenRPC document", parameters: [],
         result: Parameter(name: "document", isRequired: true, schema: ["type": "object"])
     ) { (_, _) async throws(RPCFailure) in
         OpenRPCDocument.document

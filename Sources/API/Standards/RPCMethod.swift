@@ -9,24 +9,12 @@ struct RPCMethod: Sendable {
     }
 
     let name: String
-    /// See `PermissionTable`.
+    /// A caller without a token holds `read`, as with Lotus.
     let permission: StandardScope
     let summary: String
     let parameters: [Parameter]
     let result: Parameter
     let work: @Sendable (RPCRequest, [JSON]) async throws(RPCFailure) -> JSON
-
-    init(
-        name: String, summary: String, parameters: [Parameter], result: Parameter,
-        work: @escaping @Sendable (RPCRequest, [JSON]) async throws(RPCFailure) -> JSON
-    ) {
-        self.name = name
-        permission = PermissionTable.permission(name)
-        self.summary = summary
-        self.parameters = parameters
-        self.result = result
-        self.work = work
-    }
 
     func checkCount(_ params: [JSON]) throws(RPCError) {
         let required = parameters.count(where: \.isRequired)

@@ -1,3 +1,4 @@
+import Bodies
 import EventLoop
 import HTTP
 import HTTPTypes
@@ -12,7 +13,7 @@ enum RPCSocket {
         Endpoint(
             method: .get, path: PathPattern(version.path),
             document: EndpointDocument(
-                id: "openRPCWebSocket" + version.rawValue.uppercased(), tag: .rpc, result: .noJSON,
+                id: "openRPCWebSocket" + version.rawValue.uppercased(), tag: .rpc, access: .read, result: .noJSON,
                 summary:
                     "Call the same JSON-RPC methods over a WebSocket. Each message is one call or a batch. Requires a token",
                 query: [

@@ -1,10 +1,9 @@
+import Bodies
 import JOSE
 import Tokens
 
 /// The claims that a service asks `/auth/verify` or introspection to return.
 struct RequestedClaims: Sendable {
-    static let countMax = 32
-
     /// The claims that members enforce on every token, regardless of who signed it.
     private static let enforced: Set<String> = ["exp", "nbf"]
 
@@ -16,8 +15,8 @@ struct RequestedClaims: Sendable {
     init?(_ text: String?) throws(Problem) {
         guard let text else { return nil }
         names = text.utf8.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
-        guard (1...Self.countMax).contains(names.count) else {
-            throw .badRequest("claims must list 1 to \(Self.countMax) claim names, separated by spaces")
+        guard (1...RequestLimits.claimsMax).contains(names.count) else {
+            throw .badRequest("claims must list 1 to \(RequestLimits.claimsMax) claim names, separated by spaces")
         }
     }
 

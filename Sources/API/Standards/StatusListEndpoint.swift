@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTPTypes
@@ -55,7 +56,7 @@ enum StatusListEndpoint {
     }
 
     private static let document = EndpointDocument(
-        id: "getStatusList", tag: .discovery, result: .noJSON,
+        id: "getStatusList", tag: .discovery, access: .open, result: .noJSON,
         summary: "Get a signed status list with one bit for each named token, which is 0 while the token is valid (IETF Token Status List)", statuses: [200, 304, 404, 409, 429, 503],
         plainType: StatusList.mediaType)
 }

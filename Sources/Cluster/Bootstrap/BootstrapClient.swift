@@ -1,6 +1,7 @@
 package import EventLoop
 import HTTP
 import HTTPTypes
+package import Intake
 import JOSE
 import TLS
 

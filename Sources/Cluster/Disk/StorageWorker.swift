@@ -62,7 +62,7 @@ final class StorageWorker {
     private let loop: EventLoop
     let side: SideWork
     /// The oldest first, and each once.
-    var chores: [Chore] = []
+    var maintenanceTasks: [MaintenanceTask] = []
     let log: LogStore
     let stateStore: StateStore
     private let files: InstallationPaths
@@ -111,7 +111,7 @@ final class StorageWorker {
         storedThrough = stores.state.applied.position.index
         side = SideWork(loop: loop)
         audit = AuditKeeping(loop: loop, stores: stores, side: side, retention: retention, deliver: deliver)
-        side.onFree = { [weak self] in self?.doChores() }
+        side.onFree = { [weak self] in self?.runMaintenanceTasks() }
         keepReserve()
         if let trouble = stores.archiveTrouble {
             audit.failed(trouble) { [unowned self] in scheduleHousekeeping() }

@@ -228,19 +228,19 @@ actor MemberDriver {
     // MARK: - Duties
 
     private func performDuties(_ inputs: DutyInputs) {
-        let (changes, errands) = duties.performRound(inputs, shared)
+        let (changes, jobs) = duties.performRound(inputs, shared)
         proposeAsLeader(changes)
-        for errand in errands {
+        for job in jobs {
             Task { [weak self] in
                 guard let self else { return }
                 await finish(
-                    errand, await errand.work(ErrandContext(shared: shared, fetches: fetches)), begunIn: inputs.term)
+                    job, await job.work(JobContext(shared: shared, fetches: fetches)), begunIn: inputs.term)
             }
         }
     }
 
-    private func finish(_ errand: Errand, _ end: Errand.End, begunIn term: Term) {
-        if core.isLeader { proposeAsLeader(duties.finish(errand, end, begunIn: term)) }
+    private func finish(_ job: DutyJob, _ end: DutyJob.End, begunIn term: Term) {
+        if core.isLeader { proposeAsLeader(duties.finish(job, end, begunIn: term)) }
     }
 
     private func proposeAsLeader(_ changes: [any Change]) {

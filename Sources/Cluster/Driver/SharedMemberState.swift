@@ -21,7 +21,7 @@ final class SharedMemberState: Sendable {
     let peerKeys = PeerKeyFilter()
     let fetchRecords = Fetches.Records()
     let judged = JudgedSource()
-    let uses: UseRecorder = UseRecorder()
+    let uses = UseRecorder()
     /// See `MemberDurations`.
     let commits = DurationCounts()
     let staleness = DurationCounts()

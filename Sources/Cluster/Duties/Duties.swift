@@ -23,8 +23,8 @@ struct Duties {
         proposals = round.proposals
     }
 
-    mutating func end(_ errand: Errand, _ end: Errand.End, now: MonotonicInstant) -> [any Change] {
-        proposals.endErrand(errand.name, now: now)
+    mutating func end(_ job: DutyJob, _ end: DutyJob.End, now: MonotonicInstant) -> [any Change] {
+        proposals.endJob(job.name, now: now)
         return end(&self, now)
     }
 

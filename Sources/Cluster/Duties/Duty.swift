@@ -34,7 +34,7 @@ struct Round {
 
     var proposals: ProposalTimes
     private(set) var changes: [any Change] = []
-    private(set) var errands: [Errand] = []
+    private(set) var jobs: [DutyJob] = []
 
     init(
         state: TrustState, changed: Set<StateCollection>, identity: MemberIdentity, logger: Logger,
@@ -69,19 +69,19 @@ struct Round {
     /// Starts an asynchronous job. Returns false if a job with the same name is running, or its changes may still take
     /// effect.
     @discardableResult
-    mutating func send(_ name: String, _ work: @escaping Errand.Work) -> Bool {
-        guard proposals.beginErrand(name, now: now) else { return false }
-        errands.append(Errand(name: name, work: work))
+    mutating func send(_ name: String, _ work: @escaping DutyJob.Work) -> Bool {
+        guard proposals.beginJob(name, now: now) else { return false }
+        jobs.append(DutyJob(name: name, work: work))
         return true
     }
 }
 
 /// An asynchronous job for work that would block the cluster loop or that waits for another party.
-struct Errand: Sendable {
+struct DutyJob: Sendable {
     /// Called on the cluster loop, unless this member has lost leadership in the meantime. The returned changes are
     /// proposed.
     typealias End = @Sendable (inout Duties, MonotonicInstant) -> [any Change]
-    typealias Work = @Sendable (ErrandContext) async -> End
+    typealias Work = @Sendable (JobContext) async -> End
 
     let name: String
     let work: Work
@@ -93,7 +93,7 @@ struct ProposalTimes {
     static let patience: Duration = .seconds(2)
 
     private var begun: [String: MonotonicInstant] = [:]
-    private var errands: Set<String> = []
+    private var jobs: Set<String> = []
 
     mutating func begin(_ name: String, now: MonotonicInstant) -> Bool {
         begun = begun.filter { now - $0.value < Self.patience }
@@ -102,15 +102,15 @@ struct ProposalTimes {
         return true
     }
 
-    mutating func beginErrand(_ name: String, now: MonotonicInstant) -> Bool {
-        guard !errands.contains(name), begin(name, now: now) else { return false }
-        errands.insert(name)
+    mutating func beginJob(_ name: String, now: MonotonicInstant) -> Bool {
+        guard !jobs.contains(name), begin(name, now: now) else { return false }
+        jobs.insert(name)
         return true
     }
 
     /// Restarts the retry delay, because a job's changes are proposed when it ends.
-    mutating func endErrand(_ name: String, now: MonotonicInstant) {
-        errands.remove(name)
+    mutating func endJob(_ name: String, now: MonotonicInstant) {
+        jobs.remove(name)
         begun[name] = now
     }
 }

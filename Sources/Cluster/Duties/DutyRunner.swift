@@ -11,9 +11,9 @@ struct DutyRunner {
 
     mutating func noteChanges(to collections: Set<StateCollection>) { duties?.changed.formUnion(collections) }
 
-    /// Returns the changes to propose and the errands to start.
+    /// Returns the changes to propose and the jobs to start.
     mutating func performRound(_ inputs: DutyInputs, _ shared: SharedMemberState) -> (
-        changes: [any Change], errands: [Errand]
+        changes: [any Change], jobs: [DutyJob]
     ) {
         var current = duties.take().flatMap { $0.term == inputs.term ? $0 : nil } ?? Duties(term: inputs.term)
         var round = Round(
@@ -29,13 +29,13 @@ struct DutyRunner {
         }
         current.perform(&round)
         duties = current
-        return (round.changes, round.errands)
+        return (round.changes, round.jobs)
     }
 
-    /// Returns the changes that a finished errand proposes. An errand of an earlier term is ignored.
-    mutating func finish(_ errand: Errand, _ end: Errand.End, begunIn term: Term) -> [any Change] {
+    /// Returns the changes that a finished job proposes. An job of an earlier term is ignored.
+    mutating func finish(_ job: DutyJob, _ end: DutyJob.End, begunIn term: Term) -> [any Change] {
         guard duties?.term == term else { return [] }
-        return duties?.end(errand, end, now: .now()) ?? []
+        return duties?.end(job, end, now: .now()) ?? []
     }
 
     mutating func stop(_ fetches: Fetches) {
@@ -44,8 +44,8 @@ struct DutyRunner {
     }
 }
 
-/// What an errand may use while it runs outside the cluster loop.
-struct ErrandContext: Sendable {
+/// What an job may use while it runs outside the cluster loop.
+struct JobContext: Sendable {
     let shared: SharedMemberState
     let fetches: Fetches
 }

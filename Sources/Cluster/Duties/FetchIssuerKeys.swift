@@ -24,7 +24,7 @@ struct FetchIssuerKeys: Duty {
         }
     }
 
-    private static func fetch(_ issuer: IssuerRecord, by context: ErrandContext) async -> (
+    private static func fetch(_ issuer: IssuerRecord, by context: JobContext) async -> (
         succeeded: Bool, changes: [any Change]
     ) {
         do throws(IssuerFetchError) {

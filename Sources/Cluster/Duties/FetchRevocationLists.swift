@@ -32,7 +32,7 @@ struct FetchRevocationLists: Duty {
         }
     }
 
-    private static func fetch(_ authority: String, by context: ErrandContext) async -> RevocationListSchedule.Ending {
+    private static func fetch(_ authority: String, by context: JobContext) async -> RevocationListSchedule.Ending {
         do throws(RevocationListFetchError) {
             let fetched = try await context.fetches.fetchRevocationList(of: authority, by: .system)
             return .done(
@@ -46,7 +46,7 @@ struct FetchRevocationLists: Duty {
 
     private mutating func ended(
         _ authority: String, _ source: RevocationListSchedule.Source, _ ending: RevocationListSchedule.Ending,
-        _ context: ErrandContext, now: MonotonicInstant
+        _ context: JobContext, now: MonotonicInstant
     ) {
         schedule.ended(authority, source, ending, now: now, chance: .random(in: 0..<1))
         let next = schedule.dueAt(authority).map {

@@ -3,6 +3,7 @@ import EventLoop
 import HashTreeCollections
 import Logging
 import Raft
+import Tokens
 import TrustStore
 
 /// Renews member certificates and the server certificate when a third of their lifetime remains. The keys are kept, so

@@ -28,13 +28,13 @@ extension Member {
     }
 
     package func createClient(
-        name: String, scopes: [String], by actor: TrustStore.Actor, requestID: RequestID? = nil
+        _ client: NewOAuthClient, by actor: TrustStore.Actor, requestID: RequestID? = nil
     ) async throws(ProposeError) -> ClientGrant {
         let grant = ClientGrant(
             id: OAuthClientID.of(random: Hex.encode(SecureRandom.bytes(OAuthClientID.randomByteCount))),
             secret: ClientSecret.make())
-        let new = NewOAuthClient(
-            id: grant.id, name: name, scopes: scopes, secretHash: ClientSecretHash.of(grant.secret))
+        var new = client
+        (new.id, new.secretHash) = (grant.id, ClientSecretHash.of(grant.secret))
         let committed = try await propose(new, by: actor, requestID: requestID)
         // On a retry, the first request has already been applied, and its secret cannot be recovered.
         guard committed.result.id == grant.id else { throw .refused(ClientSecret.isGone) }

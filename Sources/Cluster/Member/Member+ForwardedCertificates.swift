@@ -5,7 +5,7 @@ package import TrustStore
 extension Member {
     /// The verdict on a client certificate whose TLS handshake a proxy performed. The staleness policy applies as it
     /// does to tokens. The result must never authenticate a caller of the cluster's own API.
-    package func vouch(
+    package func verify(
         certificate: Certificate, in view: MemberView, paths: PathCache
     ) throws(RejectionReason) -> (record: TrustedCertificateRecord, authority: String?, freshness: Freshness) {
         guard let now = time.seconds else { throw .clockUnsure }

@@ -4,10 +4,6 @@ import HashTreeCollections
 package import TrustStore
 
 extension Member {
-    /// Days for which a client certificate is issued.
-    package static let issuedDaysRange: ClosedRange<Int64> = 1...825
-    package static let issuedDaysDefault: Int64 = 90
-
     /// Signs a client certificate with the cluster's CA for the key of a request, and trusts it: one entry of the log does both.
     ///
     /// - Parameter request: proves that whoever made it holds the key; nothing else in it is taken over.

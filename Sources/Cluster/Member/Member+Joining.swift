@@ -1,6 +1,7 @@
 import Crypto
 import EventLoop
 import HashTreeCollections
+package import Intake
 import Notation
 import Raft
 package import TrustStore

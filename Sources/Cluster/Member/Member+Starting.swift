@@ -1,4 +1,5 @@
 import EventLoop
+import Intake
 import JOSE
 package import Logging
 import TrustStore

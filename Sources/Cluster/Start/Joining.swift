@@ -2,6 +2,7 @@ import Crypto
 import EventLoop
 import HTTP
 import HTTPTypes
+import Intake
 import JOSE
 import Logging
 import Raft
@@ -58,7 +59,7 @@ struct Joining {
         }
     }
 
-    private func attempt(_ address: String, body: [UInt8], client: HTTPClient, offering protocols: [String] = ClusterIdentityProof.protocols) async -> Attempt {
+    private func attempt(_ address: String, body: [UInt8], client: HTTPClient, offering protocols: [String] = MemberContact.clusterCAProtocols) async -> Attempt {
         do {
             let target = try HostPort(parsing: address)
             let context = try TLSContext.client(identity: nil, alpn: protocols, verification: .custom(isAnchored))
@@ -69,7 +70,7 @@ struct Joining {
                 to: .tls(host: target.host, port: target.port, context, serverName: nil),
                 timeout: Self.attemptTimeout)
             return try read(answer)
-        } catch HTTPClientError.tls(.peerNotTrusted) where protocols == ClusterIdentityProof.protocols {
+        } catch HTTPClientError.tls(.peerNotTrusted) where protocols == MemberContact.clusterCAProtocols {
             // Nothing was sent. The token may pin the server certificate, or the CA that issued it before a rotation.
             return await attempt(address, body: body, client: client, offering: ["http/1.1"])
         } catch HTTPClientError.tls(.peerNotTrusted) {

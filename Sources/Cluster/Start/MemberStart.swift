@@ -1,5 +1,6 @@
 import Crypto
 import EventLoop
+import Intake
 import Logging
 import Raft
 import Storage

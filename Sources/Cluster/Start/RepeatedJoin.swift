@@ -1,5 +1,6 @@
 import Crypto
 import HashTreeCollections
+import Intake
 import Notation
 import Storage
 import TrustStore

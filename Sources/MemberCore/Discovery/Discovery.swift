@@ -1,5 +1,6 @@
 import HashTreeCollections
 import Instants
+import Notation
 import Raft
 import TrustStore
 

@@ -1,4 +1,5 @@
 import Instants
+import Notation
 import Raft
 
 /// Records, for recent entries, when each member was first known to have applied them.
@@ -67,11 +68,7 @@ struct AppliedTimes {
 
     /// Returns the position of the first element whose key is at least `index`.
     private static func place<Element>(of index: LogIndex, in list: [Element], by key: (Element) -> LogIndex) -> Int? {
-        var (low, high) = (0, list.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if key(list[middle]) < index { low = middle + 1 } else { high = middle }
-        }
-        return low < list.count ? low : nil
+        let place = list.partitioningIndex { key($0) >= index }
+        return place < list.count ? place : nil
     }
 }

@@ -1,4 +1,5 @@
 package import Instants
+import Notation
 package import Raft
 package import TrustStore
 
@@ -30,7 +31,7 @@ package final class MemberCore {
     /// Paces the checks whose cost grows with the number of members. The period is slightly shorter than one turn of a
     /// replica's timer, because a timer may fire early.
     var slowChecks = Throttle(.milliseconds(180))
-    var useSteps: Throttle = Throttle(.milliseconds(180))
+    var useSteps = Throttle(.milliseconds(180))
     var removalSaves = Throttle(.seconds(5))
     var useRequestIDs: SplitMix64
 

@@ -16,9 +16,6 @@ package struct AuthorityRemoval: Sendable {
     /// The `Certificate.issuerName` of the CA if it is revoked. Certificates issued under that name remain rejected.
     package var revokedName: String?
 
-    /// Whether the removal would give any client more access.
-    package var givesMore: Bool { !successors.isEmpty || !freed.isEmpty || !overdueEntries.isEmpty }
-
     /// The commands that remove the CA. Certificates in `revokedEntries` are revoked first, so that they stay revoked.
     package func commands(removing authority: AuthorityRecord) -> [any Change] {
         revokedEntries.map {

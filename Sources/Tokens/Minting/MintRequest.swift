@@ -4,7 +4,7 @@ internal import Intake
 internal import Notation
 package import TrustStore
 
-/// A token that somebody entitled wants made. `init(_:)` reads the body of `POST /1.0/tokens`.
+/// A token that somebody entitled wants made. 
 package struct MintRequest: Sendable, Equatable {
     package static let subjectBytesMax = 256
     package static let scopesCountMax = 64
@@ -96,41 +96,6 @@ package struct MintRequest: Sendable, Equatable {
     package init(subject: String, scopes: [String]) {
         self.subject = subject
         self.scopes = scopes
-    }
-
-    /// `{subject, scopes[], audience?, expires_in?, not_before?, algorithm?, type?, claims?, name?,
-    /// certificate_fingerprint?}`; `audience` may be a string or an array of strings.
-    package init(_ json: JSON) throws(JSONFieldError) {
-        var reader = try JSONObjectReader(json)
-        subject = try reader.string("subject", max: Self.subjectBytesMax)
-        scopes = try reader.strings("scopes", max: Self.scopesCountMax, each: Self.scopeBytesMax)
-        switch reader.optionalValue("audience") {
-        case nil: break
-        case .string(let single): audiences = [single]
-        default: audiences = try reader.strings("audience", max: Self.audiencesCountMax, each: Self.audienceBytesMax)
-        }
-        lifetimeSeconds = try reader.optionalInteger("expires_in")
-        notBeforeAt = try reader.optionalInteger("not_before")
-        if let text = try reader.optionalString("algorithm") {
-            guard let algorithm = JWSAlgorithm(rawValue: text) else {
-                let known = JWSAlgorithm.allCases.map(\.rawValue).joined(separator: ", ")
-                throw reader.error("algorithm", "must be one of \(known)")
-            }
-            self.algorithm = algorithm
-        }
-        if let text = try reader.optionalString("type") {
-            guard let type = TokenType(rawValue: text) else {
-                throw reader.error("type", "must be \(TokenType.allCases.map(\.rawValue).joined(separator: " or "))")
-            }
-            self.type = type
-        }
-        if let value = reader.optionalValue("claims") {
-            guard case .object(let object) = value else { throw reader.error("claims", "must be a JSON object") }
-            claims = object
-        }
-        name = try reader.optionalString("name", max: Self.nameBytesMax)
-        certificateFingerprint = try reader.optionalString("certificate_fingerprint")
-        try reader.finish()
     }
 }
 

@@ -45,7 +45,7 @@ package final class SharedSignatureCache: Sendable {
     }
 
     package var statistics: Statistics {
-        var total: Statistics = Statistics()
+        var total = Statistics()
         for thread in lookups.withLock({ $0 }) {
             total.threadHits += thread.threadHits.value
             total.sharedHits += thread.sharedHits.value

@@ -16,7 +16,7 @@ extension SignatureDigest {
     init?(of token: Span<UInt8>, key: JWSVerificationKey, salt: [UInt8]) {
         guard let spki: [UInt8] = key.publicKey?.spki else { return nil }
         let algorithm: String = key.algorithm.rawValue
-        var stream: SHA256Stream = SHA256Stream()
+        var stream = SHA256Stream()
         stream.update(salt)
         stream.update(UInt64(algorithm.utf8.count) << 32 | UInt64(spki.count))
         stream.update(algorithm.utf8.span)

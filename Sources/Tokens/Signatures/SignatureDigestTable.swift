@@ -31,7 +31,7 @@ struct SignatureDigestTable: Sendable {
 
     /// - Parameter expiresAt: Unix seconds, or nil for a token that does not expire.
     mutating func insert(_ digest: SignatureDigest, expiresAt: Int64?, now: Int64) {
-        let expiresAt: UInt32 = UInt32(clamping: expiresAt ?? .max)
+        let expiresAt = UInt32(clamping: expiresAt ?? .max)
         guard Int64(expiresAt) > max(0, now), Self.countMax(slots: slotsMax) > 0, !contains(digest) else { return }
         if count == Self.countMax(slots: slots.count) { rebuild(now: now) }
         slots[place(of: digest)] = Slot(

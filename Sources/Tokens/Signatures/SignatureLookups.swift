@@ -10,7 +10,7 @@ final class SignatureLookups: Sendable {
         func increment() { count.store(value &+ 1, ordering: .relaxed) }
     }
 
-    let threadHits: Counter = Counter()
-    let sharedHits: Counter = Counter()
-    let misses: Counter = Counter()
+    let threadHits = Counter()
+    let sharedHits = Counter()
+    let misses = Counter()
 }

@@ -21,7 +21,7 @@ package final class UseRecorder: Sendable {
     package init() {}
 
     package func record(_ token: VerifiedToken, in view: TokenView, now: Int64) {
-        let today: UTCDay = UTCDay(containing: now)
+        let today = UTCDay(containing: now)
         guard view.tracksUse, token.recordedDay.load(ordering: .relaxed) != today.daysSince1970 else { return }
         switch token.method {
         case .issuer:
@@ -41,7 +41,7 @@ package final class UseRecorder: Sendable {
     }
 
     package func record(_ certificate: TrustedCertificateRecord, in view: TokenView, now: Int64) {
-        let today: UTCDay = UTCDay(containing: now)
+        let today = UTCDay(containing: now)
         guard view.tracksUse, certificate.lastUsedOn != today else { return }
         record(UsedCredential(.certificate, certificate.firstFingerprint), in: view, on: today)
     }

@@ -1,3 +1,5 @@
+import Notation
+
 /// The serial numbers of one CRL, as they came: in chunks, in order. A copy shares the chunks.
 package struct RevokedSerials: Sendable, Equatable {
     /// By sequence.
@@ -18,27 +20,14 @@ package struct RevokedSerials: Sendable, Equatable {
     /// In time that grows with the logarithm of how many there are.
     package func contains(_ serial: [UInt8]) -> Bool {
         guard let chunk = chunk(for: serial) else { return false }
-        var low = 0
-        var high = chunk.count
-        while low < high {
-            let middle = (low + high) / 2
-            let found = chunk.serial(at: middle)
-            if found.elementsEqual(serial) { return true }
-            if found.lexicographicallyPrecedes(serial) { low = middle + 1 } else { high = middle }
-        }
-        return false
+        let place = (0..<chunk.count).partitioningIndex { !chunk.serial(at: $0).lexicographicallyPrecedes(serial) }
+        return place < chunk.count && chunk.serial(at: place).elementsEqual(serial)
     }
 
     /// The last one that does not begin after it.
     private func chunk(for serial: [UInt8]) -> RevokedSerialsRecord? {
-        var low = 0
-        var high = chunks.count
-        while low < high {
-            let middle = (low + high) / 2
-            let chunk = chunks[middle]
-            let isAfter = chunk.length != serial.count ? chunk.length > serial.count
-                : serial.lexicographicallyPrecedes(chunk.serial(at: 0))
-            if isAfter { high = middle } else { low = middle + 1 }
+        let low = chunks.partitioningIndex { chunk in
+            chunk.length != serial.count ? chunk.length > serial.count : serial.lexicographicallyPrecedes(chunk.serial(at: 0))
         }
         guard low > 0, chunks[low - 1].length == serial.count else { return nil }
         return chunks[low - 1]

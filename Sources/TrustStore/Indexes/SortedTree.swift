@@ -1,3 +1,5 @@
+import Notation
+
 /// A sorted set stored as a B+ tree. A copy shares all nodes, and a change copies only the path to one leaf.
 ///
 /// Removal drops empty nodes but does not merge small ones, which keeps the height logarithmic in the number of insertions.
@@ -59,7 +61,7 @@ struct SortedTree<Element: Comparable & Sendable>: Sendable {
         /// - Returns: the upper part and its lower bound, if the node was split.
         mutating func insert(_ element: Element, isLast: Bool) -> (Element, Node)? {
             let isAppended: Bool = isLast && elements.last.map { $0 < element } ?? true
-            let position: Int = isAppended ? elements.count : firstPosition { element < $0 }
+            let position: Int = isAppended ? elements.count : elements.partitioningIndex { element < $0 }
             if children.isEmpty {
                 guard position == 0 || elements[position - 1] < element else { return nil }
                 elements.insert(element, at: position)
@@ -88,7 +90,7 @@ struct SortedTree<Element: Comparable & Sendable>: Sendable {
         }
 
         mutating func remove(_ element: Element) {
-            let position: Int = firstPosition { element < $0 }
+            let position: Int = elements.partitioningIndex { element < $0 }
             if children.isEmpty {
                 if position > 0, elements[position - 1] == element { elements.remove(at: position - 1) }
                 return
@@ -101,7 +103,7 @@ struct SortedTree<Element: Comparable & Sendable>: Sendable {
 
         /// The included elements of the first leaf that has any.
         func firstRun(_ isIncluded: (Element) -> Bool) -> ArraySlice<Element> {
-            let position: Int = firstPosition(where: isIncluded)
+            let position: Int = elements.partitioningIndex(where: isIncluded)
             guard !children.isEmpty else { return elements[position...] }
             let run: ArraySlice<Element> = children[position].firstRun(isIncluded)
             return run.isEmpty && position < elements.count ? children[position + 1].firstRun(isIncluded) : run
@@ -109,21 +111,12 @@ struct SortedTree<Element: Comparable & Sendable>: Sendable {
 
         /// The included elements of the last leaf that has any.
         func lastRun(_ isIncluded: (Element) -> Bool) -> ArraySlice<Element> {
-            let position: Int = firstPosition { !isIncluded($0) }
+            let position: Int = elements.partitioningIndex { !isIncluded($0) }
             guard !children.isEmpty else { return elements[..<position] }
             let run: ArraySlice<Element> = children[position].lastRun(isIncluded)
             return run.isEmpty && position > 0 ? children[position - 1].lastRun(isIncluded) : run
         }
 
-        private func firstPosition(where isReached: (Element) -> Bool) -> Int {
-            var low: Int = 0
-            var high: Int = elements.count
-            while low < high {
-                let middle: Int = (low + high) / 2
-                if isReached(elements[middle]) { high = middle } else { low = middle + 1 }
-            }
-            return low
-        }
     }
 }
 

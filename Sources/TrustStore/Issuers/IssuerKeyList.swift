@@ -40,7 +40,7 @@ package struct IssuerKeyList: Sendable, Equatable {
         skipped += others.filter { !$0.isForOtherUse } + others.filter(\.isForOtherUse)
         guard skipped.count > StateLimits.issuerSkippedKeysMax else { return }
         let rest: ArraySlice<SkippedIssuerKey> = skipped.dropFirst(StateLimits.issuerSkippedKeysMax - 1)
-        let summary: SkippedIssuerKey = SkippedIssuerKey(
+        let summary = SkippedIssuerKey(
             "\(rest.count) more keys", isForOtherUse: rest.allSatisfy(\.isForOtherUse))
         skipped = skipped.dropLast(rest.count) + [summary]
     }

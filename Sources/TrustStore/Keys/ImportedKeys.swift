@@ -50,7 +50,7 @@ package struct ImportKey: AppliedChange {
             step.state.featureLevel < RemovedSecretRecord.featureLevel
                 || step.state.broadRevocations[RevocationTarget.key(kid: id).name] == nil
         else {
-            throw CommandRefusal(.signingKeyState, "this secret was revoked; generate a new secret and import that")
+            throw CommandRefusal(.secretRevoked)
         }
         try step.checkSealing(sealedSecret)
         try step.checkRoom(step.state.importedKeys.count, below: StateLimits.importedKeysMax, "imported keys")

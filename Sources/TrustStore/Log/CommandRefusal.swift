@@ -1,12 +1,22 @@
 /// A command that changed nothing, and why. Every member computes the same one.
 package struct CommandRefusal: Error, Sendable, Equatable {
     package private(set) var code = RefusalCode.invalid
+    /// Released refusals store their text. Newer ones store only `arguments`, so that their text can be improved.
+    private var storedMessage = ""
+    private var arguments: [String] = []
+
     /// For a person; holds no secret.
-    package private(set) var message = ""
+    package var message: String { storedMessage.isEmpty ? code.wording(arguments) : storedMessage }
 
     package init(_ code: RefusalCode, _ message: String) {
         self.code = code
-        self.message = message
+        storedMessage = message
+    }
+
+    /// Use this for every new refusal, and only from feature level 4 on. `RefusalCode.wording` supplies the text.
+    package init(_ code: RefusalCode, arguments: [String] = []) {
+        self.code = code
+        self.arguments = arguments
     }
 
     static func invalid(_ field: String, _ rule: String) -> CommandRefusal {
@@ -23,6 +33,7 @@ extension CommandRefusal: Record {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("code", &code)
-        visit("message", &message)
+        visit("message", &storedMessage)
+        visit("arguments", &arguments, absent: [], since: 4)
     }
 }

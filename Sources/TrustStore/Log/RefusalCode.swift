@@ -56,4 +56,15 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case authorityExists = "authority_exists"
     case revocationListUnknown = "revocation_list_unknown"
     case revocationListOlder = "revocation_list_older"
+    case secretRevoked = "secret_revoked"
+}
+
+extension RefusalCode {
+    /// The text of a refusal that stores only its code and arguments. It is not replicated, so it can change.
+    func wording(_ arguments: [String]) -> String {
+        switch self {
+        case .secretRevoked: "this secret was revoked; generate a new secret and import that"
+        default: arguments.joined(separator: " ")
+        }
+    }
 }

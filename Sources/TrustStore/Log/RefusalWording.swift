@@ -2,7 +2,7 @@
 ///
 /// A refusal's `message` is stored in the replicated state and is part of the digest that members compare. Changing it
 /// would make members of different versions diverge, so the stored messages are frozen. To improve one, add a row to
-/// `RefusalWording.all` instead.
+/// `RefusalWording.all` instead. A new refusal needs no row, because it stores a code and arguments in place of a message.
 package struct RefusalWording: Sendable {
     /// Stands for a value in both patterns. The values appear in the same order in both.
     static let placeholder: String = "{}"

@@ -18,7 +18,7 @@ struct CompactPosition: Sendable, Comparable {
         indexHigh = UInt32(truncatingIfNeeded: entry.index >> 32)
         indexLow = UInt32(truncatingIfNeeded: entry.index)
         ordinal = entry.ordinal
-        let listBits: Int = Int(truncatingIfNeeded: hash) & (1 << Self.listBitsCount - 1)
+        let listBits = Int(truncatingIfNeeded: hash) & (1 << Self.listBitsCount - 1)
         hashBits = UInt16(RevocationTable.place(hash) << Self.listBitsCount | listBits)
     }
 

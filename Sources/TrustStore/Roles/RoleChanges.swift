@@ -3,7 +3,7 @@ package import Raft
 
 /// Creates a role, or replaces some of its limits. A limit that is nil stays as it is.
 package struct PutRole: AppliedChange {
-    static let kind: ChangeKind = ChangeKind("put_role", event: "role-changed", since: RoleRecord.featureLevel)
+    static let kind = ChangeKind("put_role", event: "role-changed", since: RoleRecord.featureLevel)
     var recordsTrace: Bool { newID != nil }
 
     package var name: String = ""
@@ -88,7 +88,7 @@ package struct PutRole: AppliedChange {
 
 /// Removes a role and its unused enrollment tokens. Its tokens are rejected from then on, and its certificates stay.
 package struct RemoveRole: AppliedChange {
-    static let kind: ChangeKind = ChangeKind("remove_role", event: "role-deleted", since: RoleRecord.featureLevel)
+    static let kind = ChangeKind("remove_role", event: "role-deleted", since: RoleRecord.featureLevel)
 
     var name: String = ""
     var expectedVersion: LogIndex?

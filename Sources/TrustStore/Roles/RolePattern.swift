@@ -3,7 +3,7 @@
 /// This runs on every verification of a token that a role issued. A literal pattern, and one whose stars are all at the
 /// end, is therefore matched without allocating memory.
 package enum RolePattern {
-    private static let star: UInt8 = UInt8(ascii: "*")
+    private static let star = UInt8(ascii: "*")
 
     package static func matches(_ text: String, anyOf patterns: [String]) -> Bool {
         patterns.contains { matches(text, pattern: $0) }

@@ -45,7 +45,7 @@ package enum RoleQuota {
     /// never reused.
     static func obsoleteTokens(in state: TrustState, at now: Int64) -> Set<String> {
         var ids: Set<String> = Set(state.records(NamedTokenRecord.byExpiry, below: now + 1).map(\.id))
-        var previous: IndexRank = IndexRank(.min)
+        var previous = IndexRank(.min)
         // Visits one token of each role.
         while let token: NamedTokenRecord = state.records(NamedTokenRecord.byRole, from: { previous < $0.rank })
             .makeIterator().next(), let roleID: String = token.roleID

@@ -11,10 +11,10 @@ package struct RoleRecord: Sendable, Equatable {
     /// Random. Tokens and records refer to a role by its ID, so a later role with the same name inherits nothing.
     package var id: String = ""
     package var name: String = ""
-    package var limits: RoleLimits = RoleLimits()
+    package var limits = RoleLimits()
     package var createdAt: Int64 = 0
     package var createdBy: String = ""
-    package var trace: IssuanceTrace = IssuanceTrace()
+    package var trace = IssuanceTrace()
     /// The log entry that last changed the role.
     package var version: LogIndex = .zero
 
@@ -33,7 +33,7 @@ package struct RoleRecord: Sendable, Equatable {
 }
 
 extension RoleRecord: TableRow {
-    static let collection: StateCollection = StateCollection("roles")
+    static let collection = StateCollection("roles")
     static var table: WritableKeyPath<TrustState, TreeDictionary<String, RoleRecord>>? { \.roles }
     var key: String { id }
 

@@ -30,7 +30,7 @@ package struct NewOAuthClient: AppliedChange {
 
     init() {}
 
-    package init(id: String, name: String, scopes: [String], secretHash: [UInt8]) {
+    package init(id: String = "", name: String, scopes: [String], secretHash: [UInt8] = []) {
         self.id = id
         self.name = name
         self.scopes = scopes

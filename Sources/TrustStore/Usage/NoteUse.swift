@@ -2,14 +2,14 @@ import HashTreeCollections
 
 /// Records that some credentials were used on a day. Unknown credentials are skipped, and a later day is kept.
 package struct NoteUse: AppliedChange {
-    static let kind: ChangeKind = ChangeKind("note_use", event: "credentials-used", since: UseTracking.featureLevel)
+    static let kind = ChangeKind("note_use", event: "credentials-used", since: UseTracking.featureLevel)
     static let refusesFirst: Bool = true
 
     /// This many IDs fit into one log entry, even if each has the maximum length.
     package static let credentialsMax: Int = 400
     package static var kindName: String { kind.name }
 
-    package private(set) var day: UTCDay = UTCDay(containing: 0)
+    package private(set) var day = UTCDay(containing: 0)
     private var tokens: [String] = []
     private var certificates: [String] = []
     private var clientSecrets: [String] = []

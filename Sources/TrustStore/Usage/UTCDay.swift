@@ -28,7 +28,7 @@ extension UTCDay: FieldValue {
     var stored: JSON? { .string(description) }
 
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> UTCDay {
-        guard let day: UTCDay = UTCDay(try reader.string(name)) else {
+        guard let day = UTCDay(try reader.string(name)) else {
             throw reader.error(name, "must be a date in the format YYYY-MM-DD")
         }
         return day

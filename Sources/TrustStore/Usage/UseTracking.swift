@@ -36,7 +36,7 @@ package struct UseTracking: Sendable {
 
 /// When tracking was last restarted.
 struct UseTrackingRecord: TableRow {
-    static let collection: StateCollection = StateCollection("use_tracking")
+    static let collection = StateCollection("use_tracking")
     fileprivate static let onlyKey: String = "start"
 
     var seconds: Int64 = 0
@@ -64,7 +64,7 @@ extension Step {
     /// Called when the log's time is set back. A day in the future would hide every use until then.
     mutating func redateUses() {
         if state.tracksUse, state.useTrackingStartedAt > now { restartUseTracking() }
-        let today: UTCDay = UTCDay(containing: now)
+        let today = UTCDay(containing: now)
         func isAhead(_ day: UTCDay?) -> Bool { day.map { $0 > today } ?? false }
         for var record in state.namedTokens.values.filter({ isAhead($0.lastUsedOn) }).sorted(by: { $0.key < $1.key }) {
             record.lastUsedOn = today

@@ -1,4 +1,5 @@
 import Cluster
+import Commands
 import Crypto
 import JOSE
 import Notation

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import JOSE
@@ -24,20 +25,15 @@ struct AuditItemText: Equatable {
     }
 
     /// Of a page with `raw=1`; nil for anything else.
-    static func list(_ page: JSON) -> [AuditItemText]? {
-        let entries = page["entries"]?.arrayValue ?? []
+    static func list(_ page: Body<AuditPageFields>) -> [AuditItemText]? {
         var texts: [AuditItemText] = []
-        for entry in entries {
-            guard let index = entry["index"]?.integerValue, let term = entry["term"]?.integerValue,
-                let kind = entry["raw"]?["kind"]?.integerValue, let bytes = entry["raw"]?["bytes"]?.stringValue.flatMap({ Base64.decode($0) }),
-                let chain = entry["chain"]?.stringValue.flatMap({ Hex.decode($0) })
-            else { return nil }
-            texts.append(AuditItemText(index: index, term: term, kind: kind, bytes: bytes, chain: chain))
+        for entry in page.entries {
+            guard let raw = entry.raw, let bytes = Base64.decode(raw.bytes), let chain = Hex.decode(entry.chain) else { return nil }
+            texts.append(AuditItemText(index: entry.index, term: entry.term, kind: raw.kind, bytes: bytes, chain: chain))
         }
         guard !texts.isEmpty else { return [] }
-        guard let index = page["base"]?["index"]?.integerValue, let chain = page["base"]?["chain"]?.stringValue.flatMap({ Hex.decode($0) })
-        else { return nil }
-        texts[0].base = Base(index: index, chain: chain)
+        guard let base = page.base, let chain = Hex.decode(base.chain) else { return nil }
+        texts[0].base = Base(index: base.index, chain: chain)
         return texts
     }
 }

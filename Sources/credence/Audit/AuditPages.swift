@@ -1,3 +1,5 @@
+import Bodies
+import Commands
 import Crypto
 import HTTP
 import JOSE
@@ -22,22 +24,22 @@ struct AuditPages {
     }
 
     func head() async throws(CommandFailure) -> Head {
-        let head = try await remote.get("/1.0/audit/head")
-        guard let index = head["index"]?.integerValue, let chain = head["chain"]?.stringValue.flatMap({ Hex.decode($0) }) else {
+        let head = try await remote.get("/1.0/audit/head", as: AuditHeadFields.self)
+        guard let chain = Hex.decode(head.chain) else {
             throw Self.strange
         }
-        return Head(index: index, chain: chain)
+        return Head(index: head.index, chain: chain)
     }
 
     /// Nil when there are no more.
-    mutating func next() async throws(CommandFailure) -> JSON? {
+    mutating func next() async throws(CommandFailure) -> Body<AuditPageFields>? {
         isAtEnd ? nil : try await waitForMore()
     }
 
-    mutating func waitForMore() async throws(CommandFailure) -> JSON {
-        let page = try await remote.get("/1.0/audit?after=\(after)\(query)")
-        guard let through = page["through"]?.integerValue, through >= after else { throw Self.strange }
-        isAtEnd = page["next_after"]?.integerValue == nil
+    mutating func waitForMore() async throws(CommandFailure) -> Body<AuditPageFields> {
+        let page = try await remote.get("/1.0/audit?after=\(after)\(query)", as: AuditPageFields.self)
+        guard let through = page.through, through >= after else { throw Self.strange }
+        isAtEnd = page.nextAfter == nil
         after = through
         return page
     }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Cluster
+import Commands
 import Crypto
 import JOSE
 

@@ -1,4 +1,5 @@
 import Cluster
+import Commands
 import Crypto
 import EventLoop
 import Intake

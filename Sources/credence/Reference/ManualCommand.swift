@@ -1,4 +1,5 @@
 import ArgumentParser
+import Commands
 
 /// For packages, not for people: they call man(1).
 struct ManualCommand: Verb {

@@ -1,3 +1,4 @@
+import Commands
 import EventLoop
 import JOSE
 import Logging

@@ -1,6 +1,7 @@
 import API
 import ArgumentParser
 import Cluster
+import Commands
 import Crypto
 import EventLoop
 import Logging

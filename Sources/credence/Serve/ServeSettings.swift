@@ -1,5 +1,6 @@
 import API
 import Cluster
+import Commands
 import Crypto
 import EventLoop
 import HTTP

@@ -1,3 +1,5 @@
+import Commands
+
 /// The value of `serve --shutdown-delay`.
 enum ShutdownDelayOption {
     static let secondsMax: Int64 = 600

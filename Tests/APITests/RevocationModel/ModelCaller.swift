@@ -7,7 +7,7 @@ import Testing
 /// Makes the requests of the revocation model, as the operator or with one credential. A refused request yields nothing.
 final class ModelCaller {
     let served: ServedMember
-    var random: SeededGenerator
+    var random: SplitMix64
     /// Nil for the operator.
     var credential: ModelCredential?
     /// The secrets that the thief has seen.
@@ -18,7 +18,7 @@ final class ModelCaller {
 
     init(_ served: ServedMember, seed: UInt64) throws {
         self.served = served
-        random = SeededGenerator(state: seed)
+        random = SplitMix64(seed: seed)
         issuer = try MockTokenIssuer()
     }
 

@@ -17,6 +17,9 @@ extension ClusterTests {
                 let released = try await cluster.releasedBinary()
                 async let before = run(
                     steps, with: released, on: Member(name: "old", port: 18_471, directory: cluster.directory), cluster)
+                async let mixed = run(
+                    steps, with: Binary.path, on: Member(name: "mix", port: 18_473, directory: cluster.directory),
+                    cluster, server: released)
                 let now = try await run(
                     steps, with: Binary.path, on: Member(name: "new", port: 18_472, directory: cluster.directory),
                     cluster)
@@ -25,14 +28,24 @@ extension ClusterTests {
                     #expect(new.exitCode == step.exitCode, "current: \(step.line): \(new.transcript)")
                     #expect(step.lost(from: old.output, of: release, in: new.output) == [], "\(step.line)")
                 }
+                // The CLI rejects a response that lacks a required field, so it must know every field that a release omits.
+                for (step, (old, new)) in zip(steps, zip(try await before, try await mixed))
+                where !new.transcript.contains("this member runs version") {
+                    #expect(
+                        new.exitCode == step.exitCode, "current CLI, released member: \(step.line): \(new.transcript)")
+                    #expect(
+                        step.lost(from: old.output, of: release, in: new.output) == [], "released member: \(step.line)")
+                }
             }
         }
 
-        /// The binary is both the CLI and the only member of a new cluster.
-        private func run(_ steps: [Step], with binary: String, on member: Member, _ cluster: ReleasedCluster)
+        /// The binary is the CLI. It is also the only member of a new cluster, unless `server` is given.
+        private func run(
+            _ steps: [Step], with binary: String, on member: Member, _ cluster: ReleasedCluster, server: String? = nil
+        )
             async throws -> [Command]
         {
-            try await cluster.start(member, binary: binary)
+            try await cluster.start(member, binary: server ?? binary)
             let prelude = #"set -o pipefail; mkdir -p "$1"; cd "$1"; credence() { "$0" "$@"; }; "#
             var results: [Command] = []
             for step in steps {
@@ -85,6 +98,6 @@ private struct Step {
             #/eyJ[\w\-]+\.[\w\-]+\.[\w\-]+/#, with: "<jwt>"
         )
         .replacing(#/eyJ[\w+/=]+/#, with: "<base64>").replacing(#/[\w\-]{20,}/#) { "<\($0.output.count) characters>" }
-        .replacing(#/1847[12]/#, with: "<port>")
+        .replacing(#/1847[123]/#, with: "<port>")
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 
+@testable import Commands
 @testable import credence
 
 /// A `credence` command that appears in the manual, an example file or a script.

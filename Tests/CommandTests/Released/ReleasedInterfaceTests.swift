@@ -4,6 +4,7 @@ import JOSE
 import Testing
 
 @testable import API
+@testable import Commands
 @testable import TrustStore
 @testable import credence
 

@@ -1,4 +1,5 @@
 import Instants
+import Notation
 import Raft
 
 @testable import MemberCore
@@ -50,7 +51,7 @@ final class ClockMachine {
     /// The seconds by which a faulty monotonic clock has jumped.
     var leap = 0.0
 
-    init(number: Int, at time: Double, using random: inout SplitMix) {
+    init(number: Int, at time: Double, using random: inout SplitMix64) {
         self.number = number
         id = MemberID(high: 0, low: UInt64(number + 1))
         error = Double.random(in: -0.1...0.1, using: &random)

@@ -1,3 +1,4 @@
+import Notation
 import Raft
 
 @testable import MemberCore
@@ -56,7 +57,7 @@ final class ClockWorld {
 
     let trouble: Trouble
     let machines: [ClockMachine]
-    var random: SplitMix
+    var random: SplitMix64
     var violations: Set<String> = []
     private(set) var verdicts = 0
     private(set) var changes = 0
@@ -76,7 +77,7 @@ final class ClockWorld {
 
     init(_ trouble: Trouble, seed: UInt64, besideReleased: Bool = false) {
         self.trouble = trouble
-        random = SplitMix(state: seed &* 31 &+ UInt64(Trouble.allCases.firstIndex(of: trouble) ?? 0))
+        random = SplitMix64(seed: seed &* 31 &+ UInt64(Trouble.allCases.firstIndex(of: trouble) ?? 0))
         let many =
             besideReleased
             ? [3, 3, 5] : [.one, .pause, .dark, .back].contains(trouble) ? [2, 3, 3, 5] : [1, 2, 3, 3, 5]

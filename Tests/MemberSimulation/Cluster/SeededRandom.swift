@@ -1,16 +1,13 @@
-/// Generates the same numbers for the same seed (SplitMix64).
+import Notation
+
+/// Generates the same numbers for the same seed.
 struct SeededRandom {
-    private var state: UInt64
+    private var generator: SplitMix64
 
     /// - Parameter purpose: Separates the streams of one seed.
-    init(seed: UInt64, purpose: UInt64) { state = seed &* 0x2545_F491_4F6C_DD1D ^ purpose << 56 }
+    init(seed: UInt64, purpose: UInt64) { generator = SplitMix64(seed: seed &* 0x2545_F491_4F6C_DD1D ^ purpose << 56) }
 
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        let first = (state ^ state >> 30) &* 0xBF58_476D_1CE4_E5B9
-        let second = (first ^ first >> 27) &* 0x94D0_49BB_1331_11EB
-        return second ^ second >> 31
-    }
+    mutating func next() -> UInt64 { generator.next() }
 
     mutating func int(in range: ClosedRange<Int>) -> Int { range.lowerBound + Int(next() % UInt64(range.count)) }
 

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import JOSE
@@ -11,7 +12,7 @@ struct AuditBackwards {
     private let exchange: Exchange
     /// The entries before this index have not been scanned yet.
     private var end: LogIndex
-    private var items: [(index: LogIndex, json: JSON)] = []
+    private var items: [(index: LogIndex, body: Body<AuditEntryFields>)] = []
     private var scanned = 0
     private var isAtBeginning = false
 
@@ -32,11 +33,10 @@ struct AuditBackwards {
         let shown = items.prefix(query.limit)
         // Entries beyond the limit go on the next page.
         let next = items.count > query.limit ? shown.last?.index : isAtBeginning ? nil : end
-        return .sync(
-            .object([
-                "entries": .array(shown.map(\.json)),
-                "next_before": next.map { .integer(Int64(clamping: $0.rawValue)) } ?? .null,
-            ]))
+        var page = Body<AuditPageFields>()
+        page.entries = shown.map(\.body)
+        page.nextBefore = next.map { Int64(clamping: $0.rawValue) }
+        return .sync(page.json)
     }
 
     private mutating func readWindow() async throws(Problem) {

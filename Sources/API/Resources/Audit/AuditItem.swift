@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import HashTreeCollections
 import JOSE
@@ -32,52 +33,26 @@ struct AuditItem {
         return ["voters": .strings(voters.voters.map(\.description))]
     }
 
-    private static let actorSchema: Schema = .component(
-        "AuditActor", "The caller that requested a change.",
-        [
-            .required("id", .string), .required("name", .nullable(.string)), .required("method", .string),
-            .required("address", .nullable(.string)),
-            .required("role", .nullable(.string), "The role through which the actor made the change."),
-        ])
-
-    private static let rawSchema: Schema = .component(
-        "AuditRawEntry", "A log entry as it is hashed.",
-        [
-            .required("kind", .integer),
-            .required("bytes", .string, "The payload in base64."),
-        ])
-
-    static let schema: Schema = .component(
-        "AuditEntry", "An entry of the audit log.",
-        [
-            .required("index", .integer), .required("term", .integer), .required("time", .nullable(.time)), .required("kind", .string),
-            .required("actor", .nullable(actorSchema)),
-            .required("request_id", .nullable(.string)),
-            .required("summary", .anyObject, "The fields of the change, which depend on its kind."),
-            .required("outcome", .nullable(.values(["done", "refused", "repeated"]))),
-            .required("code", .nullable(.string), "The cause, if the outcome is refused."),
-            .required("chain", .string, "The hash chain up to this entry, in hexadecimal."),
-            .optional("raw", rawSchema, "Present with raw=1."),
-        ] + TokenLabel.properties)
-
     /// - Parameter state: remembers what became of entries that are not archived yet.
-    func json(_ state: TrustState, isRaw: Bool) -> JSON {
+    func body(_ state: TrustState, isRaw: Bool) -> Body<AuditEntryFields> {
         let outcome = outcome(state)
-        var object: JSONObject = [
-            "index": .integer(Int64(clamping: record.entry.index.rawValue)),
-            "term": .integer(Int64(clamping: record.entry.term.rawValue)),
-            "time": seconds.map { .string(RFC3339.text($0)) } ?? .null, "kind": .string(kind), "actor": actor(state),
-            "request_id": command.map { .string($0.requestID.description) } ?? .null, "summary": .object(summary),
-            "outcome": outcome.map { .string($0.name) } ?? .null, "code": outcome?.code.map(JSON.string) ?? .null,
-            "chain": .string(Hex.encode(record.chain)),
-        ]
-        if !isRaw { TokenLabel.add(of: command?.proposal.change(RevokeToken.self)?.tokenID, in: state, to: &object) }
-        if isRaw {
-            object["raw"] = [
-                "kind": .integer(Int64(record.entry.kind.rawValue)), "bytes": .string(Base64.encode(record.entry.payload)),
-            ]
+        return Body {
+            $0.index = Int64(clamping: record.entry.index.rawValue)
+            $0.term = Int64(clamping: record.entry.term.rawValue)
+            $0.time = seconds
+            $0.kind = kind
+            $0.actor = actor(state)
+            $0.requestID = command?.requestID.description
+            $0.summary = summary
+            $0.outcome = outcome?.name
+            $0.code = outcome?.code
+            $0.chain = Hex.encode(record.chain)
+            if isRaw {
+                $0.raw = Body { ($0.kind, $0.bytes) = (Int64(record.entry.kind.rawValue), Base64.encode(record.entry.payload)) }
+            } else {
+                $0.label = Body(ofToken: command?.proposal.change(RevokeToken.self)?.tokenID, in: state)
+            }
         }
-        return .object(object)
     }
 
     /// - Parameter text: in lower case.
@@ -92,15 +67,18 @@ struct AuditItem {
         }
         // Who a fingerprint is, as the list shows it.
         func isNamed(_ value: JSON) -> Bool { value.stringValue.flatMap { state.certificateEntry(everNamed: $0)?.name.lowercased().contains(text) } ?? false }
-        return isIn(.object(summary)) || isIn(actor(state)) || summary.members.contains { isNamed($0.value) }
+        return isIn(.object(summary)) || isIn(actor(state)?.json ?? .null) || summary.members.contains { isNamed($0.value) }
     }
 
-    private func actor(_ state: TrustState) -> JSON {
-        guard let actor = command?.actor else { return .null }
-        return [
-            "id": .string(actor.id), "name": state.certificateEntry(everNamed: actor.id).map { .string($0.name) } ?? .null, "method": .string(actor.method),
-            "address": actor.address.map(JSON.string) ?? .null, "role": actor.role.map { .string($0.name) } ?? .null,
-        ]
+    private func actor(_ state: TrustState) -> Body<AuditActorFields>? {
+        guard let actor = command?.actor else { return nil }
+        return Body {
+            $0.id = actor.id
+            $0.name = state.certificateEntry(everNamed: actor.id)?.name
+            $0.method = actor.method
+            $0.address = actor.address
+            $0.role = actor.role?.name
+        }
     }
 
     private func outcome(_ state: TrustState) -> (name: String, code: String?)? {

@@ -1,3 +1,4 @@
+import Bodies
 import HashTreeCollections
 import Intake
 import JOSE

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
@@ -18,70 +19,49 @@ struct AuthorityDescription {
 
     var url: String { "/1.0/authorities/\(record.fingerprint)" }
 
-    static let schema: Schema = .component(
-        "Authority", "A trusted client CA.",
-        [
-            .required("fingerprint", .string), .required("certificate", .string), .required("name", .string),
-            .required("type", .values(["client", "metrics"])),
-            .required("restricted", .boolean), .required("projects", .strings), .required("description", .string),
-            .required("crl_overdue", .values(["refuse", "warn"])),
-            .required("crl", .nullable(RevocationListRecord.schema)),
-            .required("crl_url", .nullable(.string)), .required("crl_refresh_seconds", .integer),
-            .required("crl_fetch", .nullable(RevocationListAttempt.schema)),
-            .required("revoked", .boolean, "Whether the CA's own certificate has been revoked."),
-        ])
-
     var json: JSON {
-        .object([
-            "fingerprint": .string(record.fingerprint), "certificate": .string(PEM.encode(label: "CERTIFICATE", record.certificate)),
-            "name": .string(record.name), "type": .string(record.type.rawValue), "restricted": .bool(record.isRestricted),
-            "projects": .strings(record.projects), "description": .string(record.summary),
-            "crl_overdue": .string(record.overdue.rawValue), "crl": list?.json ?? .null,
-            "crl_url": record.listURL.map(JSON.string) ?? .null,
-            "crl_refresh_seconds": .integer(record.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault),
-            "crl_fetch": attempt.map { $0.json(member: member) } ?? .null,
-            "revoked": .bool(isRevoked),
-        ])
+        Body<AuthorityFields> {
+            $0.fingerprint = record.fingerprint
+            $0.certificate = PEM.encode(label: "CERTIFICATE", record.certificate)
+            $0.name = record.name
+            $0.type = record.type.rawValue
+            $0.restricted = record.isRestricted
+            $0.projects = record.projects
+            $0.description = record.summary
+            $0.crlOverdue = record.overdue.rawValue
+            $0.crl = list?.body
+            $0.crlURL = record.listURL
+            $0.crlRefreshSeconds = record.listRefreshSeconds ?? AuthorityRecord.listRefreshSecondsDefault
+            $0.crlFetch = attempt?.body(member: member)
+            $0.revoked = isRevoked
+        }.json
     }
 }
 
 extension RevocationListAttempt {
-    fileprivate static let schema: Schema = .component(
-        "CRLFetchStatus", "One member's attempts to fetch a CRL.",
-        [
-            .required("member", .string), .required("attempted_at", .nullable(.time)), .required("succeeded_at", .nullable(.time)),
-            .required("error", .nullable(.string)), .required("failures", .integer), .required("next_at", .nullable(.time)),
-        ])
-
-    fileprivate func json(member: String) -> JSON {
-        func time(_ seconds: Int64?) -> JSON { seconds.map { .string(RFC3339.text($0)) } ?? .null }
-        return .object([
-            "member": .string(member), "attempted_at": time(attemptedAt), "succeeded_at": time(succeededAt),
-            "error": error.map(JSON.string) ?? .null, "failures": .integer(Int64(failures)), "next_at": time(nextAt),
-        ])
+    fileprivate func body(member: String) -> Body<CRLFetchStatusFields> {
+        Body {
+            $0.member = member
+            $0.attemptedAt = attemptedAt
+            $0.succeededAt = succeededAt
+            $0.error = error
+            $0.failures = Int64(failures)
+            $0.nextAt = nextAt
+        }
     }
 }
 
 extension RevocationListRecord {
-    static let schema: Schema = .component(
-        "CRL", "A certificate revocation list.",
-        [
-            .required("number", .nullable(.string), "The CRL number in hexadecimal."),
-            .required("this_update", .time), .required("next_update", .time), .required("entries", .integer), .required("sha256", .string),
-            .optional("imported_at", .time, "Absent for the CRL of the cluster CA."),
-            .optional("imported_by", .string),
-            .optional("authority", .nullable(.string), "In the list of all CRLs: the fingerprint of the CA, or null for the cluster CA."),
-            .optional("issuer", .string, "In the list of all CRLs: the name of the CA."),
-            .optional("new", .boolean, "After a fetch: whether the CRL changed."),
-        ])
-
-    var json: JSON {
-        .object([
-            "number": contents.number.map { .string($0) } ?? .null, "this_update": .string(RFC3339.text(contents.thisUpdateAt)),
-            "next_update": .string(RFC3339.text(contents.nextUpdateAt)), "entries": .integer(contents.count),
-            "sha256": .string(Hex.encode(contents.hash)), "imported_at": .string(RFC3339.text(changedAt)),
-            "imported_by": .string(createdBy),
-        ])
+    var body: Body<CRLFields> {
+        Body {
+            $0.number = contents.number
+            $0.thisUpdate = contents.thisUpdateAt
+            $0.nextUpdate = contents.nextUpdateAt
+            $0.entries = contents.count
+            $0.sha256 = Hex.encode(contents.hash)
+            $0.importedAt = changedAt
+            $0.importedBy = createdBy
+        }
     }
 }
 

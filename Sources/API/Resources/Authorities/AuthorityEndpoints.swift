@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -12,30 +13,26 @@ import TrustStore
 enum AuthorityEndpoints {
     static let all: [Endpoint] = [
         .get("/1.0/authorities", EndpointDocument(
-            id: "listAuthorities", tag: .authorities, result: .array(.either([AuthorityDescription.schema, .string])),
+            id: "listAuthorities", tag: .authorities, access: .read, result: .array(.either([AuthorityFields.schema, .string])),
             summary: "List trusted client CAs", query: [.recursion])) {
             (exchange) throws(Problem) in
             let isRecursive = try exchange.isRecursive
             return .sync(.array(AuthorityLookup(exchange: exchange).authorities.map { isRecursive ? $0.json : .string($0.url) }))
         },
         .get("/1.0/authorities/{fingerprint}", EndpointDocument(
-            id: "getAuthority", tag: .authorities, result: AuthorityDescription.schema,
+            id: "getAuthority", tag: .authorities, access: .read, result: AuthorityFields.schema,
             summary: "Get a trusted CA by fingerprint or fingerprint prefix")) {
             (exchange) throws(Problem) in
             let lookup = AuthorityLookup(exchange: exchange)
             let authority = try lookup.authorityOfPath()
             return Answer.sync(lookup.describe(authority).json).with(.eTag, VersionCondition.tag(authority.version))
         },
-        .post("/1.0/authorities", creation, reading: AuthorityBody.init) { (exchange, body) async throws(Problem) in
+        .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws(Problem) in
             let certificate = try body.parsed(at: exchange.member.time.roughSeconds)
-            let new = NewAuthority(
-                fingerprint: certificate.fingerprint, certificate: certificate.der, type: body.type, isRestricted: body.isRestricted,
-                projects: body.projects, name: body.name ?? certificate.subjectCommonName ?? String(certificate.fingerprint.prefix(12)),
-                summary: body.summary, overdue: body.overdue, listURL: body.listURL, listRefreshSeconds: body.listRefreshSeconds)
-            let committed = try await exchange.propose(new)
+            let committed = try await exchange.propose(body.change(adding: certificate))
             return .created(warning(of: certificate, at: exchange.member.time.roughSeconds), location: "/1.0/authorities/\(committed.result.id)")
         },
-        .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeBody.init) {
+        .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
             (exchange, body) async throws(Problem) in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
             _ = try await exchange.propose(try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority)))
@@ -47,20 +44,20 @@ enum AuthorityEndpoints {
         Endpoint(
             method: .put, path: PathPattern("/1.0/authorities/{fingerprint}/crl"), document: listImport,
             work: .waiting { (exchange) async throws(Problem) in try await RevocationListUpload(exchange: exchange).importRevocationList() }),
-        .post("/1.0/authorities/{fingerprint}/crl/fetch", listFetch, reading: { _ in () }) {
+        .post("/1.0/authorities/{fingerprint}/crl/fetch", listFetch, reading: NoFields.self) {
             (exchange, _) async throws(Problem) in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
             do throws(RevocationListFetchError) {
                 let fetched = try await exchange.member.fetchRevocationList(of: authority.fingerprint, by: exchange.actor)
-                guard case .object(var object)? = fetched.list?.json else { return .sync(.null) }
-                object["new"] = .bool(fetched.isNew)
-                return .sync(.object(object))
+                var list = fetched.list?.body
+                list?.new = fetched.isNew
+                return .sync(list?.json ?? .null)
             } catch {
                 throw Problem(error)
             }
         },
         .get("/1.0/crls", EndpointDocument(
-            id: "listCRLs", tag: .authorities, result: .array(RevocationListRecord.schema),
+            id: "listCRLs", tag: .authorities, access: .read, availability: .onVerifierSocket, result: .array(CRLFields.schema),
             summary: "List active certificate revocation lists (CRLs)")) { (exchange) throws(Problem) in
             .sync(lists(exchange))
         },
@@ -69,70 +66,42 @@ enum AuthorityEndpoints {
     static func lists(_ exchange: Exchange) -> JSON {
         let own = exchange.state.clusterList.map { [$0.json] } ?? []
         return .array(own + AuthorityLookup(exchange: exchange).authorities.compactMap { authority in
-            guard case .object(var object)? = authority.list?.json else { return nil }
-            object["authority"] = .string(authority.record.fingerprint)
-            object["issuer"] = .string(authority.record.name)
-            return .object(object)
+            var list = authority.list?.body
+            list?.authority = authority.record.fingerprint
+            list?.issuer = authority.record.name
+            return list?.json
         })
     }
-
-    private static let warningSchema: Schema = .component(
-        "AuthorityWarning", "A problem with a CA that was added anyway.",
-        [
-            .required("warning", .string),
-        ])
 
     /// Of a CA whose clients are all refused. It is added all the same: its CRL counts for certificates that are trusted by themselves.
     private static func warning(of certificate: Certificate, at now: Int64) -> JSON {
         guard let flaw = try? certificate.flawAsAuthority(at: now) else { return .null }
-        return ["warning": .string("all client certificates from this CA will be rejected: \(flaw). Reissue the CA certificate according to RFC 5280 (critical basicConstraints, keyUsage keyCertSign, subjectKeyIdentifier), and add it again")]
+        var body = Body<AuthorityWarningFields>()
+        body.warning = "all client certificates from this CA will be rejected: \(flaw). Reissue the CA certificate according to RFC 5280 (critical basicConstraints, keyUsage keyCertSign, subjectKeyIdentifier), and add it again"
+        return body.json
     }
 
     private static let creation = EndpointDocument(
-        id: "createAuthority", tag: .authorities, result: .nullable(warningSchema),
+        id: "createAuthority", tag: .authorities, access: .admin, result: .nullable(AuthorityWarningFields.schema),
         summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted",
-        body: [
-            .required("certificate", .string, "CA certificate, as PEM or base64-encoded DER."),
-            .optional("name", .string, "Display name. Default: the certificate's common name."),
-            .optional("type", .string, "Type of the CA's clients: client (default) or metrics."),
-            .optional("restricted", .boolean, "If true, the CA's clients have no administrative access."),
-            .optional("projects", .strings, "Projects that restricted clients may use."),
-            .optional("description", .string, "Free-form description."),
-            .optional("crl_overdue", .string, "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing while another CA in the chain has one: refuse (default) or warn."),
-            listURL, listRefresh,
-        ],
         statuses: [201])
 
-    private static let listURL = EndpointDocument.Field.optional(
-        "crl_url", .string, "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually.")
-
-    private static let listRefresh = EndpointDocument.Field.optional(
-        "crl_refresh_seconds", .integer,
-        "Interval between CRL fetches in seconds, \(AuthorityRecord.listRefreshRange.lowerBound) to \(AuthorityRecord.listRefreshRange.upperBound). Default: "
-            + "\(AuthorityRecord.listRefreshSecondsDefault). The CRL is fetched sooner when its nextUpdate is near.")
-
     private static let change = EndpointDocument(
-        id: "updateAuthority", tag: .authorities, result: AuthorityDescription.schema,
-        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed",
-        body: [
-            .optional("name", .string, "Display name."), .optional("description", .string, "Free-form description."),
-            .optional("restricted", .boolean, "If true, the CA's clients have no administrative access."),
-            .optional("projects", .strings, "Projects that restricted clients may use."),
-            .optional("crl_overdue", .string, "How to treat the CA's certificates when its CRL is overdue: refuse or warn."), listURL, listRefresh,
-        ], statuses: [200, 412])
+        id: "updateAuthority", tag: .authorities, access: .admin, result: AuthorityFields.schema,
+        summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412])
 
     private static let removal = EndpointDocument(
-        id: "deleteAuthority", tag: .authorities, result: .empty,
+        id: "deleteAuthority", tag: .authorities, access: .admin, result: .empty,
         summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue",
         query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409, 412])
 
     private static let listFetch = EndpointDocument(
-        id: "fetchCRL", tag: .authorities, result: .nullable(RevocationListRecord.schema),
+        id: "fetchCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Fetch the CA's CRL from its crl_url now and activate it. The member that handles the request does the fetch. A failed fetch returns 502 with the reason",
         body: [], statuses: [200, 409, 502])
 
     private static let listImport = EndpointDocument(
-        id: "importCRL", tag: .authorities, result: .nullable(RevocationListRecord.schema),
+        id: "importCRL", tag: .authorities, access: .admin, result: .nullable(CRLFields.schema),
         summary: "Import the CA's CRL, in DER or PEM. It is committed before the response, and every member enforces it within max_staleness", body: [], bodyType: .crl)
 }
 
@@ -149,7 +118,7 @@ private struct RevocationListUpload {
         } catch {
             throw Problem(error)
         }
-        return .sync(exchange.member.view.state.revocationList(ofAuthority: authority.fingerprint)?.json ?? .null)
+        return .sync(exchange.member.view.state.revocationList(ofAuthority: authority.fingerprint)?.body.json ?? .null)
     }
 
     private func requireListContentType() throws(Problem) {

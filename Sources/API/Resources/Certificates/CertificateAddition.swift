@@ -4,6 +4,7 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import HashTreeCollections
+import Intake
 import JOSE
 import Raft
 import Tokens

@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import Intake
 import JOSE
@@ -12,29 +13,10 @@ struct CertificateBody {
     let summary: String?
     /// PEM, or base64 of the DER.
     let certificate: String?
-    /// PKCS #10 in PEM, signed with the new certificate's key.
-    let certificateRequest: String?
-    /// `trust_token`, or `password` as older clients send it.
-    let trustToken: String?
-    let wantsToken: Bool
-    let isRenewable: Bool?
 
-    static let certificateBytesMax = 64 << 10
-    static let trustTokenBytesMax = 16 << 10
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        func full(_ text: String?) -> String? { text.flatMap { $0.isEmpty ? nil : $0 } }
-        name = full(try reader.optionalString("name"))
-        type = full(try reader.optionalString("type"))
-        isRestricted = try reader.optionalBool("restricted")
-        projects = try reader.optionalStrings("projects", max: StateLimits.projectsMax)
-        summary = try reader.optionalString("description")
-        certificate = full(try reader.optionalString("certificate", max: Self.certificateBytesMax))
-        certificateRequest = full(try reader.optionalString("certificate_request", max: Self.certificateBytesMax))
-        let password = full(try reader.optionalString("password", max: Self.trustTokenBytesMax))
-        trustToken = full(try reader.optionalString("trust_token", max: Self.trustTokenBytesMax)) ?? password
-        wantsToken = try reader.optionalBool("token") ?? false
-        isRenewable = try reader.optionalBool("renewable")
+    init(_ entry: Body<CertificateEntryFields>) {
+        (name, type, certificate) = (entry.name?.unlessEmpty, entry.type?.unlessEmpty, entry.certificate?.unlessEmpty)
+        (isRestricted, projects, summary) = (entry.restricted, entry.projects, entry.description)
     }
 
     /// The certificate in the body, if there is one, fit to be trusted.

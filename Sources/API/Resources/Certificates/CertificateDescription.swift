@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
@@ -58,51 +59,25 @@ struct CertificateDescription: Sendable {
         }
     }
 
-    static let schema: Schema = .component(
-        "Certificate", "A trusted client certificate, or the certificate of a member.",
-        [
-            .required("fingerprint", .string), .required("name", .string),
-            .required("type", .values(["client", "metrics", "server"])),
-            .required("certificate", .string, "The certificate in PEM."),
-            .required("restricted", .boolean), .required("projects", .strings), .required("description", .string),
-            .optional("role", .string, "The role through which the certificate was issued, while that role exists."),
-            .optional("renewable", .boolean, "Whether the holder can renew it. Absent for the certificate of a member."),
-            .optional("renews_for_seconds", .nullable(.integer), "The lifetime of each renewed certificate."),
-            .optional("former_fingerprints", .strings, "Certificates that the holder has replaced or renewed, as far as the cluster remembers them."),
-            .optional("first_fingerprint", .string, "The fingerprint before the first renewal. Renewals do not change it."),
-            .optional(
-                "previous", .nullable(.object([.required("fingerprint", .string), .required("trusted_until", .time)])),
-                "The certificate that the last renewal replaced."),
-            .optional("revoked", .boolean, "Absent for the certificate of a member."),
-        ] + LastUseFields.properties)
-
     var json: JSON {
-        var object: JSONObject = ["fingerprint": .string(fingerprint), "name": .string(name), "type": .string(type)]
+        var body = Body<CertificateFields> { ($0.fingerprint, $0.name, $0.type) = (fingerprint, name, type) }
         switch owner {
         case .entry(let record):
-            object["certificate"] = .string(PEM.encode(label: "CERTIFICATE", record.certificate))
-            object["restricted"] = .bool(record.isRestricted)
-            object["projects"] = .strings(record.projects)
-            object["description"] = .string(record.summary)
-            object["revoked"] = .bool(isRevoked)
-            LastUseFields.add(lastUse, to: &object)
-            object["renewable"] = .bool(record.isRenewable)
-            object["renews_for_seconds"] = record.renewsForSeconds.map(JSON.integer) ?? .null
-            object["first_fingerprint"] = .string(record.firstFingerprint)
-            object["former_fingerprints"] = .strings((record.renewal?.former ?? []) + (record.history?.fingerprints ?? []))
-            object["previous"] = record.history.map(Self.previous) ?? .null
-            object["role"] = roleName.map(JSON.string)
+            body.certificate = PEM.encode(label: "CERTIFICATE", record.certificate)
+            (body.restricted, body.projects, body.description) = (record.isRestricted, record.projects, record.summary)
+            body.revoked = isRevoked
+            body.use = Body(lastUse)
+            body.renewable = record.isRenewable
+            body.renewsForSeconds = record.renewsForSeconds
+            body.firstFingerprint = record.firstFingerprint
+            body.formerFingerprints = (record.renewal?.former ?? []) + (record.history?.fingerprints ?? [])
+            body.previous = record.history.map { history in Body { ($0.fingerprint, $0.trustedUntil) = (history.previousFingerprint, history.previousTrustedUntil) } }
+            body.role = roleName
         case .member(let member):
-            object["certificate"] = .string(PEM.encode(label: "CERTIFICATE", member.certificate))
-            object["restricted"] = false
-            object["projects"] = .array([])
-            object["description"] = ""
+            body.certificate = PEM.encode(label: "CERTIFICATE", member.certificate)
+            (body.restricted, body.projects, body.description) = (false, [], "")
         }
-        return .object(object)
-    }
-
-    private static func previous(_ history: RenewalHistory) -> JSON {
-        ["fingerprint": .string(history.previousFingerprint), "trusted_until": .string(RFC3339.text(history.previousTrustedUntil))]
+        return body.json
     }
 
     /// The version of the entry, which is the same on every member and changes with every change of it: with it in the

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTPTypes
 import JOSE
@@ -21,29 +22,29 @@ enum CertificateEndpoints {
             }
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(
-            id: "getCertificate", tag: .certificates, result: CertificateDescription.schema,
+            id: "getCertificate", tag: .certificates, access: .scopeOrRestricted(.read), role: .certificates, result: CertificateFields.schema,
             summary: "Get a trusted certificate by fingerprint or fingerprint prefix")) {
             (exchange) async throws(Problem) in
             let certificate = try await CertificateLookup(exchange: exchange).certificateOfPath()
             guard CertificateLookup(exchange: exchange).visibleRoles.includes(certificate.roleID) else { throw .notFound("Certificate", nil) }
             return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
         },
-        .post("/1.0/certificates", creation, reading: CertificateBody.init) { (exchange, body) async throws(Problem) in
-            guard body.isRenewable != true else { throw .field("renewable", "can be true only for a certificate from POST /1.0/certificates/issue") }
-            if let token = body.trustToken { return try await CertificateAddition(exchange: exchange).redeemAddToken(token, body) }
+        .post("/1.0/certificates", creation, reading: NewCertificateFields.self) { (exchange, request) async throws(Problem) in
+            let body = CertificateBody(request.entry)
+            if let token = request.trustToken?.unlessEmpty ?? request.password?.unlessEmpty { return try await CertificateAddition(exchange: exchange).redeemAddToken(token, body) }
             try exchange.caller.require(.admin, orRole: .certificates, in: exchange.view.tokens)
-            return body.wantsToken ? try await CertificateAddition(exchange: exchange).createAddToken(body) : try await CertificateAddition(exchange: exchange).addCertificate(body)
+            return request.token ? try await CertificateAddition(exchange: exchange).createAddToken(body) : try await CertificateAddition(exchange: exchange).addCertificate(body)
         },
-        .put("/1.0/certificates/{fingerprint}", replacement, reading: CertificateBody.init) {
+        .put("/1.0/certificates/{fingerprint}", replacement, reading: CertificateChangeFields.self) {
             (exchange, body) async throws(Problem) in
             try await CertificateUpdate(exchange: exchange).changeCertificate(body, isWhole: true)
         },
-        .patch("/1.0/certificates/{fingerprint}", change, reading: CertificateBody.init) {
+        .patch("/1.0/certificates/{fingerprint}", change, reading: CertificateChangeFields.self) {
             (exchange, body) async throws(Problem) in
             try await CertificateUpdate(exchange: exchange).changeCertificate(body, isWhole: false)
         },
         .delete("/1.0/certificates/{fingerprint}", EndpointDocument(
-            id: "deleteCertificate", tag: .certificates, result: .empty,
+            id: "deleteCertificate", tag: .certificates, access: .admin, role: .certificates, result: .empty,
             summary: "Remove a certificate from the trust store on every member", statuses: [200, 412])) {
             (exchange) async throws(Problem) in
             let record = try await CertificateUpdate(exchange: exchange).entryOfPath()
@@ -55,7 +56,7 @@ enum CertificateEndpoints {
     ]
 
     private static let listing = EndpointDocument(
-        id: "listCertificates", tag: .certificates, result: .array(.either([CertificateDescription.schema, .string])),
+        id: "listCertificates", tag: .certificates, access: .scopeOrRestricted(.read), role: .certificates, result: .array(.either([CertificateFields.schema, .string])),
         summary: "List trusted certificates, including those of members",
         query: [
             .recursion, EndpointDocument.Parameter(name: "filter", summary: "Filter expression, such as \"type eq client and name eq ci\"."),
@@ -64,38 +65,17 @@ enum CertificateEndpoints {
         ] + CredentialFilter.Parameter.ofCertificates.map(\.document),
         statuses: [200, 400, 409])
 
-    private static let members: [EndpointDocument.Field] = [
-        .optional("name", .string, "Display name. Default: the certificate's common name."),
-        .optional("type", .string, "client, or metrics for a certificate that may only read metrics. Cannot be changed later."),
-        .optional("restricted", .boolean, "If true, the certificate has no administrative access."),
-        .optional("projects", .strings, "Projects that a restricted certificate may use."),
-        .optional("description", .string, "Free-form description."),
-        .optional("certificate", .string, "Certificate, as PEM or base64-encoded DER. In an update, it replaces the entry's certificate."),
-    ]
-
     private static let creation = EndpointDocument(
-        id: "createCertificate", tag: .certificates, result: .nullable(TokenOperation.schema),
+        id: "createCertificate", tag: .certificates, access: .scopeOrProof(.admin, .addToken), role: .certificates, result: .nullable(OperationFields.schema),
         summary: "Trust a certificate, create an enrollment token (a certificate add token in Incus), or redeem one for the client certificate of the TLS connection",
-        body: members + [
-            .optional("token", .boolean, "If true, create an enrollment token."),
-            .optional("trust_token", .string, "Enrollment token to redeem."),
-            .optional("password", .string, "Alias of trust_token, used by older clients."),
-        ],
         unknownMembers: .ignored, statuses: [201, 202])
 
-    private static let renewable = EndpointDocument.Field.optional(
-        "renewable", .boolean, "Whether the holder can renew a certificate from the cluster CA. If omitted, it is unchanged.")
-
-    private static let proof = EndpointDocument.Field.optional(
-        "certificate_request", .string,
-        "Required when a non-administrator renews their own certificate: a PKCS #10 request in PEM, signed with the new certificate's key, with the old certificate's fingerprint as its common name.")
-
     private static let replacement = EndpointDocument(
-        id: "replaceCertificate", tag: .certificates, result: .empty,
-        summary: "Replace a trust store entry. Omitted fields are cleared, except certificate, name and renewable", body: members + [renewable, proof],
+        id: "replaceCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), result: .empty,
+        summary: "Replace a trust store entry. Omitted fields are cleared, except certificate, name and renewable",
         unknownMembers: .ignored, statuses: [200, 412])
 
     private static let change = EndpointDocument(
-        id: "updateCertificate", tag: .certificates, result: .empty,
-        summary: "Update the given fields of a trust store entry", body: members + [renewable, proof], unknownMembers: .ignored, statuses: [200, 412])
+        id: "updateCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), result: .empty,
+        summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412])
 }

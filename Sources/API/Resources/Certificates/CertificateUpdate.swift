@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -25,7 +26,8 @@ struct CertificateUpdate {
     }
 
     /// - Parameter isWhole: PUT, where what is absent becomes empty.
-    func changeCertificate(_ body: CertificateBody, isWhole: Bool) async throws(Problem) -> Answer {
+    func changeCertificate(_ request: Body<CertificateChangeFields>, isWhole: Bool) async throws(Problem) -> Answer {
+        let body = CertificateBody(request.entry)
         let record = try await entryOfPath()
         var version = try exchange.expectedVersion(of: record.version)
         if body.type ?? (isWhole ? "" : record.type.rawValue) != record.type.rawValue {
@@ -40,10 +42,10 @@ struct CertificateUpdate {
             replacement: replacement)
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
         let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.featureLevel >= 3
-        if maySetRenewable || body.isRenewable != record.isRenewable { change.isRenewable = body.isRenewable }
+        if maySetRenewable || request.renewable != record.isRenewable { change.isRenewable = request.renewable }
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(
-                change, of: record, proof: body.certificateRequest)
+                change, of: record, proof: request.certificateRequest?.unlessEmpty)
             // What was judged here must be what is changed there.
             guard version == nil || version == record.version else {
                 throw Problem(

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HTTP
@@ -24,11 +25,11 @@ struct RenewalEndpoint {
     private static let chainType = "application/pem-certificate-chain"
 
     private static let document = EndpointDocument(
-        id: "renewCertificate", tag: .certificates, result: IssuingResponses.issuedSchema,
+        id: "renewCertificate", tag: .certificates, access: .proof(.renewableCertificate),
+        result: IssuedCertificateFields.schema,
         summary:
             "Renew the client certificate of this TLS connection. The body may also be the request itself (\(requestType)). With Accept: \(chainType), the response is the certificate in PEM",
-        body: [.required("certificate_request", .string, "PKCS #10 request in PEM. Only its public key is used.")],
-        statuses: [200, 409, 429], alternativeType: chainType)
+        body: RenewalRequestFields.requestProperties, statuses: [200, 409, 429], alternativeType: chainType)
 
     let exchange: Exchange
 
@@ -120,9 +121,7 @@ struct RenewalEndpoint {
         let text =
             isRaw
             ? String(decoding: body, as: UTF8.self)
-            : try exchange.decodeBody(.refused) { (reader) throws(JSONFieldError) in
-                try reader.string("certificate_request", max: CertificateBody.certificateBytesMax)
-            }
+            : try exchange.body(RenewalRequestFields.self).certificateRequest
         let request: CertificateRequest
         do throws(CryptoError) {
             // RFC 5967 defines this media type as DER, which begins with a SEQUENCE. openssl writes PEM by default.

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTP
 import HTTPTypes
@@ -15,7 +16,7 @@ enum ClientEndpoints {
         .getWaiting(
             path,
             EndpointDocument(
-                id: "listClients", tag: .clients, result: .array(schema),
+                id: "listClients", tag: .clients, access: .read, result: .array(OAuthClientFields.schema),
                 summary: "List OAuth clients that authenticate with a secret",
                 query: EndpointDocument.Parameter.page + [.order]
                     + CredentialFilter.Parameter.ofClients.map(\.document),
@@ -39,24 +40,25 @@ enum ClientEndpoints {
         .get(
             path + "/{id}",
             EndpointDocument(
-                id: "getClient", tag: .clients, result: schema,
+                id: "getClient", tag: .clients, access: .read, result: OAuthClientFields.schema,
                 summary: "Get an OAuth client")
         ) { (exchange) throws(Problem) in
             let client = try named(exchange)
             return Answer.sync(json(client, in: exchange.state)).with(.eTag, VersionCondition.tag(client.version))
         },
-        .post(path, creation, reading: NewClientBody.init) { (exchange, body) async throws(Problem) in
+        .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws(Problem) in
             let requestID = try exchange.requestID
             let grant: ClientGrant
             do throws(ProposeError) {
                 grant = try await exchange.member.createClient(
-                    name: body.name, scopes: body.scopes, by: exchange.actor, requestID: requestID)
+                    NewOAuthClient(name: body.name, scopes: body.scopes), by: exchange.actor, requestID: requestID)
             } catch {
                 throw Problem(error)
             }
             return .created(json(grant), location: "\(path)/\(grant.id)")
         },
-        .patch(path + "/{id}", change, reading: ClientChangeBody.init) { (exchange, body) async throws(Problem) in
+        .patch(path + "/{id}", change, reading: OAuthClientChangeFields.self) {
+            (exchange, body) async throws(Problem) in
             let client = try named(exchange)
             let condition = try VersionCondition(exchange, version: client.version)
             if body.name != nil || body.scopes != nil {
@@ -66,7 +68,7 @@ enum ClientEndpoints {
             let state = exchange.member.view.state
             return .sync(state.oauthClients[client.id].map { json($0, in: state) } ?? .object([:]))
         },
-        .post(path + "/{id}/secret", rotation, reading: SecretRotationBody.init) {
+        .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws(Problem) in
             let client = try named(exchange)
             let requestID = try exchange.requestID
@@ -83,7 +85,7 @@ enum ClientEndpoints {
         .delete(
             path + "/{id}",
             EndpointDocument(
-                id: "deleteClient", tag: .clients, result: .empty,
+                id: "deleteClient", tag: .clients, access: .admin, result: .empty,
                 summary: "Delete an OAuth client. The tokens issued to it are rejected from then on",
                 statuses: [200, 412])
         ) {
@@ -95,30 +97,20 @@ enum ClientEndpoints {
         },
     ]
 
-    private static let scopes = EndpointDocument.Field.required(
-        "scopes", .strings,
-        "Scopes that the client's tokens may have. read allows introspection, and admin allows administration.")
-
     private static let creation = EndpointDocument(
-        id: "createClient", tag: .clients, result: secretSchema,
+        id: "createClient", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
         summary:
             "Create an OAuth client that authenticates with an ID and a secret. The secret is returned only in this response and is not stored",
-        body: [.required("name", .string, "Display name."), scopes], statuses: [201, 409])
+        statuses: [201, 409])
 
     private static let change = EndpointDocument(
-        id: "updateClient", tag: .clients, result: schema,
+        id: "updateClient", tag: .clients, access: .admin, result: OAuthClientFields.schema,
         summary: "Update an OAuth client. Existing tokens with scopes that the client no longer has are rejected",
-        body: [
-            .optional("name", .string, "Display name."),
-            .optional("scopes", .strings, "Scopes that the client's tokens may have."),
-        ], statuses: [200, 412])
+        statuses: [200, 412])
 
     private static let rotation = EndpointDocument(
-        id: "rotateClientSecret", tag: .clients, result: secretSchema,
-        summary: "Rotate an OAuth client's secret",
-        body: [
-            .optional("overlap_seconds", .integer, "Seconds for which the previous secret remains valid. Default: 0.")
-        ])
+        id: "rotateClientSecret", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
+        summary: "Rotate an OAuth client's secret")
 
     private static func named(_ exchange: Exchange) throws(Problem) -> OAuthClientRecord {
         guard let client = exchange.state.oauthClients[exchange.parameter("id")] else {
@@ -127,79 +119,20 @@ enum ClientEndpoints {
         return client
     }
 
-    private static let secretSchema: Schema = .component(
-        "OAuthClientSecret", "The credentials of an OAuth client. The secret is returned only once.",
-        [
-            .required("client_id", .string), .required("client_secret", .string),
-        ])
-
     private static func json(_ grant: ClientGrant) -> JSON {
-        ["client_id": .string(grant.id), "client_secret": .string(grant.secret)]
+        Body<OAuthClientSecretFields> { ($0.clientID, $0.clientSecret) = (grant.id, grant.secret) }.json
     }
-
-    private static let schema: Schema = .component(
-        "OAuthClient", "An OAuth client that authenticates with a secret.",
-        [
-            .required("client_id", .string), .required("name", .string), .required("scopes", .strings),
-            .required("secret_since", .time),
-            .required("created_at", .time), .required("created_by", .string),
-            .optional("former_secret_until", .time, "The time until which the previous secret is valid."),
-        ] + LastUseFields.clientProperties)
 
     private static func json(_ client: OAuthClientRecord, in state: TrustState) -> JSON {
-        var json: JSONObject = [
-            "client_id": .string(client.id), "name": .string(client.name), "scopes": .strings(client.scopes),
-            "secret_since": .string(RFC3339.text(client.secretSince)),
-            "created_at": .string(RFC3339.text(client.createdAt)),
-            "created_by": .string(client.createdBy),
-        ]
-        json["former_secret_until"] = client.formerSecret.map { .string(RFC3339.text($0.goodUntil)) }
-        LastUseFields.add(ofClient: UseTracking(state)?.lastUse(of: client), to: &json)
-        return .object(json)
-    }
-}
-
-private struct NewClientBody {
-    let name: String
-    let scopes: [String]
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        name = try reader.string("name", min: 1, max: StateLimits.textBytesMax)
-        scopes = try reader.strings("scopes", max: StateLimits.scopesMax, each: StateLimits.scopeBytesMax)
-        try ClientScopes.check(scopes, reader)
-    }
-}
-
-/// Absent fields are left unchanged.
-private struct ClientChangeBody {
-    let name: String?
-    let scopes: [String]?
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        name = try reader.optionalString("name", min: 1, max: StateLimits.textBytesMax)
-        scopes = try reader.optionalStrings("scopes", max: StateLimits.scopesMax)
-        try ClientScopes.check(scopes ?? [], reader)
-    }
-}
-
-private enum ClientScopes {
-    /// Applies the same rules as token issuance. Otherwise the client could never get a token.
-    static func check(_ scopes: [String], _ reader: JSONObjectReader) throws(JSONFieldError) {
-        guard scopes.allSatisfy({ ScopeToken.isValid($0) && $0.utf8.count <= StateLimits.scopeBytesMax }),
-            Set(scopes).count == scopes.count
-        else {
-            throw reader.error(
-                "scopes",
-                "must contain unique scope names of 1 to \(StateLimits.scopeBytesMax) printable ASCII characters, without spaces, quotes or backslashes"
-            )
-        }
-    }
-}
-
-private struct SecretRotationBody {
-    let overlapSeconds: Int64
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        overlapSeconds = try reader.optionalInteger("overlap_seconds", in: 0...StateLimits.secondsMax) ?? 0
+        Body<OAuthClientFields> {
+            $0.clientID = client.id
+            $0.name = client.name
+            $0.scopes = client.scopes
+            $0.secretSince = client.secretSince
+            $0.createdAt = client.createdAt
+            $0.createdBy = client.createdBy
+            $0.formerSecretUntil = client.formerSecret?.goodUntil
+            $0.use = Body(ofClient: UseTracking(state)?.lastUse(of: client))
+        }.json
     }
 }

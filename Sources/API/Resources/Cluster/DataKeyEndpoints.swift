@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import JOSE
 import TrustStore
@@ -5,7 +6,7 @@ import TrustStore
 /// The key under which all secrets of the cluster are sealed. It is never shown.
 enum DataKeyEndpoints {
     static let all: [Endpoint] = [
-        .post("/1.0/cluster/data-key", rotation, reading: NoFields.init) { (exchange, _) async throws(Problem) in
+        .post("/1.0/cluster/data-key", rotation, reading: NoFields.self) { (exchange, _) async throws(Problem) in
             let requestID = try exchange.requestID
             do throws(ProposeError) {
                 try await exchange.member.rotateDataKey(by: exchange.actor, requestID: requestID)
@@ -17,11 +18,6 @@ enum DataKeyEndpoints {
     ]
 
     private static let rotation = EndpointDocument(
-        id: "rotateDataKey", tag: .cluster, result: .empty,
+        id: "rotateDataKey", tag: .cluster, access: .admin, result: .empty,
         summary: "Rotate the cluster's encryption key and re-encrypt every secret with it. Only current members can decrypt the new key")
-}
-
-/// A body that says nothing: `{}`, or none at all.
-struct NoFields {
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {}
 }

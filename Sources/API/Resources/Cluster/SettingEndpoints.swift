@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTP
 import HTTPTypes
@@ -12,32 +13,36 @@ enum SettingEndpoints {
         .get(
             path,
             EndpointDocument(
-                id: "getSettings", tag: .cluster, result: schema,
+                id: "getSettings", tag: .cluster, access: .read, result: schema,
                 summary: "Get the cluster settings")
         ) { (exchange) throws(Problem) in
             let settings = json(exchange.state)
             return .sync(settings).with(.eTag, EntityTag.of(settings))
         },
-        .patch(path, change, reading: SettingsChange.init(from:)) { (exchange, change) async throws(Problem) in
-            if change.values[.apiAudience] == .string(ClusterSettings.audienceRequired), exchange.caller.lacksAudience {
-                throw .conflict(
-                    "api_audience=required would lock out the token of this request, which has no audience. Use the Unix socket, a client certificate, or a token whose audience is the cluster's issuer URL"
-                )
-            }
-            _ = try await exchange.propose(ChangeSettings(change, expecting: try expected(exchange)))
-            return .sync(json(exchange.member.view.state))
-        },
+        Endpoint(method: .patch, path: PathPattern(path), document: change, work: .waiting(update)),
     ]
 
+    private static func update(_ exchange: Exchange) async throws(Problem) -> Answer {
+        let change = try exchange.decodeBody { (json) throws(JSONFieldError) in
+            var reader = try JSONObjectReader(json)
+            let change = try SettingsChange(from: &reader)
+            try reader.finish()
+            return change
+        }
+        if change.values[.apiAudience] == .string(ClusterSettings.audienceRequired), exchange.caller.lacksAudience {
+            throw .conflict(
+                "api_audience=required would lock out the token of this request, which has no audience. Use the Unix socket, a client certificate, or a token whose audience is the cluster's issuer URL"
+            )
+        }
+        _ = try await exchange.propose(ChangeSettings(change, expecting: try expected(exchange)))
+        return .sync(json(exchange.member.view.state))
+    }
+
     private static let change = EndpointDocument(
-        id: "updateSettings", tag: .cluster, result: schema,
+        id: "updateSettings", tag: .cluster, access: .admin, result: schema,
         summary:
             "Update the given settings atomically. With If-Match set to the ETag from a GET, the request fails if the settings have changed since",
-        body: ClusterSetting.allCases.map { setting in
-            .optional(
-                setting.rawValue, setting.bounds.areWords ? .string : setting.bounds == .boolean ? .boolean : .integer,
-                "\(setting.summary).")
-        }, statuses: [200, 412])
+        body: properties(Schema.Property.optional), statuses: [200, 412])
 
     /// Checks `If-Match`. The settings are compared again when the log entry is applied, so only one of two concurrent
     /// updates with the same ETag succeeds.
@@ -54,11 +59,15 @@ enum SettingEndpoints {
 
     private static let schema: Schema = .component(
         "Settings", "The cluster settings.",
+        properties(Schema.Property.required))
+
+    private static func properties(_ declare: (String, Schema, String?) -> Schema.Property) -> [Schema.Property] {
         ClusterSetting.allCases.map { setting in
-            .required(
+            declare(
                 setting.rawValue, setting.bounds.areWords ? .string : setting.bounds == .boolean ? .boolean : .integer,
                 "\(setting.summary).")
-        })
+        }
+    }
 
     private static func json(_ state: TrustState) -> JSON {
         .object(JSONObject(ClusterSetting.allCases.map { ($0.rawValue, state.cluster?[$0] ?? .null) }))

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -19,30 +20,21 @@ enum SnapshotEndpoints {
             default: throw .badRequest("data_key must be clear, or be omitted")
             }
         },
-        .post("/1.0/snapshot", sealed, reading: BackupRequest.init) { (exchange, request) async throws(Problem) in
-            try await BackupDownload(exchange: exchange).backup(sealing: .passphrase(request.passphrase))
+        .post("/1.0/snapshot", sealed, reading: BackupRequestFields.self) { (exchange, request) async throws(Problem) in
+            try await BackupDownload(exchange: exchange).backup(sealing: .passphrase(SecretBytes(Array(request.passphrase.utf8))))
         },
     ]
 
     private static let download = EndpointDocument(
-        id: "downloadBackup", tag: .cluster, result: .noJSON,
+        id: "downloadBackup", tag: .cluster, access: .admin, role: .backup, result: .noJSON,
         summary: "Download a backup of this member's applied state. The file contains a format line, a line of JSON, a SQLite database and a SHA-256 checksum. "
             + "Private keys are encrypted with the cluster's encryption key, which is encrypted with the passphrase of this member's keystore",
         query: [.init(name: "data_key", summary: "Set to clear to store the encryption key in plaintext. Anyone who can read the file then has every key of the cluster.")],
         statuses: [200, 409], plainType: contentType)
 
     private static let sealed = EndpointDocument(
-        id: "downloadBackupWithPassphrase", tag: .cluster, result: .noJSON,
-        summary: "Download a backup whose encryption key is protected by a passphrase that you supply",
-        body: [.required("passphrase", .string, "Passphrase required to restore the backup. It is not stored.")], plainType: contentType)
-}
-
-private struct BackupRequest {
-    let passphrase: SecretBytes
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        passphrase = SecretBytes(Array(try reader.string("passphrase", min: 1, max: Scrypt.passphraseBytesMax).utf8))
-    }
+        id: "downloadBackupWithPassphrase", tag: .cluster, access: .admin, result: .noJSON,
+        summary: "Download a backup whose encryption key is protected by a passphrase that you supply", plainType: contentType)
 }
 
 /// Streams a backup to the caller.

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -35,7 +36,7 @@ enum ExpiryEndpoint {
     ]
 
     private static let document = EndpointDocument(
-        id: "listExpiries", tag: .monitoring, result: schema,
+        id: "listExpiries", tag: .monitoring, access: .read, result: ExpiryPageFields.schema,
         summary:
             "List trusted items by expiry time. The response has the total, the number that expire in each coming week ([renewed automatically, not renewed]), and one page of items",
         query: [
@@ -47,18 +48,6 @@ enum ExpiryEndpoint {
             EndpointDocument.Parameter(
                 name: "about", summary: "Return only items whose name or ID contains this string."),
         ] + EndpointDocument.Parameter.page)
-
-    private static let schema: Schema = .component(
-        "ExpiryPage", "One page of trusted items, by expiry time.",
-        [
-            .required("total", .integer),
-            .required(
-                "weeks", .array(.array(.integer)),
-                "For each coming week: the number of expiring items that are renewed automatically, and of the others."),
-            .required("items", .array(ExpiringItem.schema)),
-            .required(
-                "next_after", .nullable(.string), "The value of after for the next page, or null on the last page."),
-        ])
 
     private static func answer(_ selection: ExpirySelection, _ page: Page, in state: TrustState, at now: Int64)
         throws(Problem) -> JSON
@@ -73,24 +62,18 @@ enum ExpiryEndpoint {
         // Binary search, because the list can have 100,000 items.
         let start = place.map { place in found.partitioningIndex { place < $0.place } } ?? 0
         let items = found[start...].prefix(page.limit)
-        return .object([
-            "total": .integer(Int64(found.count)),
-            "weeks": .array(weeks.map { [.integer($0.renewed), .integer($0.other)] }),
-            "items": .array(items.map { $0.json(in: state, at: now) }),
-            "next_after": items.endIndex < found.endIndex ? items.last.map { .string($0.place.text) } ?? .null : .null,
-        ])
+        return Body<ExpiryPageFields> {
+            $0.total = Int64(found.count)
+            $0.weeks = weeks.map { [$0.renewed, $0.other] }
+            $0.items = items.map { $0.body(in: state, at: now) }
+            $0.nextAfter = items.endIndex < found.endIndex ? items.last?.place.text : nil
+        }.json
     }
 }
 
 /// A trusted item and its expiry time.
 struct ExpiringItem: Sendable {
-    enum Kind: String, Sendable, CaseIterable {
-        case certificate, token, client, authority, key, member
-        case addToken = "add_token"
-        case joinToken = "join_token"
-        /// The cluster CA certificate and the server certificate.
-        case cluster
-    }
+    typealias Kind = ExpiringKind
 
     let kind: Kind
     let id: String
@@ -106,32 +89,20 @@ struct ExpiringItem: Sendable {
 
     func isAbout(_ text: String) -> Bool { name.lowercased().contains(text) || id.lowercased().contains(text) }
 
-    static let schema: Schema = .component(
-        "ExpiringItem", "A trusted item and its expiry time.",
-        [
-            .required("kind", .values(Kind.allCases.map(\.rawValue))),
-            .required("id", .string), .required("name", .string),
-            .required("may", .string, "The access that the item grants."),
-            .required("ends_at", .nullable(.time)), .required("renews", .boolean),
-            .optional(
-                "renewal_status", .values(RenewalStatus.allCases.map(\.rawValue)), "Only for client certificates."),
-        ] + LastUseFields.clientProperties)
-
-    var json: JSON {
-        [
-            "kind": .string(kind.rawValue), "id": .string(id), "name": .string(name), "may": .string(may),
-            "ends_at": endsAt.map { .string(RFC3339.text($0)) } ?? .null, "renews": .bool(isRenewed),
-        ]
-    }
-
-    func json(in state: TrustState, at now: Int64) -> JSON {
-        var object: JSONObject = json.objectValue ?? [:]
-        LastUseFields.add(ofKind: kind.rawValue, id: id, in: state, to: &object)
-        guard let renewal else { return .object(object) }
-        let status = RenewalStatus(
-            lifetime: renewal.lifetime, hasConflict: renewal.hasConflict, expiresAt: endsAt ?? .max, at: now)
-        object["renewal_status"] = .string(status.rawValue)
-        return .object(object)
+    func body(in state: TrustState, at now: Int64) -> Body<ExpiringItemFields> {
+        Body {
+            $0.kind = kind.rawValue
+            $0.id = id
+            $0.name = name
+            $0.may = may
+            $0.endsAt = endsAt
+            $0.renews = isRenewed
+            $0.use = Body(ofKind: kind.rawValue, id: id, in: state)
+            $0.renewalStatus = renewal.map {
+                RenewalStatus(lifetime: $0.lifetime, hasConflict: $0.hasConflict, expiresAt: endsAt ?? .max, at: now)
+                    .rawValue
+            }
+        }
     }
 
     /// An item's position in the list. Items that do not expire come last.
@@ -306,17 +277,5 @@ final class ExpiryCache: Sendable {
                 endsAt: CertificateEnd.seconds(ofDER: der), isRenewed: !cluster.isServerCertificateOperators)
         }
         return members + [authority] + [shown].compactMap(\.self)
-    }
-}
-
-extension Array {
-    /// The first index at which `isBehind` is true. The array must be partitioned by that predicate.
-    fileprivate func partitioningIndex(where isBehind: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
-        while low < high {
-            let middle = (low + high) / 2
-            if isBehind(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
     }
 }

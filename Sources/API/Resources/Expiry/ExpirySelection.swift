@@ -1,3 +1,5 @@
+import Bodies
+
 /// The expiring items that pass a filter, and their totals. All pages of one listing share it.
 struct ExpirySelection: Sendable {
     private static let weekSeconds: Int64 = 7 * 86_400

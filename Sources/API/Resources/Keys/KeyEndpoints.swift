@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
@@ -10,7 +11,7 @@ import TrustStore
 enum KeyEndpoints {
     static let all: [Endpoint] = [
         .get("/1.0/keys", EndpointDocument(
-            id: "listKeys", tag: .keys, result: .array(schema),
+            id: "listKeys", tag: .keys, access: .read, result: .array(KeyFields.schema),
             summary: "List signing keys, oldest first, followed by imported keys")) {
             (exchange) throws(Problem) in
             let keys = exchange.state.signingKeys.values.sorted { ($0.createdAt, $0.kid) < ($1.createdAt, $1.kid) }
@@ -19,7 +20,7 @@ enum KeyEndpoints {
             return .sync(.array(keys.map { json($0, isDefault: $0.kid == usual) } + imported.map(json)))
         },
         .get("/1.0/keys/{id}", EndpointDocument(
-            id: "getKey", tag: .keys, result: schema,
+            id: "getKey", tag: .keys, access: .read, result: KeyFields.schema,
             summary: "Get a key. For a key pair, the response includes the public key as jwk and pem")) {
             (exchange) throws(Problem) in
             let id = exchange.parameter("id")
@@ -27,12 +28,12 @@ enum KeyEndpoints {
             guard let key = exchange.state.signingKeys[id] else { throw .notFound("no such key") }
             return .sync(withPublicHalf(key))
         },
-        .post("/1.0/keys", creation, reading: KeyRequest.init) {
+        .post("/1.0/keys", creation, reading: NewKeyFields.self) {
             (exchange, request) async throws(Problem) in
             let key = try await SigningKeyCreation(exchange: exchange).createSigningKey(request)
             return .created(json(key), location: "/1.0/keys/\(key.kid)")
         },
-        .post("/1.0/keys/{id}/retire", retirement, reading: RetireRequest.init) {
+        .post("/1.0/keys/{id}/retire", retirement, reading: KeyRetirementFields.self) {
             (exchange, request) async throws(Problem) in
             let kid = exchange.parameter("id")
             if exchange.state.importedKeys[kid] != nil {
@@ -60,7 +61,7 @@ enum KeyEndpoints {
     ]
 
     private static let removal = EndpointDocument(
-        id: "deleteKey", tag: .keys, result: .empty,
+        id: "deleteKey", tag: .keys, access: .admin, result: .empty,
         summary: "Delete a retired key. With force=true, delete any key, including an imported one, and immediately reject all tokens that it signed",
         query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to delete a key that still signs or verifies tokens.")],
         statuses: [200, 409])
@@ -86,96 +87,56 @@ enum KeyEndpoints {
     }
 
     private static let creation = EndpointDocument(
-        id: "createKey", tag: .keys, result: schema,
+        id: "createKey", tag: .keys, access: .admin, result: KeyFields.schema,
         summary: "Create a signing key. It is published first, and starts signing once every member has it",
-        body: [
-            .required("algorithm", .string, "\(SigningKeyAlgorithm.namesText)."),
-            .optional("activate_in", .integer, "Minimum delay in seconds before the key starts signing. Default: 120 when replacing a key pair, so that JWKS caches can refresh; otherwise 0."),
-        ],
         statuses: [201])
 
     private static let retirement = EndpointDocument(
-        id: "retireKey", tag: .keys, result: schema,
-        summary: "Retire a signing key. It stops signing, and its tokens are accepted until retire_in has passed",
-        body: [
-            .optional(
-                "retire_in", .integer,
-                "Seconds for which the key's tokens remain valid. 0 rejects them immediately. Default: the maximum token lifetime."
-            )
-        ])
-
-    static let schema: Schema = .component(
-        "Key", "A signing key, or an imported secret that only verifies tokens.",
-        [
-            .required("id", .string), .required("algorithm", .string),
-            .required("state", .string, "The stage of a signing key, or imported for an imported secret."),
-            .required("created_at", .time),
-            .optional("public_key", .nullable(.string), "The public key in PEM, or null for a symmetric key."),
-            .optional("activate_after", .nullable(.time)), .optional("activated_at", .nullable(.time)),
-            .optional("retiring_at", .nullable(.time)), .optional("retire_after", .nullable(.time)),
-            .optional("retired_at", .nullable(.time)),
-            .optional("default", .boolean, "In a list: whether the key signs tokens that request no algorithm."),
-            .optional("jwk", PublicEndpoints.keySchema),
-            .optional("pem", .string),
-            .optional("origin", .string, "Present only for an imported secret, as are name and created_by."),
-            .optional("name", .nullable(.string)), .optional("created_by", .string),
-        ])
+        id: "retireKey", tag: .keys, access: .admin, result: KeyFields.schema,
+        summary: "Retire a signing key. It stops signing, and its tokens are accepted until retire_in has passed")
 
     private static func withPublicHalf(_ key: SigningKeyRecord) -> JSON {
-        guard case .object(var object) = json(key), let spki = key.publicKey, let publicKey = try? PublicKey(spki: spki) else { return json(key) }
-        object["jwk"] = (try? JWK(publicKey, algorithm: key.algorithm.jws, keyID: key.kid))?.json
-        object["pem"] = .string(PEM.encode(label: "PUBLIC KEY", spki))
-        return .object(object)
+        var body = describe(key)
+        guard let spki = key.publicKey, let publicKey = try? PublicKey(spki: spki) else { return body.json }
+        body.jwk = try? Body(response: JWK(publicKey, algorithm: key.algorithm.jws, keyID: key.kid).json)
+        body.pem = body.publicKey
+        return body.json
     }
 
-    static func json(_ key: SigningKeyRecord) -> JSON {
-        .object([
-            "id": .string(key.kid), "algorithm": .string(key.algorithm.rawValue), "state": .string(key.state.rawValue),
-            "public_key": key.publicKey.map { .string(PEM.encode(label: "PUBLIC KEY", $0)) } ?? .null,
-            "created_at": .string(RFC3339.text(key.createdAt)),
-            "activate_after": time(key.activateAfter), "activated_at": time(key.activatedAt),
-            "retiring_at": time(key.retiringAt), "retire_after": time(key.retireAfter), "retired_at": time(key.retiredAt),
-        ])
+    static func json(_ key: SigningKeyRecord) -> JSON { describe(key).json }
+
+    private static func describe(_ key: SigningKeyRecord) -> Body<KeyFields> {
+        Body {
+            $0.id = key.kid
+            $0.algorithm = key.algorithm.rawValue
+            $0.state = key.state.rawValue
+            $0.publicKey = key.publicKey.map { PEM.encode(label: "PUBLIC KEY", $0) }
+            $0.createdAt = key.createdAt
+            $0.activateAfter = key.activateAfter
+            $0.activatedAt = key.activatedAt
+            $0.retiringAt = key.retiringAt
+            $0.retireAfter = key.retireAfter
+            $0.retiredAt = key.retiredAt
+        }
     }
 
     /// - Parameter isDefault: whether it signs what asks for no algorithm.
     private static func json(_ key: SigningKeyRecord, isDefault: Bool) -> JSON {
-        guard case .object(var object) = json(key) else { return json(key) }
-        object["default"] = .bool(isDefault)
-        return .object(object)
+        var body = describe(key)
+        body.isDefault = isDefault
+        return body.json
     }
 
     static func json(_ key: ImportedKeyRecord) -> JSON {
-        .object([
-            "id": .string(key.id), "algorithm": .string(SigningKeyAlgorithm.hs256.rawValue), "state": "imported",
-            "origin": .string(key.origin.rawValue), "name": key.name.map(JSON.string) ?? .null,
-            "created_at": .string(RFC3339.text(key.createdAt)), "created_by": .string(key.createdBy),
-        ])
-    }
-
-    private static func time(_ moment: Int64?) -> JSON {
-        moment.map { .string(RFC3339.text($0)) } ?? .null
-    }
-}
-
-struct KeyRequest {
-    let algorithm: SigningKeyAlgorithm
-    let activateIn: Int64?
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        guard let algorithm = SigningKeyAlgorithm(rawValue: try reader.string("algorithm")) else {
-            throw reader.error("algorithm", "must be one of \(SigningKeyAlgorithm.namesText)")
-        }
-        self.algorithm = algorithm
-        activateIn = try reader.optionalInteger("activate_in", in: 0...StateLimits.secondsMax)
-    }
-}
-
-struct RetireRequest {
-    let retireIn: Int64?
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        retireIn = try reader.optionalInteger("retire_in", in: 0...StateLimits.secondsMax)
+        Body<KeyFields> {
+            $0.id = key.id
+            $0.algorithm = SigningKeyAlgorithm.hs256.rawValue
+            $0.state = "imported"
+            $0.origin = key.origin.rawValue
+            $0.name = key.name
+            $0.createdAt = key.createdAt
+            $0.createdBy = key.createdBy
+        }.json
     }
 }
 
@@ -190,11 +151,12 @@ struct SigningKeyCreation {
         return isReplacement ? Member.keyAnnouncementSeconds : nil
     }
 
-    fileprivate func createSigningKey(_ request: KeyRequest) async throws(Problem) -> SigningKeyRecord {
+    fileprivate func createSigningKey(_ request: Body<NewKeyFields>) async throws(Problem) -> SigningKeyRecord {
+        guard let algorithm = SigningKeyAlgorithm(rawValue: request.algorithm) else { throw request.problem(\.algorithm, "is not a supported signing algorithm") }
         let requestID = try exchange.requestID
         do throws(ProposeError) {
             return try await exchange.member.createSigningKey(
-                request.algorithm.jws, activateIn: request.activateIn ?? announcement(of: request.algorithm), by: exchange.actor,
+                algorithm.jws, activateIn: request.activateIn ?? announcement(of: algorithm), by: exchange.actor,
                 requestID: requestID)
         } catch {
             throw Problem(error)

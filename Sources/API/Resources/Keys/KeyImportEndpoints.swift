@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HTTPTypes
@@ -9,8 +10,9 @@ import TrustStore
 /// Keys of other programs, taken over so that their tokens are accepted here.
 enum KeyImportEndpoints {
     static let all: [Endpoint] = [
-        .post("/1.0/keys/import", document, reading: KeyImportRequest.init) {
-            (exchange, request) async throws(Problem) in
+        .post("/1.0/keys/import", document, reading: KeyImportFields.self) {
+            (exchange, body) async throws(Problem) in
+            let request = try KeyImportRequest(body)
             // The numbers of an RSA key are checked for longer than a request loop may stand still.
             let key = try await exchange.offLoop { try request.key() }
             switch key {
@@ -21,22 +23,8 @@ enum KeyImportEndpoints {
     ]
 
     private static let document = EndpointDocument(
-        id: "importKey", tag: .keys, result: KeyEndpoints.schema,
+        id: "importKey", tag: .keys, access: .admin, result: KeyFields.schema,
         summary: "Import a key, so that every member accepts tokens signed with it. Importing the same secret again has no effect",
-        body: [
-            .required("kind", .string, "Type of the key: \(KeyImportRequest.Kind.namesText)."),
-            .optional(
-                "private_key", .string,
-                "For forest and lotus: the base64 secret of the auth-jwt-private entry in the node's keystore. Do not send any other part of the keystore."),
-            .optional(
-                "jwk", .object,
-                "For jwk: a private or symmetric key. A symmetric key without a kid is treated as a node's secret. The kid is preserved, because tokens use it to identify their key."),
-            .optional("pem", .string, "For pem: one unencrypted private key."),
-            .optional("algorithm", .string, "For jwk and pem: the signing algorithm, if the key does not determine it. Required for RSA keys that do not name one."),
-            .optional("kid", .string, "For pem: the kid in the key's tokens. Default: the RFC 7638 thumbprint."),
-            .optional("activate_in", .integer, "For jwk and pem: minimum delay in seconds before the key starts signing, as for a new key."),
-            .optional("name", .string, "For a node's secret: a display name that identifies the node."),
-        ],
         statuses: [200, 201])
 }
 

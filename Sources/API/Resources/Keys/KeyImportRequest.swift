@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import Intake
 import JOSE
@@ -7,20 +8,6 @@ import TrustStore
 
 /// The body of `POST /1.0/keys/import`. Nothing of it is ever repeated in an answer or a log.
 struct KeyImportRequest: Sendable {
-    enum Kind: String, CaseIterable {
-        case forest, lotus, jwk, pem
-
-        static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
-
-        var members: Set<String> {
-            switch self {
-            case .forest, .lotus: ["private_key", "name"]
-            case .jwk: ["jwk", "algorithm", "activate_in", "name"]
-            case .pem: ["pem", "algorithm", "kid", "activate_in"]
-            }
-        }
-    }
-
     /// What becomes of it: a secret that kid-less tokens are tried with, or a key of the cluster's own kind.
     enum Key: Sendable {
         case secret(SecretBytes, ImportedKeyOrigin)
@@ -33,63 +20,44 @@ struct KeyImportRequest: Sendable {
         case pem(String, kid: String?)
     }
 
-    /// Nodes make 32 bytes.
-    static let secretBytesMax = 1_024
-
     let name: String?
     let activateIn: Int64?
     private let algorithm: JWSAlgorithm?
     private let material: Material
 
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        guard let kind = Kind(rawValue: try reader.string("kind")) else {
-            throw reader.error("kind", "must be one of \(Kind.namesText)")
+    init(_ body: Body<KeyImportFields>) throws(Problem) {
+        let allowed = ["jwk": ["jwk", "algorithm", "activate_in", "name"], "pem": ["pem", "algorithm", "kid", "activate_in"]][body.kind] ?? ["private_key", "name"]
+        for field in body.object.members where field.name != "kind" && field.value != .null && !allowed.contains(field.name) {
+            throw .field(field.name, "is not allowed with kind \(body.kind)")
         }
-        for member in ["private_key", "jwk", "pem", "algorithm", "kid", "activate_in", "name"]
-        where reader.optionalValue(member) != nil && !kind.members.contains(member) {
-            throw reader.error(member, "is not allowed with kind \(kind.rawValue)")
+        (name, activateIn) = (body.name, body.activateIn)
+        algorithm = body.algorithm.flatMap(SigningKeyAlgorithm.init)?.jws
+        switch body.kind {
+        case "jwk": material = .jwk(.object(try Self.jwk(body)))
+        case "pem":
+            guard let pem = body.pem else { throw body.problem(\.pem, "is required") }
+            material = .pem(pem, kid: body.kid)
+        default: material = .secret(try Self.secret(body), body.kind == "forest" ? .forest : .lotus)
         }
-        name = try reader.optionalString("name", min: 1, max: StateLimits.textBytesMax)
-        activateIn = try reader.optionalInteger("activate_in", in: 0...StateLimits.secondsMax)
-        algorithm = try reader.optionalString("algorithm").map { (text) throws(JSONFieldError) in
-            guard let algorithm = SigningKeyAlgorithm(rawValue: text) else {
-                throw reader.error("algorithm", "must be one of \(SigningKeyAlgorithm.namesText)")
-            }
-            return algorithm.jws
-        }
-        material =
-            switch kind {
-            case .forest: .secret(try Self.secret(&reader), .forest)
-            case .lotus: .secret(try Self.secret(&reader), .lotus)
-            case .jwk: .jwk(.object(try Self.jwk(&reader)))
-            case .pem:
-                .pem(
-                    try reader.string("pem", min: 1, max: PrivateKey.pkcs8BytesMax * 2),
-                    kid: try reader.optionalString("kid", min: 1, max: StateLimits.tokenIDBytesMax))
-            }
     }
 
-    private static func secret(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> SecretBytes {
-        let text = try reader.string("private_key", max: secretBytesMax * 2)
-        guard let bytes = Base64.decode(text), bytes.count <= secretBytesMax else {
-            throw reader.error("private_key", "must be at most \(secretBytesMax) bytes in base64")
+    private static func secret(_ body: Body<KeyImportFields>) throws(Problem) -> SecretBytes {
+        guard let text = body.privateKey else { throw body.problem(\.privateKey, "is required") }
+        guard let bytes = Base64.decode(text), bytes.count <= KeyImportFields.secretBytesMax else {
+            throw body.problem(\.privateKey, "must be at most \(KeyImportFields.secretBytesMax) bytes in base64")
         }
-        return try long(SecretBytes(bytes), in: reader, "private_key")
+        guard bytes.count >= HMAC(.sha256).byteCount else {
+            throw body.problem(\.privateKey, "must be at least \(HMAC(.sha256).byteCount) bytes long, because anyone who sees a token could brute-force a shorter secret")
+        }
+        return SecretBytes(bytes)
     }
 
-    private static func long(_ secret: SecretBytes, in reader: JSONObjectReader, _ field: String) throws(JSONFieldError) -> SecretBytes {
-        guard secret.count >= HMAC(.sha256).byteCount else {
-            throw reader.error(field, "must be at least \(HMAC(.sha256).byteCount) bytes long, because anyone who sees a token could brute-force a shorter secret")
-        }
-        return secret
-    }
-
-    private static func jwk(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> JSONObject {
-        guard case .object(let jwk) = try reader.value("jwk") else { throw reader.error("jwk", "must be a JSON object") }
+    private static func jwk(_ body: Body<KeyImportFields>) throws(Problem) -> JSONObject {
+        guard let jwk = body.jwk else { throw body.problem(\.jwk, "is required") }
         do throws(KeySetFile.Flaw) {
             return try KeySetFile.key(.object(jwk))
         } catch {
-            throw reader.error("jwk", ": \(error)")
+            throw body.problem(\.jwk, ": \(error)")
         }
     }
 

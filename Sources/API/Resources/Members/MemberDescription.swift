@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import JOSE
 import Raft
@@ -10,35 +11,23 @@ struct MemberDescription {
     /// For so long a member vouches by what it knew.
     let stalenessMax: Int64
 
-    static let schema: Schema = .component(
-        "Member", "A member of the cluster.",
-        [
-            .required("server_name", .string), .required("url", .string),
-            .required("database", .boolean, "Whether the member is a voter."),
-            .required("status", .values(["Online", "Offline"])),
-            .required("message", .string), .required("architecture", .string), .required("verifier", .boolean), .required("roles", .strings),
-            .required("failure_domain", .string), .required("description", .string),
-            .required("config", .map(.string)),
-            .required("groups", .strings),
-            .required("role", .values(RoleWish.allCases.map(\.rawValue)), "The requested role."),
-        ])
-
     var json: JSON {
-        var object: JSONObject = [
-            "server_name": .string(record.name), "url": .string(record.addresses.first.map { "https://\($0)" } ?? ""),
-            "database": .bool(isVoter), "status": .string(isOnline ? "Online" : "Offline"),
-            "message": .string(message), "architecture": .string(Build.architecture), "verifier": .bool(record.isVerifier),
-        ]
-        for member in changeableMembers { object[member.0] = member.1 }
-        return .object(object)
-    }
-
-    /// `config` is never null: the client of LXD panics on that.
-    private var changeableMembers: [(String, JSON)] {
-        [
-            ("roles", .strings(roles)), ("failure_domain", .string(record.failureDomain)), ("description", .string(record.summary)),
-            ("config", .object([:])), ("groups", ["default"]), ("role", .string(record.role.rawValue)),
-        ]
+        Body<MemberFields> {
+            $0.serverName = record.name
+            $0.url = record.addresses.first.map { "https://\($0)" } ?? ""
+            $0.database = isVoter
+            $0.status = isOnline ? "Online" : "Offline"
+            $0.message = message
+            $0.architecture = Build.architecture
+            $0.verifier = record.isVerifier
+            $0.roles = roles
+            $0.failureDomain = record.failureDomain
+            $0.description = record.summary
+            // Never null: the client of LXD panics on that.
+            $0.config = [:]
+            $0.groups = ["default"]
+            $0.role = record.role.rawValue
+        }.json
     }
 
     private var own: MemberStatus? { status.members.first { $0.id == record.id } }

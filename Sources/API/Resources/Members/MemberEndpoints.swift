@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTP
 import HTTPTypes
@@ -19,27 +20,27 @@ enum MemberEndpoints {
             let status = await exchange.member.status(), bound = exchange.state.settings.maxStalenessMilliseconds
             return .sync(.array(members.map { MemberDescription(record: $0, status: status, stalenessMax: bound).json }))
         },
-        .getWaiting("\(path)/{name}", EndpointDocument(id: "getMember", tag: .members, result: MemberDescription.schema, summary: "Get a member")) {
+        .getWaiting("\(path)/{name}", EndpointDocument(id: "getMember", tag: .members, access: .scopeOrRestricted(.read), result: MemberFields.schema, summary: "Get a member")) {
             (exchange) async throws(Problem) in
             let record = try MemberResource(exchange: exchange).memberOfPath()
             let description = MemberDescription(
                 record: record, status: await exchange.member.status(), stalenessMax: exchange.state.settings.maxStalenessMilliseconds)
             return Answer.sync(description.json).with(.eTag, MemberResource(exchange: exchange).entityTag(of: record, isVoter: description.isVoter))
         },
-        .put("\(path)/{name}", replacement, reading: MemberBody.init) { (exchange, body) async throws(Problem) in
+        .put("\(path)/{name}", replacement, reading: MemberChangeFields.self) { (exchange, body) async throws(Problem) in
             guard body.roles != nil || body.role != nil, body.groups != nil else {
                 throw .badRequest("PUT replaces the whole member and requires roles and groups; use PATCH to change individual fields")
             }
             return try await MemberResource(exchange: exchange).changeMember(body, isWhole: true)
         },
-        .patch("\(path)/{name}", change, reading: MemberBody.init) { (exchange, body) async throws(Problem) in
+        .patch("\(path)/{name}", change, reading: MemberChangeFields.self) { (exchange, body) async throws(Problem) in
             try await MemberResource(exchange: exchange).changeMember(body, isWhole: false)
         },
-        .post("\(path)/{name}", renaming, reading: MemberRename.init) { (exchange, body) async throws(Problem) in
+        .post("\(path)/{name}", renaming, reading: MemberRenameFields.self) { (exchange, body) async throws(Problem) in
             let record = try MemberResource(exchange: exchange).memberOfPath()
             _ = try await exchange.propose(
-                ChangeMember(record.id, expectedVersion: try await MemberResource(exchange: exchange).expectedVersion(of: record), name: body.name))
-            return .created(.null, location: "\(path)/\(body.name)")
+                ChangeMember(record.id, expectedVersion: try await MemberResource(exchange: exchange).expectedVersion(of: record), name: body.serverName))
+            return .created(.null, location: "\(path)/\(body.serverName)")
         },
         .delete("\(path)/{name}", removal) { (exchange) async throws(Problem) in
             let record = try MemberResource(exchange: exchange).memberOfPath()
@@ -55,35 +56,25 @@ enum MemberEndpoints {
     ]
 
     private static let listing = EndpointDocument(
-        id: "listMembers", tag: .members, result: .array(.either([MemberDescription.schema, .string])),
+        id: "listMembers", tag: .members, access: .scopeOrRestricted(.read), availability: .onVerifierSocket, result: .array(.either([MemberFields.schema, .string])),
         summary: "List members, as URLs or objects", query: [.recursion])
 
-    private static let members: [EndpointDocument.Field] = [
-        .optional("role", .string, "voter, replica, or automatic (becomes a voter when one is needed)."),
-        .optional("roles", .strings, "Incus-style roles. Include database to make the member a voter, or omit it to make the member a replica."),
-        .optional("description", .string, "Free-form description."),
-        .optional("failure_domain", .string, "Informational label. Default: default."),
-        .optional("addresses", .strings, "Addresses (HOST:PORT) at which the member is reachable, in order of preference."),
-        .optional("config", .object, "Empty."),
-        .optional("groups", .strings, "default."),
-    ]
-
     private static let replacement = EndpointDocument(
-        id: "replaceMember", tag: .members, result: .empty,
-        summary: "Replace a member's editable fields. role and addresses keep their values if omitted", body: members,
+        id: "replaceMember", tag: .members, access: .admin, result: .empty,
+        summary: "Replace a member's editable fields. role and addresses keep their values if omitted",
         unknownMembers: .ignored, statuses: [200, 404, 412])
 
     private static let change = EndpointDocument(
-        id: "updateMember", tag: .members, result: .empty,
-        summary: "Update the given fields of a member", body: members, unknownMembers: .ignored, statuses: [200, 404, 412])
+        id: "updateMember", tag: .members, access: .admin, result: .empty,
+        summary: "Update the given fields of a member", unknownMembers: .ignored, statuses: [200, 404, 412])
 
     private static let renaming = EndpointDocument(
-        id: "renameMember", tag: .members, result: .nullable(.empty),
-        summary: "Rename a member", body: [.required("server_name", .string, "The new name.")], unknownMembers: .ignored,
+        id: "renameMember", tag: .members, access: .admin, result: .nullable(.empty),
+        summary: "Rename a member", unknownMembers: .ignored,
         statuses: [201, 404, 409, 412])
 
     private static let removal = EndpointDocument(
-        id: "deleteMember", tag: .members, result: .empty,
+        id: "deleteMember", tag: .members, access: .admin, result: .empty,
         summary: "Remove a member, even if it is offline or the leader. Responds once the member's key no longer grants any access. Fails if too few reachable voters would remain",
         statuses: [200, 404, 409, 503])
 }
@@ -121,7 +112,7 @@ struct MemberResource {
     }
 
     /// - Parameter isWhole: PUT, where what is absent becomes empty.
-    fileprivate func changeMember(_ body: MemberBody, isWhole: Bool) async throws(Problem) -> Answer {
+    fileprivate func changeMember(_ body: Body<MemberChangeFields>, isWhole: Bool) async throws(Problem) -> Answer {
         try body.checkRest()
         let record = try memberOfPath()
         let version = try await expectedVersion(of: record)
@@ -130,8 +121,8 @@ struct MemberResource {
         let change = ChangeMember(
             record.id, expectedVersion: version, addresses: body.addresses, role: role,
             // Who says in so many words what a member is to be wants it to stay.
-            isLeaving: body.role != nil && record.isLeaving ? false : nil, summary: body.summary ?? (isWhole ? "" : nil),
-            failureDomain: body.failureDomain ?? (isWhole ? MemberRecord.failureDomainDefault : nil))
+            isLeaving: body.role != nil && record.isLeaving ? false : nil, summary: body.description ?? (isWhole ? "" : nil),
+            failureDomain: body.failureDomain?.unlessEmpty ?? (isWhole ? MemberRecord.failureDomainDefault : nil))
         _ = try await exchange.propose(change)
         return .sync(.object([:]))
     }

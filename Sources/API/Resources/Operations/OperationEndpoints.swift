@@ -1,6 +1,8 @@
+import Bodies
 import Cluster
 import Crypto
 import HashTreeCollections
+import Intake
 import JOSE
 import TrustStore
 
@@ -11,23 +13,23 @@ enum OperationEndpoints {
         .get(
             "/1.0/operations",
             EndpointDocument(
-                id: "listOperations", tag: .operations, result: listSchema,
+                id: "listOperations", tag: .operations, access: .admin, role: .certificates, result: OperationsByStatusFields.schema,
                 summary: "List join tokens and enrollment tokens, grouped by status", query: [.recursion])
         ) { (exchange) throws(Problem) in
             let operations = OperationLookup(exchange: exchange).tokenOperations
             // An object even when empty: the client of LXD takes an array for an error.
             if operations.isEmpty { return .sync(.object([:])) }
             let isRecursive = try exchange.isRecursive
-            return .sync(.object(["running": .array(operations.map { isRecursive ? $0.json : .string($0.url) })]))
+            return .sync(Body<OperationsByStatusFields> { $0.running = .array(operations.map { isRecursive ? $0.json : .string($0.url) }) }.json)
         },
         .get("/1.0/operations/{id}", EndpointDocument(
-            id: "getOperation", tag: .operations, result: TokenOperation.schema,
+            id: "getOperation", tag: .operations, access: .admin, role: .certificates, result: OperationFields.schema,
             summary: "Get a join token or enrollment token")) {
             (exchange) throws(Problem) in
             .sync(try operation(exchange).json)
         },
         .delete("/1.0/operations/{id}", EndpointDocument(
-            id: "deleteOperation", tag: .operations, result: .empty,
+            id: "deleteOperation", tag: .operations, access: .admin, role: .certificates, result: .empty,
             summary: "Revoke a join token or enrollment token that has not been redeemed")) {
             (exchange) async throws(Problem) in
             let operation = try operation(exchange)
@@ -40,12 +42,6 @@ enum OperationEndpoints {
             return .sync(.object([:]))
         },
     ]
-
-    private static let listSchema: Schema = .component(
-        "OperationsByStatus", "Operations, as URLs or objects.",
-        [
-            .optional("running", .array(.either([TokenOperation.schema, .string])), "Absent if there are none."),
-        ])
 
     private static func operation(_ exchange: Exchange) throws(Problem) -> TokenOperation {
         guard let found = OperationLookup(exchange: exchange).tokenOperations.first(where: { $0.id == exchange.parameter("id") }) else {

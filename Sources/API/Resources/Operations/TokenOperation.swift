@@ -1,5 +1,7 @@
+import Bodies
 import Cluster
 import Crypto
+import Intake
 import JOSE
 import Notation
 import TrustStore
@@ -13,7 +15,7 @@ struct TokenOperation {
     let createdAt: Int64
     /// Clients tell the two kinds apart by `serverName` and `request`. A join token's five members must all be there, or the
     /// client of LXD fails; of an add token `expiresAt` is absent when it does not expire.
-    private let metadata: JSONObject
+    private let metadata: Body<OperationMetadataFields>
     private let location: String
 
     init(_ grant: JoinTokenGrant, location: String) {
@@ -59,78 +61,41 @@ struct TokenOperation {
 
     private static func join(
         _ name: String, _ admission: Admission, secret: String, fingerprint: String, addresses: [String], expiresAt: Int64
-    ) -> JSONObject {
-        var metadata: JSONObject = [
-            "serverName": .string(name), "secret": .string(secret), "fingerprint": .string(fingerprint),
-            "addresses": .strings(addresses), "expiresAt": .string(RFC3339.text(expiresAt)),
-        ]
-        if admission.isForVerifiers { metadata["verifier"] = true }
-        metadata["replicas"] = admission.replicas.map(JSON.integer)
-        return metadata
+    ) -> Body<OperationMetadataFields> {
+        Body {
+            ($0.serverName, $0.secret, $0.fingerprint, $0.addresses, $0.expiresAt) = (name, secret, fingerprint, addresses, expiresAt)
+            if admission.isForVerifiers { $0.verifier = true }
+            $0.replicas = admission.replicas
+        }
     }
 
     /// The fingerprint is that of the certificate which every member shows to clients, since that is what they pin.
     private static func add(
         _ name: String, secret: String, isRestricted: Bool, projects: [String], expiresAt: Int64?, addresses: [String],
         in state: TrustState
-    ) -> JSONObject {
+    ) -> Body<OperationMetadataFields> {
         let shown = state.cluster?.serverCertificate.first.map { Hex.encode(SHA256.hash($0)) } ?? ""
-        var metadata: JSONObject = [
-            "secret": .string(secret), "fingerprint": .string(shown), "addresses": .strings(addresses),
-            "request": [
-                "name": .string(name), "type": "client", "restricted": .bool(isRestricted), "projects": .strings(projects), "token": true,
-            ],
-        ]
+        var metadata = Body<OperationMetadataFields> { ($0.secret, $0.fingerprint, $0.addresses) = (secret, shown, addresses) }
+        metadata.request = Body { ($0.name, $0.type, $0.restricted, $0.projects, $0.token) = (name, "client", isRestricted, projects, true) }
         // An operator's certificate may be renewed before the token is used. Clients of Incus ignore this field.
         if let cluster = state.cluster, cluster.isServerCertificateOperators {
-            metadata["authority"] = .string(Hex.encode(SHA256.hash(cluster.shownAuthority)))
+            metadata.authority = Hex.encode(SHA256.hash(cluster.shownAuthority))
         }
-        if let expiresAt { metadata["expiresAt"] = .string(RFC3339.text(expiresAt)) }
+        metadata.expiresAt = expiresAt
         return metadata
     }
 
     var url: String { "/1.0/operations/\(id)" }
 
-    private var resources: JSON {
-        switch kind {
-        case .join: ["cluster": .array([])]
-        case .add: .object([:])
-        }
-    }
-
-    private static let requestSchema: Schema = .component(
-        "EnrollmentRequest", "The trust store entry that an enrollment token creates.",
-        [
-            .required("name", .string), .required("type", .string), .required("restricted", .boolean), .required("projects", .strings),
-            .required("token", .boolean),
-        ])
-
-    private static let metadataSchema: Schema = .component(
-        "OperationMetadata", "The content of a join token or an enrollment token.",
-        [
-            .required("secret", .string), .required("fingerprint", .string), .required("addresses", .strings), .optional("expiresAt", .time),
-            .optional("serverName", .string, "The name of the new member. Present only for a join token."),
-            .optional("verifier", .boolean), .optional("replicas", .integer),
-            .optional("request", requestSchema, "Present only for an enrollment token."),
-            .optional("authority", .string, "The fingerprint of the CA that issued a custom server certificate."),
-        ])
-
-    static let schema: Schema = .component(
-        "Operation", "A join token or an enrollment token, in the form of an Incus operation.",
-        [
-            .required("id", .string), .required("class", .string), .required("description", .string), .required("created_at", .time),
-            .required("updated_at", .time), .required("status", .string), .required("status_code", .integer),
-            .required("resources", .map(.strings)),
-            .required("metadata", metadataSchema),
-            .required("may_cancel", .boolean), .required("err", .string), .required("location", .string),
-        ])
-
     var json: JSON {
-        .object([
-            "id": .string(id), "class": "token", "description": kind == .join ? "Cluster join token" : "Certificate add token",
-            "created_at": .string(RFC3339.text(createdAt)), "updated_at": .string(RFC3339.text(createdAt)),
-            "status": "Running", "status_code": 103, "resources": resources, "metadata": .object(metadata),
-            "may_cancel": true, "err": "", "location": .string(location),
-        ])
+        Body<OperationFields> {
+            ($0.id, $0.operationClass) = (id, "token")
+            $0.description = kind == .join ? "Cluster join token" : "Certificate add token"
+            ($0.createdAt, $0.updatedAt) = (createdAt, createdAt)
+            ($0.status, $0.statusCode) = ("Running", 103)
+            $0.resources = kind == .join ? ["cluster": []] : [:]
+            $0.metadata = metadata
+            ($0.mayCancel, $0.err, $0.location) = (true, "", location)
+        }.json
     }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HashTreeCollections
@@ -9,8 +10,10 @@ import TrustStore
 enum RevocationConfirmation {
     /// Adds `confirmed`, the number of requested tokens that are revoked now. For IDs it also adds `stored`,
     /// the number that belong to stored tokens.
-    static func adding(to answer: JSON, of request: RevocationRequest, _ exchange: Exchange) async -> JSON {
-        guard case .object(var object) = answer else { return answer }
+    static func adding(to answer: Body<RevocationResultFields>, of request: RevocationRequest, _ exchange: Exchange)
+        async -> Body<RevocationResultFields>
+    {
+        var answer = answer
         let view = exchange.member.view
         let state = view.tokens.state
         let count: @Sendable ([String]) -> (confirmed: Int, stored: Int) = { ids in
@@ -26,12 +29,12 @@ enum RevocationConfirmation {
             let verdict = exchange.member.verify(
                 bytes.span, in: view, expecting: Expectation(), cache: exchange.workspace.value.signatures, isUse: false
             )
-            if case .accepted = verdict { object["confirmed"] = 0 } else { object["confirmed"] = 1 }
-            return .object(object)
+            if case .accepted = verdict { answer.confirmed = 0 } else { answer.confirmed = 1 }
+            return answer
         default: return answer
         }
-        object["confirmed"] = .integer(Int64(counts.confirmed))
-        object["stored"] = .integer(Int64(counts.stored))
-        return .object(object)
+        answer.confirmed = Int64(counts.confirmed)
+        answer.stored = Int64(counts.stored)
+        return answer
     }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HashTreeCollections
 import JOSE
@@ -7,41 +8,27 @@ import TrustStore
 
 /// The part of a response that says whether every member enforces a revocation.
 enum RevocationEffect {
-    static let memberSchema: Schema = .component(
-        "MemberEffect", "Whether one member enforces a revocation.",
-        [
-            .required("name", .string),
-            .required("reason", .values(["applied", "stale", "unknown", "waiting"])),
-            .optional("after_ms", .nullable(.integer), "Milliseconds that the member took to apply the revocation."),
-        ])
-
-    static let properties: [Schema.Property] = [
-        .required("id", .string),
-        .required("index", .integer, "The log index of the revocation."),
-        .required("effective_everywhere", .boolean, "Whether it is certain that no member accepts the credential."),
-        .optional("members", .array(memberSchema), "Present with wait=everywhere."),
-    ]
-
-    static func json(id: String, index: LogIndex, waitsEverywhere: Bool, at member: Member) async -> JSONObject {
-        var answer: JSONObject = [
-            "id": .string(id), "index": .integer(Int64(clamping: index.rawValue)),
-            "effective_everywhere": false,
-        ]
+    static func report(id: String, index: LogIndex, waitsEverywhere: Bool, at member: Member) async -> Body<
+        RevocationEffectFields
+    > {
+        var answer = Body<RevocationEffectFields> {
+            ($0.id, $0.index, $0.effectiveEverywhere) = (id, Int64(clamping: index.rawValue), false)
+        }
         guard waitsEverywhere else {
             // Other members have rarely reported a new entry yet, and collecting their reports would delay the response.
             guard member.view.tokens.state.members.count == 1 else { return answer }
-            answer["effective_everywhere"] = .bool(await member.effectsByNow(of: index).allSatisfy(\.isCertain))
+            answer.effectiveEverywhere = await member.effectsByNow(of: index).allSatisfy(\.isCertain)
             return answer
         }
         do throws(ProposeError) {
             let effects = try await member.untilEverywhere(index)
-            answer["effective_everywhere"] = .bool(effects.allSatisfy(\.isCertain))
-            answer["members"] = .array(
-                effects.map { .object(["name": .string($0.member), "reason": .string($0.standing.rawValue)]) })
+            answer.effectiveEverywhere = effects.allSatisfy(\.isCertain)
+            answer.members = effects.map { effect in
+                Body { ($0.name, $0.reason) = (effect.member, effect.standing.rawValue) }
+            }
         } catch {
             // The revocation is committed. Only the wait could not be finished.
-            answer["effective_everywhere"] = false
-            answer["members"] = .array([])
+            answer.members = []
         }
         return answer
     }

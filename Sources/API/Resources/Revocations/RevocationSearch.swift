@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HashTreeCollections
 import JOSE
@@ -31,8 +32,7 @@ extension RevocationEndpoints {
         return try await exchange.list {
             let matcher = about.map { RevocationMatcher($0, in: state) }
             let all = RevocationDescription.all(in: state, past: place, newestFirst: isNewestFirst)
-            return .array(
-                Array(all.lazy.filter { matcher?.takes($0) ?? true }.prefix(limit)).map { $0.json(in: state) })
+            return Array(all.lazy.filter { matcher?.takes($0) ?? true }.prefix(limit)).map { $0.body(in: state) }.json()
         }
     }
 
@@ -43,17 +43,17 @@ extension RevocationEndpoints {
         }
         var following = RevocationDescription.all(in: exchange.state, past: place.previous)
         let found = following.next().flatMap { $0.place == place ? $0 : nil }
-        guard case .object(var object)? = found?.json(in: exchange.state) else { throw .notFound("no such revocation") }
+        guard let found else { throw .notFound("no such revocation") }
         let effects = await exchange.member.effectsByNow(of: place.index)
-        object["effective_everywhere"] = .bool(effects.allSatisfy(\.isCertain))
-        object["members"] = .array(
-            effects.map {
-                [
-                    "name": .string($0.member), "reason": .string($0.standing.rawValue),
-                    "after_ms": $0.afterMilliseconds.map(JSON.integer) ?? .null,
-                ]
-            })
-        return .sync(.object(object))
+        var status = Body<RevocationStatusFields>()
+        status.revocation = found.body(in: exchange.state)
+        status.effectiveEverywhere = effects.allSatisfy(\.isCertain)
+        status.members = effects.map { effect in
+            Body {
+                ($0.name, $0.reason, $0.afterMs) = (effect.member, effect.standing.rawValue, effect.afterMilliseconds)
+            }
+        }
+        return .sync(status.json)
     }
 }
 

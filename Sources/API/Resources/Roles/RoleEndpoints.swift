@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import HTTPTypes
@@ -14,25 +15,24 @@ enum RoleEndpoints {
 
     static let all: [Endpoint] = [
         .get(path, listing) { (exchange) throws(Problem) in
-            let page: Page = try Page(exchange.query)
+            let page = try Page(exchange.query)
             let roles: [RoleRecord] = exchange.state.roles.values.filter { $0.name > page.after ?? "" }
                 .sorted { $0.name < $1.name }
-            return .sync(.array(roles.prefix(page.limit).map { .object(RoleDescription(role: $0).json) }))
+            return .sync(roles.prefix(page.limit).map(describe).json())
         },
         .get(path + "/{name}", reading) { (exchange) throws(Problem) in
-            let description: RoleDescription = RoleDescription(role: try named(exchange))
-            return Answer.sync(.object(description.json)).with(.eTag, description.entityTag)
+            let role: RoleRecord = try named(exchange)
+            return Answer.sync(describe(role).json).with(.eTag, VersionCondition.tag(role.version))
         },
-        .post(path, creation, reading: RoleBody.creation) { (exchange, body) async throws(Problem) in
-            var change: PutRole = body.change
+        .post(path, creation, reading: NewRoleFields.self) { (exchange, body) async throws(Problem) in
+            var change: PutRole = Self.change(body.name, allow: body.allow, body.limits)
             change.newID = Hex.encode(SecureRandom.bytes(RoleRecord.idByteCount))
             let stored: (json: JSON, tag: String) = try await put(change, exchange)
             return Answer.created(stored.json, location: "\(path)/\(change.name)").with(.eTag, stored.tag)
         },
-        .patch(path + "/{name}", update, reading: RoleBody.init) { (exchange, body) async throws(Problem) in
+        .patch(path + "/{name}", update, reading: RoleChangeFields.self) { (exchange, body) async throws(Problem) in
             let role: RoleRecord = try named(exchange)
-            var change: PutRole = body.change
-            change.name = role.name
+            var change: PutRole = Self.change(role.name, allow: body.allow, body.limits)
             change.expectedVersion = try exchange.expectedVersion(of: role.version)
             let stored: (json: JSON, tag: String) = try await put(change, exchange)
             return Answer.sync(stored.json).with(.eTag, stored.tag)
@@ -55,17 +55,39 @@ enum RoleEndpoints {
         guard let role: RoleRecord = view.state.role(named: change.name) else {
             throw .conflict("the role was stored, but it has since been removed")
         }
-        let description: RoleDescription = RoleDescription(role: role)
-        var json: JSONObject = description.json
-        json["warnings"] = await afterCommit(exchange) {
-            .strings(RoleWarnings.all(for: role.limits, in: view, at: now))
+        var stored = Body<StoredRoleFields>()
+        stored.role = describe(role)
+        stored.warnings = await afterCommit(exchange) { RoleWarnings.all(for: role.limits, in: view, at: now) }
+        return (stored.json, VersionCondition.tag(role.version))
+    }
+
+    private static func change(_ name: String, allow: [String]?, _ limits: Body<RoleLimitFields>) -> PutRole {
+        var change = PutRole(name: name)
+        change.allow = allow?.compactMap(RolePermission.init)
+        (change.subjects, change.scopes) = (limits.subjects, limits.scopes)
+        (change.audiences, change.projects) = (limits.audiences, limits.projects)
+        change.secondsMax = limits.expiresInMax
+        return change
+    }
+
+    private static func describe(_ role: RoleRecord) -> Body<RoleFields> {
+        Body {
+            $0.name = role.name
+            $0.id = role.id
+            $0.allow = role.limits.allow.map(\.rawValue)
+            $0.subjects = role.limits.subjects
+            $0.scopes = role.limits.scopes
+            $0.audiences = role.limits.audiences
+            $0.projects = role.limits.projects
+            $0.expiresInMax = role.limits.secondsMax
+            $0.createdAt = role.createdAt
+            $0.createdBy = role.createdBy
         }
-        return (.object(json), description.entityTag)
     }
 
     private static func remove(_ exchange: Exchange) async throws(Problem) -> Answer {
         let role: RoleRecord = try named(exchange)
-        let removal: RemoveRole = RemoveRole(
+        let removal = RemoveRole(
             name: role.name, expectedVersion: try exchange.expectedVersion(of: role.version))
         let id: String = try await exchange.propose(removal).result.id
         let state: TrustState = exchange.member.view.state
@@ -73,54 +95,41 @@ enum RoleEndpoints {
             await afterCommit(exchange) {
                 let issued: [TrustedCertificateRecord] = state.certificates.values.filter { $0.roleID == id }
                     .sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
-                return [
-                    "certificates": .array(
-                        issued.map { ["fingerprint": .string($0.fingerprint), "name": .string($0.name)] })
-                ]
+                return Body<RemovedRoleFields> {
+                    $0.certificates = issued.map { entry in
+                        Body { ($0.fingerprint, $0.name) = (entry.fingerprint, entry.name) }
+                    }
+                }.json
             })
     }
 
     /// The change is committed, so a busy worker pool must not turn the response into an error.
-    private static func afterCommit(_ exchange: Exchange, _ scan: @escaping @Sendable () -> JSON) async -> JSON {
+    private static func afterCommit<Result: Sendable>(_ exchange: Exchange, _ scan: @escaping @Sendable () -> Result)
+        async -> Result
+    {
         (try? await exchange.offLoop { scan() }) ?? scan()
     }
 
-    private static let storedSchema: Schema = .component(
-        "StoredRole", "A role that was just created or updated.",
-        RoleDescription.schema.properties + [
-            .required("warnings", .strings, "Known administrators whom the role's holders can revoke.")
-        ])
-
-    private static let certificateSchema: Schema = .component(
-        "RoleCertificate", "A certificate that was issued through a role.",
-        [.required("fingerprint", .string), .required("name", .string)])
-
-    private static let removedSchema: Schema = .component(
-        "RemovedRole", "What remains of a deleted role.",
-        [.required("certificates", .array(certificateSchema), "The role's certificates, which stay trusted.")])
-
-    private static let listing: EndpointDocument = EndpointDocument(
-        id: "listRoles", tag: .roles, result: .array(RoleDescription.schema), summary: "List roles, sorted by name",
+    private static let listing = EndpointDocument(
+        id: "listRoles", tag: .roles, access: .read, result: .array(RoleFields.schema),
+        summary: "List roles, sorted by name",
         query: EndpointDocument.Parameter.page)
 
-    private static let reading: EndpointDocument = EndpointDocument(
-        id: "getRole", tag: .roles, result: RoleDescription.schema, summary: "Get a role")
+    private static let reading = EndpointDocument(
+        id: "getRole", tag: .roles, access: .read, result: RoleFields.schema, summary: "Get a role")
 
-    private static let creation: EndpointDocument = EndpointDocument(
-        id: "createRole", tag: .roles, result: storedSchema,
+    private static let creation = EndpointDocument(
+        id: "createRole", tag: .roles, access: .admin, result: StoredRoleFields.schema,
         summary: "Create a role. The request is rejected while a client or an issuer rule has the scope role:NAME",
-        body: [
-            .required("name", .string, "Name of the role: lowercase letters, digits, dots, underscores and hyphens.")
-        ]
-            + RoleBody.fields(requiringAllow: true), statuses: [201, 409])
+        statuses: [201, 409])
 
-    private static let update: EndpointDocument = EndpointDocument(
-        id: "updateRole", tag: .roles, result: storedSchema,
+    private static let update = EndpointDocument(
+        id: "updateRole", tag: .roles, access: .admin, result: StoredRoleFields.schema,
         summary: "Replace the given limits of a role. Tokens that it issued are rejected if they exceed the new limits",
-        body: RoleBody.fields(requiringAllow: false), statuses: [200, 409, 412])
+        statuses: [200, 409, 412])
 
-    private static let deletion: EndpointDocument = EndpointDocument(
-        id: "deleteRole", tag: .roles, result: removedSchema,
+    private static let deletion = EndpointDocument(
+        id: "deleteRole", tag: .roles, access: .admin, result: RemovedRoleFields.schema,
         summary:
             "Delete a role. The tokens that it issued are rejected from then on, and its certificates stay trusted",
         statuses: [200, 412])

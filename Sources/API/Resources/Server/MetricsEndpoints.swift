@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTPTypes
 import HashTreeCollections
@@ -10,7 +11,8 @@ import TrustStore
 enum MetricsEndpoints {
     static let all: [Endpoint] = ["/metrics", "/1.0/metrics"].map { path in
         .getWaiting(path, EndpointDocument(
-            id: path == "/metrics" ? "getMetrics" : "getIncusMetrics", tag: .monitoring, result: .noJSON,
+            id: path == "/metrics" ? "getMetrics" : "getIncusMetrics", tag: .monitoring, access: .scopeOrMetrics(.read),
+            availability: [.whileJoining, .whenStale, path == "/metrics" ? .onVerifier : []], result: .noJSON,
             summary: "Get metrics in the Prometheus text format", plainType: "text/plain")) {
             (exchange) async throws(Problem) in
             let status = await exchange.member.status()

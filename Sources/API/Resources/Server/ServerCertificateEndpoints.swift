@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import Intake
@@ -9,7 +10,7 @@ enum ServerCertificateEndpoints {
     private static let path = "/1.0/cluster/certificate"
 
     static let all: [Endpoint] = [
-        .put(path, replacement, reading: ServerCertificateBody.init) { (exchange, body) async throws(Problem) in
+        .put(path, replacement, reading: ServerCertificateRequestFields.self) { (exchange, body) async throws(Problem) in
             let (chain, key) = try body.parsed(at: exchange.member.time.roughSeconds)
             let requestID = try exchange.requestID
             do throws(ProposeError) {
@@ -31,37 +32,22 @@ enum ServerCertificateEndpoints {
     ]
 
     private static let replacement = EndpointDocument(
-        id: "replaceServerCertificate", tag: .cluster, result: .empty,
+        id: "replaceServerCertificate", tag: .cluster, access: .admin, result: .empty,
         summary: "Install a custom server certificate on every member. You are responsible for renewing it",
-        body: [
-            .required("cluster_certificate", .string, "Server certificate and its intermediate certificates, in PEM."),
-            .required("cluster_certificate_key", .string, "Unencrypted private key in PEM. It is stored encrypted and never returned."),
-        ],
         unknownMembers: .ignored)
 
     private static let reset = EndpointDocument(
-        id: "resetServerCertificate", tag: .cluster, result: .empty,
+        id: "resetServerCertificate", tag: .cluster, access: .admin, result: .empty,
         summary: "Switch back to a server certificate issued by the cluster CA, with a new key and the addresses of all members")
 }
 
-/// The body of a PUT of the certificate.
-struct ServerCertificateBody {
-    private let certificate: String
-    private let key: String
-
-    static let textBytesMax = 64 << 10
-
-    init(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
-        certificate = try reader.string("cluster_certificate", max: Self.textBytesMax)
-        key = try reader.string("cluster_certificate_key", max: Self.textBytesMax)
-    }
-
+extension Body<ServerCertificateRequestFields> {
     /// Fit to be shown: what clients would turn away is refused here, where somebody can do something about it.
     func parsed(at now: Int64) throws(Problem) -> (chain: [Certificate], key: PrivateKey) {
         let parsedKey = try parsedKey()
         let chain: [Certificate]
         do throws(CertificateFile.Flaw) {
-            chain = try CertificateFile(sent: certificate).chain(of: parsedKey.publicKey)
+            chain = try CertificateFile(sent: self.clusterCertificate).chain(of: parsedKey.publicKey)
         } catch .foreignKey {
             throw .field("cluster_certificate_key", "does not match any of the supplied certificates")
         } catch {
@@ -82,7 +68,7 @@ struct ServerCertificateBody {
 
     private func parsedKey() throws(Problem) -> PrivateKey {
         do throws(KeyFile.Flaw) {
-            return try KeyFile.key(sent: key)
+            return try KeyFile.key(sent: self.clusterCertificateKey)
         } catch {
             throw .field("cluster_certificate_key", "must be one unencrypted private key in PEM (decrypt it with openssl pkey -in FILE): \(error)")
         }

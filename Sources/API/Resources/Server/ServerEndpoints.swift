@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -11,35 +12,34 @@ import TrustStore
 /// `GET /` and `GET /1.0`: what a client of Incus asks before anything else (docs/guides/compatible-apis.md).
 enum ServerEndpoints {
     static let all: [Endpoint] = [
-        .get("/", EndpointDocument(id: "listAPIVersions", tag: .server, result: .strings, summary: "List API versions")) { (_) throws(Problem) in
+        .get("/", EndpointDocument(id: "listAPIVersions", tag: .server, access: .open, availability: .whileJoining, result: .strings, summary: "List API versions")) { (_) throws(Problem) in
             .sync(["/1.0"])
         },
         .getWaiting(
             "/1.0",
             EndpointDocument(
-                id: "getServer", tag: .server, result: schema,
+                id: "getServer", tag: .server, access: .open, availability: [.whileJoining, .onVerifierSocket], result: ServerFields.schema,
                 summary: "Get server information and the caller's authentication status",
                 query: [EndpointDocument.Parameter(name: "target", summary: "Name of the member to describe. Default: the member that handles the request.")], statuses: [200, 404])
         ) {
             (exchange) async throws(Problem) in
             // Those who may not change it are shown none.
             let config = exchange.caller.holds(.read) ? ServerConfig.json(exchange.state.settings) : .object([:])
-            return Answer.sync(exchange.caller.isTrusted ? try await trusted(exchange, config) : untrusted(config))
+            return Answer.sync(try await describe(exchange, config).json)
                 .with(.eTag, EntityTag.of(config))
         },
-        .put("/1.0", configuration(id: "replaceServerConfig"), reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
+        .put("/1.0", configuration(id: "replaceServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws(Problem) in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: true)
         },
-        .patch("/1.0", configuration(id: "updateServerConfig"), reading: ServerConfigBody.init) { (exchange, body) async throws(Problem) in
+        .patch("/1.0", configuration(id: "updateServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws(Problem) in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: false)
         },
     ]
 
     private static func configuration(id: String) -> EndpointDocument {
         EndpointDocument(
-            id: id, tag: .server, result: .empty,
+            id: id, tag: .server, access: .admin, result: .empty,
             summary: "Update the Incus-compatible settings. PUT resets omitted settings to their defaults",
-            body: [.optional("config", .object, "\(ServerConfig.addTokenExpiry) and \(ServerConfig.joinTokenExpiry), such as 3H or 1d 12H.")],
             unknownMembers: .ignored, statuses: [200, 412])
     }
 
@@ -52,35 +52,19 @@ enum ServerEndpoints {
         "certificate_project", "certificate_self_renewal", "certificate_description", "explicit_trust_token", "remote_token_expiry", "metrics",
     ]
 
-    private static let schema: Schema = .component(
-        "Server", "Server information. The optional fields are present only for an authenticated caller.",
-        [
-            .required("api_extensions", .nullable(.strings)), .required("api_status", .string), .required("api_version", .string),
-            .required("auth", .values(["trusted", "untrusted"])),
-            .required("public", .boolean), .required("auth_methods", .strings),
-            .required("config", .map(.string)),
-            .optional("auth_user_name", .string), .optional("auth_user_method", .string),
-            .optional("auth_sources", CallerSources.schema), .optional("environment", environmentSchema),
-        ])
-
-    private static func common(auth: String, extensions: JSON, config: JSON) -> JSONObject {
-        [
-            "api_extensions": extensions, "api_status": "stable", "api_version": "1.0", "auth": .string(auth),
-            "public": false, "auth_methods": ["tls"], "config": config,
-        ]
-    }
-
-    private static func untrusted(_ config: JSON) -> JSON {
-        .object(common(auth: "untrusted", extensions: .null, config: config))
-    }
-
-    private static func trusted(_ exchange: Exchange, _ config: JSON) async throws(Problem) -> JSON {
-        var server = common(auth: "trusted", extensions: .strings(extensions), config: config)
-        server["auth_user_name"] = .string(exchange.caller.id)
-        server["auth_user_method"] = .string(exchange.caller.authenticationMethod)
-        server["auth_sources"] = CallerSources.json(of: exchange.caller, in: exchange.state)
-        server["environment"] = environment(exchange, try await asked(exchange))
-        return .object(server)
+    private static func describe(_ exchange: Exchange, _ config: JSON) async throws(Problem) -> Body<ServerFields> {
+        let isTrusted = exchange.caller.isTrusted
+        var server = Body<ServerFields>()
+        server.apiExtensions = isTrusted ? extensions : nil
+        (server.apiStatus, server.apiVersion) = ("stable", "1.0")
+        server.auth = isTrusted ? "trusted" : "untrusted"
+        (server.isPublic, server.authMethods, server.config) = (false, ["tls"], config.objectValue ?? [:])
+        guard isTrusted else { return server }
+        server.authUserName = exchange.caller.id
+        server.authUserMethod = exchange.caller.authenticationMethod
+        server.authSources = CallerSources.describe(exchange.caller, in: exchange.state)
+        server.environment = environment(exchange, try await asked(exchange))
+        return server
     }
 
     /// What differs from member to member. `?target=` of the clients of Incus names another one, of which this one knows as much.
@@ -105,44 +89,28 @@ enum ServerEndpoints {
     }
 
     /// Of the member that answers.
-    static func environment(_ exchange: Exchange) -> JSON { environment(exchange, own(exchange)) }
+    static func environment(_ exchange: Exchange) -> JSON { environment(exchange, own(exchange)).json }
 
-    private static let environmentSchema: Schema = .component(
-        "ServerEnvironment", "Details of a member. Fields that only apply to Incus are empty.",
-        [
-            .required("addresses", .strings), .required("architectures", .strings), .required("certificate", .string),
-            .required("certificate_fingerprint", .string), .required("certificate_authority", .string),
-            .required("certificate_authority_next", .string), .required("driver", .string), .required("driver_version", .string),
-            .required("firewall", .string), .required("kernel", .string), .required("kernel_architecture", .string),
-            .required("kernel_version", .string), .required("kernel_features", .anyObject), .required("lxc_features", .anyObject),
-            .required("os_name", .string), .required("os_version", .string), .required("project", .string), .required("server", .string),
-            .required("server_clustered", .boolean), .required("server_event_mode", .string), .required("server_name", .string),
-            .required("server_pid", .integer), .required("server_version", .string), .required("storage", .string),
-            .required("storage_version", .string),
-            .required("storage_supported_drivers", .array(.anyObject)),
-        ])
-
-    private static func environment(_ exchange: Exchange, _ server: Server) -> JSON {
+    private static func environment(_ exchange: Exchange, _ server: Server) -> Body<ServerEnvironmentFields> {
         let cluster = exchange.state.cluster
         let certificate = cluster?.serverCertificate.first.flatMap { try? Certificate(der: $0) }
         let authority = cluster.flatMap { try? Certificate(der: $0.shownAuthority) }
         let next = cluster.flatMap { $0.shownAuthority == $0.caCertificate ? nil : try? Certificate(der: $0.caCertificate) }
-        return .object([
-            "addresses": .strings(server.addresses),
-            "architectures": .strings([Build.architecture]),
-            "certificate": .string(certificate?.pem ?? ""),
-            "certificate_fingerprint": .string(certificate?.fingerprint ?? ""),
-            "certificate_authority": .string(authority?.pem ?? ""),
-            "certificate_authority_next": .string(next?.pem ?? ""),
-            "driver": "", "driver_version": "", "firewall": "",
-            "kernel": "Linux", "kernel_architecture": .string(Build.architecture), "kernel_version": "",
-            "kernel_features": .object([:]), "lxc_features": .object([:]),
-            "os_name": "", "os_version": "", "project": "",
-            "server": "credence", "server_clustered": true, "server_event_mode": "",
-            "server_name": .string(server.name), "server_pid": 0,
-            "server_version": .string(server.version),
-            "storage": "", "storage_version": "", "storage_supported_drivers": .array([]),
-        ])
+        return Body {
+            $0.addresses = server.addresses
+            $0.architectures = [Build.architecture]
+            $0.certificate = certificate?.pem ?? ""
+            $0.certificateFingerprint = certificate?.fingerprint ?? ""
+            $0.certificateAuthority = authority?.pem ?? ""
+            $0.certificateAuthorityNext = next?.pem ?? ""
+            ($0.driver, $0.driverVersion, $0.firewall) = ("", "", "")
+            ($0.kernel, $0.kernelArchitecture, $0.kernelVersion) = ("Linux", Build.architecture, "")
+            ($0.kernelFeatures, $0.lxcFeatures) = ([:], [:])
+            ($0.osName, $0.osVersion, $0.project) = ("", "", "")
+            ($0.server, $0.serverClustered, $0.serverEventMode) = ("credence", true, "")
+            ($0.serverName, $0.serverPID, $0.serverVersion) = (server.name, 0, server.version)
+            ($0.storage, $0.storageVersion, $0.storageSupportedDrivers) = ("", "", [])
+        }
     }
 }
 

@@ -1,3 +1,4 @@
+import Bodies
 import Crypto
 import Intake
 import Tokens
@@ -87,7 +88,7 @@ struct CredentialFilter: Sendable {
     }
 
     private static func day(_ text: String, in state: TrustState) throws(Problem) -> UTCDay {
-        guard let day: UTCDay = UTCDay(text) else {
+        guard let day = UTCDay(text) else {
             throw .badRequest("query parameter unused_since must be a date in the format YYYY-MM-DD")
         }
         guard state.featureLevel >= UseTracking.featureLevel else {

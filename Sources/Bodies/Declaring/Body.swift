@@ -1,0 +1,113 @@
+package import JOSE
+
+/// The values of a request or response, with one typed property for each field of the declaration.
+///
+/// A body keeps its JSON object. Fields therefore stay in the order in which they were set, and fields of a newer
+/// version pass through unchanged.
+@dynamicMemberLookup
+package struct Body<Declaration: Fields>: Sendable, Equatable {
+    package private(set) var object: JSONObject
+    /// The location of this body within a request, for errors. It is empty for the request itself.
+    private var path: String = ""
+    private let fields: FieldList<Declaration> = .shared
+
+    /// Starts a body to send. Set each `Field` before you read it.
+    package init(_ fill: (inout Body) -> Void = { _ in }) {
+        object = JSONObject()
+        fill(&self)
+    }
+
+    /// Reads a request, and enforces its limits.
+    package init(request json: JSON, unknown: JSONObjectReader.UnknownMembers = .refuse, path: String = "")
+        throws(JSONFieldError)
+    {
+        var reader = try JSONObjectReader(json, context: path)
+        for field in fields.all { try field.checkRequest(&reader) }
+        try reader.finish(unknown: unknown)
+        (object, self.path) = (json.objectValue ?? [:], path)
+    }
+
+    /// Reads a response of any version. It may have unknown fields and exceed this version's limits.
+    package init(response json: JSON) throws(JSONFieldError) {
+        guard let object = json.objectValue else { throw JSONFieldError(field: "", "must be a JSON object") }
+        if let field = fields.all.first(where: { !$0.accepts(response: object) }) {
+            throw JSONFieldError(field: field.name, "is missing or has the wrong type")
+        }
+        self.object = object
+    }
+
+    init(checked object: JSONObject, path: String = "") { (self.object, self.path) = (object, path) }
+
+    package static func == (one: Body, other: Body) -> Bool { one.object == other.object }
+
+    package var json: JSON { .object(object) }
+
+    package static func name(of field: KeyPath<Declaration, some NamedField>) -> String {
+        FieldList<Declaration>.shared.declaration[keyPath: field].name
+    }
+
+    /// The JSON of a field. It is nil if the field is absent, and `.null` if the field is null.
+    package subscript(field: KeyPath<Declaration, some NamedField>) -> JSON? {
+        object[fields.declaration[keyPath: field].name]
+    }
+
+    /// The error for a field of a request that breaks a rule, such as "requires with_descendants".
+    package func invalid(_ field: KeyPath<Declaration, some NamedField>, _ rule: String) -> JSONFieldError {
+        JSONFieldError(field: path(of: field), rule)
+    }
+
+    package func path(of field: KeyPath<Declaration, some NamedField>) -> String {
+        (path.isEmpty ? "" : path + ".") + Self.name(of: field)
+    }
+
+    package subscript<Value>(dynamicMember key: KeyPath<Declaration, Field<Value>>) -> Value {
+        get {
+            let field: Field<Value> = fields.declaration[keyPath: key]
+            // Both readers reject a body without the field, so only our own code can read it before it is set.
+            guard let value = read(field.name, field.kind) ?? field.absent else {
+                preconditionFailure("the field \(field.name) has not been set")
+            }
+            return value
+        }
+        set {
+            let field: Field<Value> = fields.declaration[keyPath: key]
+            object[field.name] = field.kind.write(newValue)
+        }
+    }
+
+    package subscript<Value>(dynamicMember key: KeyPath<Declaration, OptionalField<Value>>) -> Value? {
+        get {
+            let field: OptionalField<Value> = fields.declaration[keyPath: key]
+            return read(field.name, field.kind)
+        }
+        set {
+            let field: OptionalField<Value> = fields.declaration[keyPath: key]
+            object[field.name] = newValue.map(field.kind.write)
+        }
+    }
+
+    package subscript<Value>(dynamicMember key: KeyPath<Declaration, NullableField<Value>>) -> Value? {
+        get {
+            let field: NullableField<Value> = fields.declaration[keyPath: key]
+            return read(field.name, field.kind)
+        }
+        set {
+            let field: NullableField<Value> = fields.declaration[keyPath: key]
+            object[field.name] = newValue.map(field.kind.write) ?? .null
+        }
+    }
+
+    package subscript<Other>(dynamicMember key: KeyPath<Declaration, Included<Other>>) -> Body<Other> {
+        get { Body<Other>(checked: object, path: path) }
+        set { for member in newValue.object.members { object[member.name] = member.value } }
+    }
+
+    private func read<Value>(_ name: String, _ kind: FieldKind<Value>) -> Value? {
+        guard let value = object[name], value != .null else { return nil }
+        return kind.read(value)
+    }
+}
+
+extension Sequence {
+    package func json<Declaration>() -> JSON where Element == Body<Declaration> { .array(map(\.json)) }
+}

@@ -1,0 +1,90 @@
+import JOSE
+
+/// A field of any kind, for code that needs only its JSON name.
+package protocol NamedField: Sendable {
+    var name: String { get }
+}
+
+/// A field that always has a value.
+package final class Field<Value: Sendable>: NamedField, FieldSource {
+    package let name: String
+    let kind: FieldKind<Value>
+    let absent: Value?
+    let definitions: [FieldDefinition]
+
+    /// - Parameter absent: the value of the field if a request omits it, or if an older member does not send it.
+    ///   Without this value, a body that lacks the field is rejected.
+    init(_ name: String, _ kind: FieldKind<Value>, _ summary: String? = nil, absent: Value? = nil) {
+        (self.name, self.kind, self.absent) = (name, kind, absent)
+        definitions = [FieldDefinition(name, kind.form, summary, isAlwaysSent: true, isRequired: absent == nil)]
+    }
+}
+
+/// A field that is omitted when it has no value.
+package final class OptionalField<Value: Sendable>: NamedField, FieldSource {
+    package let name: String
+    let kind: FieldKind<Value>
+    let definitions: [FieldDefinition]
+
+    /// - Parameter isDocumented: false for a field of a request that the OpenAPI document does not list.
+    init(_ name: String, _ kind: FieldKind<Value>, _ summary: String? = nil, isDocumented: Bool = true) {
+        (self.name, self.kind) = (name, kind)
+        definitions = [FieldDefinition(name, kind.form, summary, isDocumented: isDocumented)]
+    }
+}
+
+/// A field of a response that is null when it has no value.
+package final class NullableField<Value: Sendable>: NamedField, FieldSource {
+    package let name: String
+    let kind: FieldKind<Value>
+    let definitions: [FieldDefinition]
+
+    /// - Parameter mayBeOmitted: true if some responses do not set the field at all.
+    init(_ name: String, _ kind: FieldKind<Value>, _ summary: String? = nil, mayBeOmitted: Bool = false) {
+        (self.name, self.kind) = (name, kind)
+        definitions = [FieldDefinition(name, kind.nullable.form, summary, isAlwaysSent: !mayBeOmitted)]
+    }
+}
+
+/// All fields of another declaration, in the same JSON object.
+package struct Included<Other: Fields>: Sendable, FieldSource {
+    var definitions: [FieldDefinition] { FieldList<Other>.shared.all }
+}
+
+/// The properties of a field that do not depend on its Swift type.
+struct FieldDefinition: Sendable {
+    let name: String
+    let form: FieldForm
+    let summary: String?
+    /// Whether every response of this version has the field.
+    let isAlwaysSent: Bool
+    /// Whether a reader rejects a body without the field.
+    let isRequired: Bool
+    let isDocumented: Bool
+
+    init(
+        _ name: String, _ form: FieldForm, _ summary: String?, isAlwaysSent: Bool = false, isRequired: Bool = false,
+        isDocumented: Bool = true
+    ) {
+        (self.name, self.form, self.summary) = (name, form, summary)
+        (self.isAlwaysSent, self.isRequired, self.isDocumented) = (isAlwaysSent, isRequired, isDocumented)
+    }
+
+    var responseProperty: Schema.Property {
+        Schema.Property(name: name, schema: form.schema, isRequired: isAlwaysSent, summary: summary)
+    }
+
+    var requestProperty: Schema.Property {
+        Schema.Property(name: name, schema: form.schema, isRequired: isRequired, summary: summary)
+    }
+
+    func checkRequest(_ reader: inout JSONObjectReader) throws(JSONFieldError) {
+        if reader.has(name) { return try form.checkRequest(name, &reader) }
+        if isRequired { throw reader.error(name, "is required") }
+    }
+
+    func accepts(response object: JSONObject) -> Bool {
+        guard let value = object[name], value != .null else { return !isRequired }
+        return form.accepts(value)
+    }
+}

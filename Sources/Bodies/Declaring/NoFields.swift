@@ -1,0 +1,4 @@
+/// A body without fields.
+package struct NoFields: Fields {
+    package init() {}
+}

@@ -1,0 +1,21 @@
+package import JOSE
+
+package struct RPCResponseFields: Fields {
+    package static let summary: String = "The response to a JSON-RPC call. It has either result or error."
+
+    package let jsonrpc = Field("jsonrpc", .string)
+    package let result = OptionalField("result", .any)
+    package let error = OptionalField("error", .object(RPCErrorFields.self))
+    package let id = Field("id", .any, absent: .null)
+
+    package init() {}
+}
+
+package struct RPCErrorFields: Fields {
+    package static let summary: String = "The error of a JSON-RPC call."
+
+    package let code = Field("code", .integer)
+    package let message = Field("message", .string)
+
+    package init() {}
+}

@@ -1,0 +1,77 @@
+package import JOSE
+
+package struct AuditHeadFields: Fields {
+    package static let summary: String = "The extent of a member's audit log."
+
+    package let index = Field("index", .integer)
+    package let term = Field("term", .integer)
+    package let chain = Field("chain", .string)
+    package let fromIndex = Field("from_index", .integer)
+    package let archivedThrough = Field("archived_through", .integer)
+    package let trouble = NullableField("trouble", .string)
+    package let refusedCalls = Field("refused_calls", .integer)
+
+    package init() {}
+}
+
+package struct AuditPageFields: Fields {
+    package static let summary: String = "One page of the audit log. With before, it has only entries and next_before."
+
+    package let entries = Field("entries", .objects(AuditEntryFields.self))
+    package let base = NullableField("base", .object(AuditPositionFields.self), mayBeOmitted: true)
+    package let through = OptionalField("through", .integer)
+    package let nextAfter = NullableField("next_after", .integer, mayBeOmitted: true)
+    package let nextBefore = NullableField("next_before", .integer, mayBeOmitted: true)
+
+    package init() {}
+}
+
+package struct AuditPositionFields: Fields {
+    package static let summary: String = "A position in the hash chain of the audit log."
+
+    package let index = Field("index", .integer)
+    package let term = Field("term", .integer)
+    package let chain = Field("chain", .string)
+
+    package init() {}
+}
+
+package struct AuditEntryFields: Fields {
+    package static let summary: String = "An entry of the audit log."
+
+    package let index = Field("index", .integer)
+    package let term = Field("term", .integer)
+    package let time = NullableField("time", .time)
+    package let kind = Field("kind", .string)
+    package let actor = NullableField("actor", .object(AuditActorFields.self))
+    package let requestID = NullableField("request_id", .string)
+    package let summary = Field("summary", .anyObject, "The fields of the change, which depend on its kind.")
+    package let outcome = NullableField("outcome", .values(["done", "refused", "repeated"]))
+    package let code = NullableField("code", .string, "The cause, if the outcome is refused.")
+    package let chain = Field("chain", .string, "The hash chain up to this entry, in hexadecimal.")
+    package let raw = OptionalField("raw", .object(AuditRawEntryFields.self), "Present with raw=1.")
+    package let label = Included<TokenLabelFields>()
+
+    package init() {}
+}
+
+package struct AuditActorFields: Fields {
+    package static let summary: String = "The caller that requested a change."
+
+    package let id = Field("id", .string)
+    package let name = NullableField("name", .string)
+    package let method = Field("method", .string)
+    package let address = NullableField("address", .string)
+    package let role = NullableField("role", .string, "The role through which the actor made the change.")
+
+    package init() {}
+}
+
+package struct AuditRawEntryFields: Fields {
+    package static let summary: String = "A log entry as it is hashed."
+
+    package let kind = Field("kind", .integer)
+    package let bytes = Field("bytes", .string, "The payload in base64.")
+
+    package init() {}
+}

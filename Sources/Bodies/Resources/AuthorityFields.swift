@@ -1,0 +1,112 @@
+import TrustStore
+
+package struct AuthorityFields: Fields {
+    package static let summary: String = "A trusted client CA."
+
+    package let fingerprint = Field("fingerprint", .string)
+    package let certificate = Field("certificate", .string)
+    package let name = Field("name", .string)
+    package let type = Field("type", .values(["client", "metrics"]))
+    package let restricted = Field("restricted", .boolean)
+    package let projects = Field("projects", .strings)
+    package let description = Field("description", .string)
+    package let crlOverdue = Field("crl_overdue", .values(["refuse", "warn"]))
+    package let crl = NullableField("crl", .object(CRLFields.self))
+    package let crlURL = NullableField("crl_url", .string)
+    package let crlRefreshSeconds = Field("crl_refresh_seconds", .integer)
+    package let crlFetch = NullableField("crl_fetch", .object(CRLFetchStatusFields.self))
+    package let revoked = Field(
+        "revoked", .boolean, "Whether the CA's own certificate has been revoked.", absent: false)
+
+    package init() {}
+}
+
+package struct NewAuthorityFields: Fields {
+    package let certificate = Field("certificate", .certificate, "CA certificate, as PEM or base64-encoded DER.")
+    package let name = OptionalField("name", .string, "Display name. Default: the certificate's common name.")
+    package let type = Field(
+        "type", .values(TrustedCertificateType.self), "Type of the CA's clients: client (default) or metrics.",
+        absent: "client")
+    package let restricted = OptionalField(
+        "restricted", .boolean, "If true, the CA's clients have no administrative access.")
+    package let projects = OptionalField("projects", .projects, "Projects that restricted clients may use.")
+    package let description = OptionalField("description", .string, "Free-form description.")
+    package let crlOverdue = Field(
+        "crl_overdue", .values(OverduePolicy.self),
+        "How to treat the CA's certificates when its CRL is past nextUpdate, or is missing while another CA in the chain has one: refuse (default) or warn.",
+        absent: "refuse")
+    package let crlURL = AuthorityChangeFields.crlURL
+    package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: AuthorityRecord.listRefreshRange.lowerBound)
+
+    package init() {}
+}
+
+package struct AuthorityChangeFields: Fields {
+    package let name = OptionalField("name", .text, "Display name.")
+    package let description = OptionalField(
+        "description", .string(max: StateLimits.textBytesMax), "Free-form description.")
+    package let restricted = OptionalField(
+        "restricted", .boolean, "If true, the CA's clients have no administrative access.")
+    package let projects = OptionalField("projects", .projects, "Projects that restricted clients may use.")
+    package let crlOverdue = OptionalField(
+        "crl_overdue", .values(OverduePolicy.self),
+        "How to treat the CA's certificates when its CRL is overdue: refuse or warn.")
+    package let crlURL = AuthorityChangeFields.crlURL
+    package let crlRefreshSeconds = AuthorityChangeFields.crlRefresh(from: 0)
+
+    package init() {}
+
+    fileprivate static let crlURL = OptionalField(
+        "crl_url",
+        .string.checked { $0.isEmpty ? nil : RevocationListURL.flaw(in: $0).map(RefusalWording.text(forRule:)) },
+        "URL (http://HOST[:PORT]/PATH) from which the leader fetches the CRL, in DER or PEM. If empty (default), you import the CRL manually."
+    )
+
+    fileprivate static func crlRefresh(from least: Int64) -> OptionalField<Int64> {
+        let range: ClosedRange<Int64> = AuthorityRecord.listRefreshRange
+        return OptionalField(
+            "crl_refresh_seconds", .integer(least...range.upperBound),
+            "Interval between CRL fetches in seconds, \(range.lowerBound) to \(range.upperBound). Default: \(AuthorityRecord.listRefreshSecondsDefault). The CRL is fetched sooner when its nextUpdate is near."
+        )
+    }
+}
+
+package struct AuthorityWarningFields: Fields {
+    package static let summary: String = "A problem with a CA that was added anyway."
+
+    package let warning = Field("warning", .string)
+
+    package init() {}
+}
+
+package struct CRLFields: Fields {
+    package static let summary: String = "A certificate revocation list."
+
+    package let number = NullableField("number", .string, "The CRL number in hexadecimal.")
+    package let thisUpdate = Field("this_update", .time)
+    package let nextUpdate = Field("next_update", .time)
+    package let entries = Field("entries", .integer)
+    package let sha256 = Field("sha256", .string)
+    package let importedAt = OptionalField("imported_at", .time, "Absent for the CRL of the cluster CA.")
+    package let importedBy = OptionalField("imported_by", .string)
+    package let authority = NullableField(
+        "authority", .string, "In the list of all CRLs: the fingerprint of the CA, or null for the cluster CA.",
+        mayBeOmitted: true)
+    package let issuer = OptionalField("issuer", .string, "In the list of all CRLs: the name of the CA.")
+    package let new = OptionalField("new", .boolean, "After a fetch: whether the CRL changed.")
+
+    package init() {}
+}
+
+package struct CRLFetchStatusFields: Fields {
+    package static let summary: String = "One member's attempts to fetch a CRL."
+
+    package let member = Field("member", .string)
+    package let attemptedAt = NullableField("attempted_at", .time)
+    package let succeededAt = NullableField("succeeded_at", .time)
+    package let error = NullableField("error", .string)
+    package let failures = Field("failures", .integer)
+    package let nextAt = NullableField("next_at", .time)
+
+    package init() {}
+}

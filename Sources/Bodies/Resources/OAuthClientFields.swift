@@ -1,0 +1,60 @@
+import JOSE
+import TrustStore
+
+package struct OAuthClientFields: Fields {
+    package static let summary: String = "An OAuth client that authenticates with a secret."
+
+    package let clientID = Field("client_id", .string)
+    package let name = Field("name", .string)
+    package let scopes = Field("scopes", .strings)
+    package let secretSince = Field("secret_since", .time)
+    package let createdAt = Field("created_at", .time)
+    package let createdBy = Field("created_by", .string)
+    package let formerSecretUntil = OptionalField(
+        "former_secret_until", .time, "The time until which the previous secret is valid.")
+    package let use = Included<ClientUseFields>()
+
+    package init() {}
+}
+
+package struct NewOAuthClientFields: Fields {
+    package let name = Field("name", .text, "Display name.")
+    package let scopes = Field(
+        "scopes", .strings(max: StateLimits.scopesMax, each: StateLimits.scopeBytesMax).checked(flaw(inClientScopes:)),
+        "Scopes that the client's tokens may have. read allows introspection, and admin allows administration.")
+
+    package init() {}
+}
+
+package struct OAuthClientChangeFields: Fields {
+    package let name = OptionalField("name", .text, "Display name.")
+    package let scopes = OptionalField(
+        "scopes", .strings(max: StateLimits.scopesMax).checked(flaw(inClientScopes:)),
+        "Scopes that the client's tokens may have.")
+
+    package init() {}
+}
+
+package struct ClientSecretRotationFields: Fields {
+    package let overlapSeconds = Field(
+        "overlap_seconds", .duration, "Seconds for which the previous secret remains valid. Default: 0.", absent: 0)
+
+    package init() {}
+}
+
+package struct OAuthClientSecretFields: Fields {
+    package static let summary: String = "The credentials of an OAuth client. The secret is returned only once."
+
+    package let clientID = Field("client_id", .string)
+    package let clientSecret = Field("client_secret", .string)
+
+    package init() {}
+}
+
+/// The minter has the same rule, so a client with other scopes could never get a token.
+private func flaw(inClientScopes scopes: [String]) -> String? {
+    let areValid: Bool = scopes.allSatisfy { ScopeToken.isValid($0) && $0.utf8.count <= StateLimits.scopeBytesMax }
+    guard !areValid || Set(scopes).count != scopes.count else { return nil }
+    return
+        "must contain unique scope names of 1 to \(StateLimits.scopeBytesMax) printable ASCII characters, without spaces, quotes or backslashes"
+}

@@ -1,0 +1,120 @@
+import JOSE
+import Tokens
+
+package struct RevokeRequestFields: Fields {
+    package let text = Field(
+        "text", .string(min: 1, max: JWSCompact.bytesMax),
+        "A token, a client secret, a subject, or the name, ID or fingerprint of a credential, a key or an issuer.")
+    package let kind = OptionalField(
+        "kind", .values(Match.Kind.self),
+        "Match only this kind: \(Match.Kind.allCases.map(\.rawValue).joined(separator: ", ")).")
+    package let unseen = Field(
+        "unseen", .boolean,
+        "Accept a token ID or a fingerprint of which the cluster has no record. With the kind owner, accept any subject.",
+        absent: false)
+    package let withDescendants = Field(
+        "with_descendants", .boolean,
+        "Also revoke everything that the credential issued, at any depth. Requires the admin scope.", absent: false)
+    package let since = OptionalField(
+        "since", .unixSeconds, "Unix seconds. Descendants that were issued earlier stay valid.")
+    package let dryRun = Field(
+        "dry_run", .boolean,
+        "Return the plan and change nothing. The status is then 200 even if the text is unknown or ambiguous.",
+        absent: false)
+    package let reason = OptionalField("reason", .text, "The reason, for the audit log.")
+    package let wait = Field(
+        "wait", .wait, "everywhere (default), or committed to respond before every member enforces the revocation.",
+        absent: "everywhere")
+
+    package init() {}
+}
+
+package struct RevokeResultFields: Fields {
+    package static let summary: String = "The plan or the result of revoking what a text identifies."
+
+    package let outcome = Field(
+        "outcome", .values(["planned", "no_match", "ambiguous", "revoked", "incomplete"]),
+        "revoked means that a check after the revocation found everything in the plan rejected. After incomplete, repeat the request."
+    )
+    package let matches = Field("matches", .objects(CredentialMatchFields.self))
+    package let nearMatches = OptionalField("near_matches", .strings, "Similar identifiers, if nothing matches.")
+    package let message = OptionalField("message", .string, "What to do, if the text is unknown or ambiguous.")
+    package let warnings = OptionalField("warnings", .strings)
+    package let stops = OptionalField(
+        "stops", .objects(PlanEntryFields.self), "What the revocation ends. \(PlanEntryFields.limitText)")
+    package let stopsCount = OptionalField("stops_count", .integer)
+    package let remainder = Included<StillWorksFields>()
+    package let index = OptionalField("index", .integer, "The log index of the revocation.")
+    package let effectiveEverywhere = OptionalField(
+        "effective_everywhere", .boolean, "Whether it is certain that no member accepts the credential.")
+    package let members = OptionalField("members", .objects(MemberEffectFields.self), "Present with wait=everywhere.")
+
+    package init() {}
+}
+
+package struct CredentialMatchFields: Fields {
+    package static let summary: String = "A credential or an owner that a text identifies."
+
+    package let kind = Field("kind", .values(Match.Kind.self))
+    package let id = Field("id", .string)
+    package let name = Field("name", .string)
+    package let subject = NullableField("subject", .string)
+    package let matchedBy = Field("matched_by", .values(Match.Way.self))
+    package let works = Field("works", .boolean, "False if the credential was already revoked or expired.")
+    package let command = Field("command", .string, "The command that revokes exactly this match.")
+
+    package init() {}
+}
+
+package struct PlanEntryFields: Fields {
+    package static let summary: String = "A credential, a class of unnamed tokens, or another source of access."
+    package static let listedMax: Int = 1_000
+    static let limitText: String = "At most \(listedMax) entries are listed."
+
+    package let kind = Field("kind", .string)
+    package let id = NullableField("id", .string)
+    package let summary = Field("summary", .string)
+    package let command = NullableField(
+        "command", .string, "The command that ends the access, or that shows what to review.")
+
+    package init() {}
+}
+
+/// The access that remains after a revocation. Members before 0.4.0 do not report it.
+package struct StillWorksFields: Fields {
+    package let stillWorks = OptionalField(
+        "still_works", .objects(PlanEntryFields.self),
+        "Related access that this request does not end. \(PlanEntryFields.limitText)")
+    package let stillWorksCount = OptionalField("still_works_count", .integer)
+
+    package init() {}
+}
+
+package struct SecretRotationRequestFields: Fields {
+    package let since = Field(
+        "since", .unixSeconds,
+        "The earliest possible time of the theft, in Unix seconds. Later credentials and changes are listed for review."
+    )
+    package let dryRun = Field("dry_run", .boolean, "Return the plan and change nothing.", absent: false)
+
+    package init() {}
+}
+
+package struct SecretRotationResultFields: Fields {
+    package static let summary: String = "The plan or the result of replacing the cluster's secrets."
+
+    package let outcome = Field(
+        "outcome", .values(["planned", "rotated", "incomplete"]),
+        "incomplete means that an old secret remains, or that the new ones were copied during the rotation. Repeat the request."
+    )
+    package let token = OptionalField("token", .string, "A new admin token. It is returned only once.")
+    package let caCertificate = OptionalField("ca_certificate", .string, "The new cluster CA in PEM.")
+    package let effectiveEverywhere = OptionalField("effective_everywhere", .boolean)
+    package let warnings = Field("warnings", .strings)
+    package let stops = OptionalField(
+        "stops", .objects(PlanEntryFields.self), "The secrets that are replaced. \(PlanEntryFields.limitText)")
+    package let stopsCount = OptionalField("stops_count", .integer)
+    package let remainder = Included<StillWorksFields>()
+
+    package init() {}
+}

@@ -1,0 +1,93 @@
+import TrustStore
+
+package struct RoleFields: Fields {
+    package static let summary: String =
+        "A set of administrative permissions that callers hold through the scope role:NAME."
+
+    package let name = Field("name", .string)
+    package let id = Field("id", .string, "Random. A new role with the same name has another ID.")
+    package let allow = Field("allow", .array(.values(RolePermission.self)))
+    package let subjects = Field("subjects", .strings)
+    package let scopes = Field("scopes", .strings)
+    package let audiences = Field("audiences", .strings)
+    package let projects = Field("projects", .strings)
+    package let expiresInMax = Field(
+        "expires_in_max", .integer, "Seconds. 0 means that only the cluster's limits apply.")
+    package let createdAt = Field("created_at", .time)
+    package let createdBy = Field("created_by", .string)
+
+    package init() {}
+}
+
+/// The limits that a request can give when it creates or updates a role.
+package struct RoleLimitFields: Fields {
+    package let subjects = OptionalField(
+        "subjects", .patterns,
+        "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+    )
+    package let scopes = OptionalField(
+        "scopes", .patterns, "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
+    )
+    package let audiences = OptionalField(
+        "audiences", .patterns, "Patterns for the audiences of tokens. Required for tokens.")
+    package let projects = OptionalField("projects", .patterns, "Patterns for the projects of certificates.")
+    package let expiresInMax = OptionalField(
+        "expires_in_max", .duration,
+        "Longest lifetime of a token or certificate, in seconds. With 0, only the cluster's limits apply.")
+
+    package init() {}
+}
+
+package struct NewRoleFields: Fields {
+    package let name = Field(
+        "name", .string, "Name of the role: lowercase letters, digits, dots, underscores and hyphens.")
+    package let allow = Field("allow", .permissions, "Permissions of the role: \(RolePermission.namesText).")
+    package let limits = Included<RoleLimitFields>()
+
+    package init() {}
+}
+
+package struct RoleChangeFields: Fields {
+    package let allow = OptionalField("allow", .permissions, "Permissions of the role: \(RolePermission.namesText).")
+    package let limits = Included<RoleLimitFields>()
+
+    package init() {}
+}
+
+package struct StoredRoleFields: Fields {
+    package static let summary: String = "A role that was just created or updated."
+
+    package let role = Included<RoleFields>()
+    package let warnings = Field("warnings", .strings, "Known administrators whom the role's holders can revoke.")
+
+    package init() {}
+}
+
+package struct RemovedRoleFields: Fields {
+    package static let summary: String = "What remains of a deleted role."
+
+    package let certificates = Field(
+        "certificates", .objects(RoleCertificateFields.self), "The role's certificates, which stay trusted.")
+
+    package init() {}
+}
+
+package struct RoleCertificateFields: Fields {
+    package static let summary: String = "A certificate that was issued through a role."
+
+    package let fingerprint = Field("fingerprint", .string)
+    package let name = Field("name", .string)
+
+    package init() {}
+}
+
+extension FieldKind<[String]> {
+    fileprivate static var patterns: Self { .strings(max: RoleLimits.patternsMax) }
+
+    fileprivate static var permissions: Self {
+        strings.checked { names in
+            names.allSatisfy { RolePermission(rawValue: $0) != nil }
+                ? nil : "must contain only these permissions: \(RolePermission.namesText)"
+        }
+    }
+}

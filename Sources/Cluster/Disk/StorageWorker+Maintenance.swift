@@ -1,0 +1,129 @@
+import EventLoop
+import Raft
+import Storage
+
+/// Keeps the state file and the audit archive up to date with the log, one maintenance task at a time.
+extension StorageWorker {
+    /// A maintenance task that needs the state file or the archive, and can wait in a queue.
+    enum MaintenanceTask {
+        case saveState, syncState, archive, purgeLog
+    }
+
+    func record(_ changes: PackedChanges, through point: AppliedPoint) {
+        guard point.position.index > storedThrough else { return }
+        self.changes.append(contentsOf: changes)
+        changesThrough = point
+        if self.changes.count >= Self.stateChangesMax, !retryTimer.isScheduled { return beginSavingAtOnce() }
+        if self.changes.count >= Self.stateChangesMax / 2, !retryTimer.isScheduled { return queue([.saveState]) }
+        guard !stateTimer.isScheduled else { return }
+        let delay = lastSavedCount >= Self.busyChangesMin ? Self.busyStateDelay : Self.stateDelay
+        stateTimer.schedule(after: delay) { [unowned self] in queue([.saveState]) }
+    }
+
+    /// Blocks until the save has started. This limits the backlog when the state file is slower than the log.
+    private func beginSavingAtOnce() {
+        queue([.saveState])
+        while maintenanceTasks.contains(.saveState), !isDead {
+            side.finish()
+            runMaintenanceTasks()
+        }
+    }
+
+    /// Returns when the save has completed or failed.
+    func saveState() {
+        side.finish()
+        beginSaving()
+        side.finish()
+    }
+
+    private func beginSaving() {
+        stateTimer.cancel()
+        guard !isDead, let through = changesThrough.take() else { return }
+        let saved = exchange(&changes, with: PackedChanges())
+        lastSavedCount = saved.count
+        // The log cannot be compacted until these changes are stored.
+        beginWithReserve { [stateStore] () throws(StorageError) in
+            try stateStore.apply(packed: saved, through: through)
+        } end: { [unowned self] result in
+            storedThrough = stateStore.applied.position.index
+            if case .failure(let error) = result {
+                let later = exchange(&changes, with: saved)
+                changes.append(contentsOf: later)
+                changesThrough = changesThrough ?? through
+                // Pause log writes. Otherwise committed changes that are not stored would accumulate in memory.
+                failed(error, isLogWaiting: true)
+            }
+            scheduleHousekeeping()
+        }
+    }
+
+    /// Runs `work` on the side thread. If the disk is full, retries it on this thread, where no other write can take
+    /// the space that the reserve releases.
+    private func beginWithReserve<Value>(
+        _ work: @escaping () throws(StorageError) -> Value, end: @escaping (Result<Value, StorageError>) -> Void
+    ) {
+        side.begin(work) { [unowned self] result in
+            guard case .failure(.diskFull) = result else { return end(result) }
+            end(Result { () throws(StorageError) in try withReserve(work) })
+        }
+    }
+
+    // MARK: - Snapshots and the log's length
+
+    /// Ensures that the state file contains the entries that a snapshot must cover. Returns false if they are not
+    /// applied yet or cannot be stored.
+    func isStateStored(through index: LogIndex) -> Bool {
+        saveState()
+        return !isDead && storedThrough >= index
+    }
+
+    /// Schedules one step of housekeeping. It syncs the state so that the log can be compacted, and copies compacted
+    /// entries to the audit archive before they are deleted.
+    func scheduleHousekeeping() {
+        guard !isDead, !housekeepingTimer.isScheduled else { return }
+        housekeepingTimer.schedule(after: Self.housekeepingDelay) { [unowned self] in
+            queue([.syncState, .archive, .purgeLog])
+        }
+    }
+
+    private func queue(_ due: [MaintenanceTask]) {
+        maintenanceTasks += due.filter { !maintenanceTasks.contains($0) }
+        runMaintenanceTasks()
+    }
+
+    func runMaintenanceTasks() {
+        while !isDead, !side.isBusy, !maintenanceTasks.isEmpty {
+            switch maintenanceTasks.removeFirst() {
+            case .saveState: beginSaving()
+            case .syncState: beginSyncIfDue()
+            case .archive:
+                audit.keepHouse(isSpaceShort: reserve.isReleased || reserve.isShort) { [unowned self] in
+                    scheduleHousekeeping()
+                }
+            case .purgeLog: purgeLog()
+            }
+        }
+    }
+
+    private func beginSyncIfDue() {
+        let applied = storedThrough
+        guard syncedThrough.distance(to: applied) >= entriesPerSync else { return }
+        beginWithReserve(stateStore.sync) { [unowned self] result in
+            switch result {
+            case .success(true):
+                syncedThrough = applied
+                deliver(.stateDurable(applied))
+            case .success(false): break
+            case .failure(let error): failed(error, isLogWaiting: false)
+            }
+        }
+    }
+
+    private func purgeLog() {
+        do throws(StorageError) {
+            if try audit.purgeLog() { scheduleHousekeeping() }
+        } catch {
+            failed(error, isLogWaiting: false)
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import Bodies
+import HTTP
+import Intake
+import JOSE
+
+/// Resolves a trusted CA from its name or fingerprint.
+enum AuthorityArgument {
+    /// The API path of the CA.
+    static func target(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        "/1.0/authorities/\(PercentEncoding.encode(try await fingerprint(text, remote)))"
+    }
+
+    private static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        if let whole = FingerprintText.whole(text) { return whole }
+        let authorities = try await remote.getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self)
+        return try chosen(
+            text, among: authorities.map { ($0.name, $0.fingerprint) })
+    }
+
+    /// Rejects an ambiguous argument, such as the name of one CA that is also a fingerprint prefix of another.
+    static func chosen(_ text: String, among authorities: [(name: String, fingerprint: String)]) throws(CommandFailure)
+        -> String
+    {
+        let digits = TrustArgument.beginning(text)
+        let meant = authorities.filter { $0.name == text || digits.map($0.fingerprint.hasPrefix) ?? false }.map(
+            \.fingerprint)
+        guard meant.count <= 1 else {
+            throw .refused(
+                "this matches \(meant.count) trusted CAs; pass a longer fingerprint prefix: \(meant.map { String($0.prefix(12)) }.joined(separator: ", "))"
+            )
+        }
+        if let fingerprint = meant.first { return fingerprint }
+        throw .refused(
+            FingerprintText.hint(for: text)
+                ?? "no trusted CA matches \"\(Table.printable(text))\"; see `credence authority list`")
+    }
+}

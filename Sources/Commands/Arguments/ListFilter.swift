@@ -1,0 +1,72 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import Intake
+import JOSE
+import Notation
+import TrustStore
+
+/// Fetches a list of credentials that the member has filtered.
+struct ListFilter {
+    static var unusedForHelp: ArgumentHelp {
+        "List only credentials that no member has accepted for this many days (90d). The cluster does not see programs that verify tokens with its public keys."
+    }
+    static var expiresBeforeHelp: ArgumentHelp {
+        "List only credentials that expire before this time: a timestamp, a date, or a duration from now (30d)."
+    }
+    static var scopeHelp: ArgumentHelp {
+        "List only credentials that grant this scope. For example, admin grants read."
+    }
+
+    /// The age of a member's last report at which the result may be incomplete.
+    static let reportAgeSecondsMax: Int64 = 3_600
+
+    var subject: String?
+    var scope: String?
+    var expiresBefore: String?
+    var unusedFor: String?
+
+    func list<Item>(_ target: String, by id: KeyPath<Item, Field<String>>, at connection: ConnectionOptions)
+        async throws(CommandFailure) -> [Body<Item>]
+    {
+        var parameters: [(name: String, value: String?)] = [("subject", subject), ("scope", scope)]
+        var warning: String?
+        if let expiresBefore {
+            let now: Int64 = try await Moment.now(for: expiresBefore, at: connection)
+            let time: Int64 = try Moment.start(of: expiresBefore, option: "--expires-before", .future, now: now)
+            parameters.append(("expires_before", RFC3339.text(time)))
+        }
+        if let unusedFor {
+            let days: Int64 = try Lifetime.days(unusedFor, option: "--unused-for")
+            let status: Body<ClusterStatusFields> = try await connection.remote().status()
+            guard let now: Int64 = status.time else {
+                throw .refused(
+                    "this member cannot determine the cluster time; use another member, and run `credence doctor`")
+            }
+            parameters.append(("unused_since", UTCDay(containing: now - days * UTCDay.seconds).description))
+            warning = Self.missingReportsWarning(members: status.members, now: now)
+        }
+        let query: [String] = parameters.compactMap { name, value in
+            value.map { "\(name)=\(PercentEncoding.encode($0))" }
+        }
+        guard !query.isEmpty else { return try await connection.remote().list(target, by: id) }
+        let list: [Body<Item>] = try await connection.remote().list(
+            target + (target.contains("?") ? "&" : "?") + query.joined(separator: "&"), by: id)
+        // An older member ignores the parameters and returns every credential.
+        guard list.allSatisfy({ $0.object[Body<LastUseFields>.name(of: \.useTrackedSince)] != nil }) else {
+            throw .refused("this member cannot filter lists; use a member that runs 0.3.0 or later")
+        }
+        if let warning { Terminal.error(warning) }
+        return list
+    }
+
+    /// Nil if every member has reported recently.
+    static func missingReportsWarning(members: [Body<MemberStatusFields>], now: Int64) -> String? {
+        let names: [String] = members.filter { member in
+            member.useReportedAt.map { now - $0 >= reportAgeSecondsMax } ?? true
+        }.map { Table.printable($0.name) }
+        guard !names.isEmpty else { return nil }
+        return
+            "WARNING: these members have not reported in the last hour, so credentials that they accepted may be listed as unused: \(names.joined(separator: ", "))"
+    }
+}

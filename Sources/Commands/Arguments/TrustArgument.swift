@@ -1,0 +1,87 @@
+import Bodies
+import HTTP
+import Intake
+import JOSE
+
+/// Resolves a trusted certificate from its name or fingerprint.
+enum TrustArgument {
+    /// Returns a fingerprint or a fingerprint prefix.
+    static func fingerprint(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        if let whole = FingerprintText.whole(text) { return whole }
+        let listed = try await candidates(named: text, remote)
+        let fingerprints = listed.filter { $0.type != "server" && $0.name == text }.map(\.fingerprint)
+        guard fingerprints.count <= 1 else {
+            throw .refused(
+                "\(fingerprints.count) certificates have this name; pass one of these fingerprints: \(fingerprints.map { String($0.prefix(12)) }.joined(separator: ", "))"
+            )
+        }
+        if let fingerprint = fingerprints.first {
+            try await checkIsNoOthers(text, than: fingerprint, remote)
+            return fingerprint
+        }
+        guard let digits = beginning(text) else {
+            throw .refused(
+                FingerprintText.hint(for: text)
+                    ?? "no trusted certificate is named \"\(Table.printable(text))\"; see `credence trust list`"
+            )
+        }
+        if digits.count < certainDigitsMin {
+            let name = Table.printable(try await entry(beginningWith: digits, remote).name)
+            let notice = "no certificate is named \"\(digits)\", but the fingerprint of \"\(name)\" starts with it"
+            if Terminal.isInteractive {
+                try Terminal.confirm("\(notice). Use that certificate?")
+            } else {
+                Terminal.error(notice)
+            }
+        }
+        return digits
+    }
+
+    /// A list that includes all certificates with this name.
+    static func candidates(named name: String, _ remote: Remote) async throws(CommandFailure) -> [Body<
+        CertificateFields
+    >] {
+        // In a filter, " and " would start another clause, so such a name is not filtered on the server.
+        let clause = "name eq \(name)"
+        let filter = clause.contains(" and ") ? "" : "&filter=\(PercentEncoding.encode(clause))"
+        return try await remote.list("/1.0/certificates?recursion=1\(filter)", by: \.fingerprint)
+    }
+
+    private static func entry(beginningWith digits: String, _ remote: Remote) async throws(CommandFailure) -> Body<
+        CertificateFields
+    > {
+        try await remote.get("/1.0/certificates/\(digits)", as: CertificateFields.self)
+    }
+
+    /// Returns the full fingerprint, also for the prefix that lists show.
+    static func whole(_ text: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        let digits = try await fingerprint(text, remote)
+        if let whole = FingerprintText.whole(digits) { return whole }
+        guard digits.count >= certainDigitsMin else {
+            throw .refused("pass at least \(certainDigitsMin) digits of the fingerprint; see `credence trust list`")
+        }
+        return try await entry(beginningWith: digits, remote).fingerprint
+    }
+
+    /// A shorter argument may be the name of a removed certificate (`db`, `ada`) that happens to be a prefix of another
+    /// certificate's fingerprint.
+    private static let certainDigitsMin = 6
+
+    /// Returns the digits if `text` can be a fingerprint prefix. `db-1` cannot.
+    static func beginning(_ text: String) -> String? {
+        FingerprintText.digits(text).flatMap { $0.count < certainDigitsMin && text.contains("-") ? nil : $0 }
+    }
+
+    /// A client chooses its own common name, and could choose one that is a prefix of another certificate's
+    /// fingerprint.
+    private static func checkIsNoOthers(_ name: String, than fingerprint: String, _ remote: Remote)
+        async throws(CommandFailure)
+    {
+        guard let digits = beginning(name), digits.count >= certainDigitsMin, !fingerprint.hasPrefix(digits),
+            let other = try? await entry(beginningWith: digits, remote).fingerprint
+        else { return }
+        throw .refused(
+            "ambiguous argument: it is the name of certificate \(fingerprint) and a fingerprint prefix of certificate \(other); pass one of these fingerprints"
+        )
+    }
+}

@@ -1,0 +1,100 @@
+import ArgumentParser
+import EventLoop
+import Intake
+import JOSE
+
+struct ApplyCommand: Verb {
+    static let configuration = CommandConfiguration(
+        commandName: "apply", abstract: "Make the cluster's configuration match a file.",
+        discussion: """
+            The command checks the whole file, prints the changes, and then makes them. A second run changes nothing, and you can repeat an \
+            interrupted run. The secret of a new client is printed only once.
+
+            Examples:
+              credence apply -f trust.yaml --dry-run
+              credence apply -f trust.yaml --prune
+            """)
+
+    @Option(
+        name: [.customShort("f"), .long], help: "File in the format of `credence export`, or - for standard input.",
+        completion: .file())
+    var file: String
+
+    @Flag(help: "Print the changes without making them.")
+    var dryRun: Bool = false
+
+    @Flag(help: "Also remove what a section of the file does not list. Your own access is never removed.")
+    var prune: Bool = false
+
+    @OptionGroup var connection: ConnectionOptions
+
+    func perform() async throws(CommandFailure) {
+        guard connection.format != .csv else {
+            throw .usage("apply cannot write CSV; use --format table, json or yaml")
+        }
+        let text: String = PlainText.of(try FileArgument.read(file, bytesMax: ConfigurationReader.bytesMax))
+        let path: String = file == "-" ? "standard input" : file
+        let wanted: TrustConfiguration
+        do throws(ConfigurationProblems) { wanted = try ConfigurationReader.read(text) } catch {
+            throw error.failure(in: path, status: .usage)
+        }
+
+        let remote: Remote = try connection.remote()
+        let now: Int64 = WallClock.nowSeconds()
+        let cluster = try await ClusterConfiguration(reading: remote, now: now)
+        let plan: ConfigurationPlan
+        do throws(ConfigurationProblems) {
+            plan = try ConfigurationPlan(wanted, for: cluster, prunes: prune, now: now)
+        } catch {
+            throw error.failure(in: path, status: .refused)
+        }
+        for notice in plan.notices { Terminal.error("Warning: \(notice).") }
+        for change in plan.changes { say(change.text) }
+        try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
+    }
+
+    private func carryOut(_ plan: ConfigurationPlan, through sender: ChangeSender) async throws(CommandFailure) {
+        var results: [JSONObject] = plan.changes.map(\.json)
+        for index in results.indices { results[index]["applied"] = false }
+        // The result is also printed after a failure, because it may contain the only copy of a secret.
+        defer {
+            let report: JSON = [
+                "dry_run": .bool(dryRun), "changes": .array(results.map(JSON.object)),
+                "warnings": .strings(plan.notices),
+            ]
+            if let text = connection.format.text(of: report) { Terminal.out(text) }
+        }
+        let count: String = "\(results.count) \(results.count == 1 ? "change" : "changes")"
+        guard !results.isEmpty else { return say("No changes are needed.") }
+        guard !dryRun else { return say("Dry run: \(count) would be applied.") }
+        for (index, change) in plan.changes.enumerated() {
+            let result: JSON
+            do throws(CommandFailure) {
+                result = try await sender.send(change)
+            } catch {
+                throw CommandFailure(
+                    status: error.status,
+                    message:
+                        "cannot \(change.title): \(error.message). Applied \(index) of \(count). Run the command again to continue"
+                )
+            }
+            results[index]["applied"] = true
+            for warning in (result["warnings"]?.texts ?? []) + [result["warning"]?.stringValue].compactMap(\.self) {
+                Terminal.error("Warning: \(change.entry?.label ?? "settings"): \(Table.printable(warning))")
+            }
+            guard let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue else {
+                continue
+            }
+            results[index]["id"] = .string(id)
+            results[index]["client_secret"] = .string(secret)
+            say(
+                "Save the secret of the new \(change.entry?.label ?? "client") now. It is not shown again.\n    client_id: \(id)\n    client_secret: \(secret)"
+            )
+        }
+        say("Applied \(count).")
+    }
+
+    private func say(_ text: String) {
+        if connection.format == .table { Terminal.out(text) }
+    }
+}

@@ -1,0 +1,73 @@
+import Bodies
+import JOSE
+
+/// What a cluster has now, with the other facts that `export` and `apply` need about it.
+struct ClusterConfiguration: Sendable {
+    var configuration = TrustConfiguration()
+    var caller = CallerAccess()
+    /// The algorithms of the active signing keys.
+    var signingAlgorithms: Set<String> = []
+    /// The URLs of the members.
+    var memberURLs: Set<String> = []
+    /// The names of the trusted CAs whose CRL was imported by hand.
+    var authoritiesWithImportedCRL: [String] = []
+
+    /// An issuer URL that is a member's address belongs to the identity of this cluster, and must not be applied to another.
+    var exported: TrustConfiguration {
+        var result: TrustConfiguration = configuration
+        if memberURLs.contains(result.settings["issuer"]?.stringValue ?? "") { result.settings["issuer"] = nil }
+        return result
+    }
+
+    /// Converts a resource of the API.
+    static func entry(_ kind: ResourceKind, _ resource: JSON, now: Int64) -> ConfigurationEntry {
+        var object: JSONObject = resource.objectValue ?? JSONObject()
+        if kind == .issuers { object["keys"] = resource["static_keys"] }
+        var entry = ConfigurationEntry(kind, .object(object))
+        entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
+        if resource["type"] == "server" {
+            entry.unmanagedReason = .ofMember
+        } else if resource["revoked"] == true {
+            entry.unmanagedReason = .revoked
+        } else if resource["renewable"] == true {
+            entry.unmanagedReason = .renewable
+        } else if kind == .certificates, resource["role"]?.stringValue != nil {
+            entry.unmanagedReason = .ofRole
+        } else if let validity = entry.validity, validity.until < now {
+            entry.unmanagedReason = .expired
+        }
+        return entry
+    }
+}
+
+extension ClusterConfiguration {
+    init(reading remote: Remote, now: Int64) async throws(CommandFailure) {
+        configuration.settings =
+            try await remote.get(ConfigCommand.path + "?consistency=linearizable").objectValue ?? JSONObject()
+        guard let sources = try await remote.server().authSources?.json else {
+            throw .refused(
+                "\(remote.name) runs a version before 0.3.0; upgrade it, or select an upgraded member with --address")
+        }
+        caller = CallerAccess(sources)
+        for kind in ResourceKind.allCases {
+            let resources: [JSON] = try await Self.list(kind, from: remote).arrayValue ?? []
+            configuration.entries[kind] = resources.map { Self.entry(kind, $0, now: now) }
+            guard kind == .authorities else { continue }
+            authoritiesWithImportedCRL = resources.filter { $0["crl"] != .null && $0["crl_url"] == .null }.compactMap {
+                $0["name"]?.stringValue
+            }
+        }
+        let keys: [Body<KeyFields>] = try await remote.getAll("/1.0/keys", of: KeyFields.self)
+        signingAlgorithms = Set(keys.filter { $0.state == "active" }.map(\.algorithm))
+        memberURLs = Set(try await remote.getAll("/1.0/cluster/members?recursion=1", of: MemberFields.self).map(\.url))
+    }
+
+    private static func list(_ kind: ResourceKind, from remote: Remote) async throws(CommandFailure) -> JSON {
+        switch kind {
+        case .roles: try await remote.list(kind.path, id: "name")
+        case .clients: try await remote.list(kind.path, id: "client_id")
+        case .issuers: try await remote.get(kind.path)
+        case .authorities, .certificates: try await remote.get(kind.path + "?recursion=1")
+        }
+    }
+}

@@ -1,0 +1,227 @@
+import JOSE
+import TrustStore
+
+/// The changes that make a cluster match a configuration file.
+struct ConfigurationPlan {
+    private(set) var changes: [PlannedChange] = []
+    /// What the plan leaves different from the file, and why.
+    private(set) var notices: [String] = []
+    private var problems: [ConfigurationProblem] = []
+    private var removals: [PlannedChange] = []
+    private let cluster: ClusterConfiguration
+    private let prunes: Bool
+    private let now: Int64
+
+    init(_ file: TrustConfiguration, for cluster: ClusterConfiguration, prunes: Bool, now: Int64)
+        throws(ConfigurationProblems)
+    {
+        self.cluster = cluster
+        self.prunes = prunes
+        self.now = now
+        planSettings(file)
+        for kind in ResourceKind.allCases {
+            if let wanted = file.entries[kind] { plan(wanted, existing: cluster.configuration[kind]) }
+        }
+        guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
+        // A replacement exists before the resource that it replaces is removed.
+        changes += removals.reversed()
+    }
+
+    private mutating func planSettings(_ file: TrustConfiguration) {
+        var merged: JSONObject = cluster.configuration.settings
+        var (old, new): (JSONObject, JSONObject) = (JSONObject(), JSONObject())
+        for setting in file.settings.members where merged[setting.name] != setting.value {
+            old[setting.name] = merged[setting.name]
+            new[setting.name] = setting.value
+            merged[setting.name] = setting.value
+        }
+        guard let first = new.names.first else { return }
+        if let flaw = ConfigurationRules.flaw(inSettings: merged) {
+            report(file.settingLines[flaw.field] ?? file.settingLines[first] ?? 1, flaw.message)
+        } else if let algorithm = new["token_algorithm"]?.stringValue, algorithm != "automatic",
+            !cluster.signingAlgorithms.contains(algorithm)
+        {
+            report(
+                file.settingLines["token_algorithm"] ?? 1,
+                "the cluster has no active \(algorithm) signing key; create one first: credence key rotate --algorithm \(algorithm)"
+            )
+        }
+        changes.append(.settings(old: old, new: new))
+    }
+
+    private mutating func plan(_ wanted: [ConfigurationEntry], existing: [ConfigurationEntry]) {
+        let matches: [Int?] = match(wanted, existing)
+        let renewing: Set<String> = Set(existing.filter { $0.unmanagedReason == .renewable }.map(\.name))
+        var successors: [String: Int] = [:]
+        for (position, entry) in existing.enumerated() {
+            for fingerprint in entry.formerFingerprints { successors[fingerprint] = position }
+        }
+        var matched: Set<Int> = Set(matches.compactMap(\.self))
+        for (entry, position) in zip(wanted, matches) {
+            if entry.values["restricted"] == false, !entry.texts("projects").isEmpty {
+                notices.append(
+                    "\(entry.label) grants administrator access, because projects has no effect without restricted: true"
+                )
+            }
+            if let position {
+                planUpdate(of: existing[position], to: entry)
+            } else if let successor = successors[entry.id] {
+                matched.insert(successor)
+                notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
+            } else if renewing.contains(entry.name) {
+                // The file may have a certificate that the entry has replaced, which must not be trusted again.
+                notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
+            } else {
+                planCreation(of: entry, among: existing + wanted)
+            }
+        }
+        for (position, entry) in existing.enumerated()
+        where prunes && !matched.contains(position) && entry.unmanagedReason == nil {
+            if cluster.caller.depends(on: entry) {
+                notices.append("\(entry.label) is not removed, because your own access depends on it")
+            } else {
+                removals.append(.remove(entry))
+            }
+        }
+    }
+
+    /// Returns the position in `existing` of each wanted entry.
+    private mutating func match(_ wanted: [ConfigurationEntry], _ existing: [ConfigurationEntry]) -> [Int?] {
+        let positions: [String: Int] = Dictionary(existing.enumerated().map { ($1.id, $0) }, uniquingKeysWith: min)
+        var matches: [Int?] = wanted.map { positions[$0.id] }
+        guard wanted.first?.kind == .clients else { return matches }
+        // Each cluster assigns its own client IDs, so a client whose ID is unknown here is found by its name.
+        let taken: Set<Int> = Set(matches.compactMap(\.self))
+        var free: [String: [Int]] = Dictionary(grouping: existing.indices.filter { !taken.contains($0) }) {
+            existing[$0].name
+        }
+        for index in wanted.indices where matches[index] == nil {
+            let entry: ConfigurationEntry = wanted[index]
+            guard
+                let twin = free[entry.name]?.firstIndex(where: {
+                    existing[$0].values["scopes"] == entry.values["scopes"]
+                })
+            else { continue }
+            matches[index] = free[entry.name]?.remove(at: twin)
+        }
+        let unmatched: [Int] = wanted.indices.filter { matches[$0] == nil }
+        let counts: [String: Int] = Dictionary(unmatched.map { (wanted[$0].name, 1) }, uniquingKeysWith: +)
+        for index in unmatched {
+            guard let candidates = free[wanted[index].name], !candidates.isEmpty else { continue }
+            if candidates.count == 1, counts[wanted[index].name] == 1 {
+                matches[index] = candidates[0]
+            } else {
+                report(
+                    wanted[index].line,
+                    "\(wanted[index].label) is ambiguous, because several clients have this name; set client_id to an ID from `credence client list`"
+                )
+            }
+        }
+        return matches
+    }
+
+    private mutating func planCreation(
+        of entry: ConfigurationEntry, among others: @autoclosure () -> [ConfigurationEntry]
+    ) {
+        if let validity = entry.validity, now > validity.until || now < validity.from {
+            return notices.append(
+                "\(entry.label) is skipped, because it \(now > validity.until ? "has expired" : "is not valid yet")")
+        }
+        if entry.kind == .issuers {
+            if let conflict = ReservedIssuerNames.conflict(of: entry.name) {
+                report(
+                    entry.line(of: "name"),
+                    "the name of \(entry.label) is reserved because \(conflict); choose another name")
+            }
+            if let other = others().first(where: { $0.id != entry.id && $0.text("issuer") == entry.text("issuer") }) {
+                report(
+                    entry.line(of: "issuer"),
+                    "\(other.label) has the same issuer URL; use that name, or remove that issuer first")
+            }
+        }
+        changes.append(.create(entry.kind == .clients ? entry.withoutClientID : entry))
+    }
+
+    private mutating func planUpdate(of old: ConfigurationEntry, to entry: ConfigurationEntry) {
+        if let reason = old.unmanagedReason {
+            return notices.append("\(old.label) is skipped, because it \(reason.rawValue)")
+        }
+        var new: ConfigurationEntry = entry
+        if new.kind == .clients { new.values["client_id"] = .string(old.id) }
+        if new.kind == .issuers { new.values["rules"] = .array(rules(of: old, updatedBy: entry)) }
+        guard new.values != old.values else { return }
+        for field in new.kind.fields where field.isImmutable && new.values[field.name] != old.values[field.name] {
+            report(
+                new.line(of: field.name),
+                "the field \(field.name) of \(old.label) cannot be changed; remove the \(old.kind.noun) first")
+        }
+        if cluster.caller.isLost(changing: old, to: new) {
+            report(
+                new.line,
+                "this change to \(old.label) would remove your own access; apply it with another credential, or through the Unix socket"
+            )
+        }
+        changes.append(.update(old: old, new: new))
+    }
+
+    /// The order of rules matters, because the first matching rule sets a token's projects. A rule that stays although the file does not
+    /// list it therefore keeps its position. The file's rules take the other positions, in the file's order.
+    private mutating func rules(of old: ConfigurationEntry, updatedBy entry: ConfigurationEntry) -> [JSON] {
+        var listed: ArraySlice<JSON> = entry.rules[...]
+        var result: [JSON] = []
+        for rule in old.rules {
+            if entry.rules.contains(where: { $0["name"] == rule["name"] }) {
+                if let next = listed.popFirst() { result.append(next) }
+            } else if !prunes {
+                result.append(rule)
+            } else if cluster.caller.depends(onRule: rule, of: old) {
+                notices.append(
+                    "rule \(rule["name"]?.stringValue ?? "") of \(old.label) is not removed, because your own access depends on it"
+                )
+                result.append(rule)
+            }
+        }
+        if result.count + listed.count > StateLimits.issuerRulesMax {
+            report(
+                entry.line(of: "rules"),
+                "\(old.label) would have more than \(StateLimits.issuerRulesMax) rules; pass --prune to remove those that the file does not list"
+            )
+        }
+        checkRemovedRules(of: old, remaining: result + listed, file: entry)
+        return result + listed
+    }
+
+    /// Removing a rule that limits tokens to some projects lets a later rule apply to them instead.
+    private mutating func checkRemovedRules(of old: ConfigurationEntry, remaining: [JSON], file: ConfigurationEntry) {
+        let before: [IssuerRule] = old.rules.map(ConfigurationRules.issuerRule)
+        let kept: Set<String> = Set(remaining.compactMap { $0["name"]?.stringValue })
+        let listed: Set<String> = Set(file.rules.compactMap { $0["name"]?.stringValue })
+        for removed in before where !kept.contains(removed.name) {
+            let rules: [IssuerRule] = before.filter { $0.name == removed.name || kept.contains($0.name) }
+            let widening: [String] = IssuerRuleRemoval.wideningRules(removing: removed.name, from: rules)
+            guard !widening.isEmpty else { continue }
+            let message: String =
+                "removing rule \(removed.name) of \(old.label) gives more access to tokens that also match a later rule: \(widening.joined(separator: ", "))"
+            // The file did not ask for a rule that stays only for the caller's sake, so it must not widen anybody's access.
+            if widening.allSatisfy(listed.contains) {
+                notices.append(message)
+            } else {
+                report(file.line, "\(message); apply the file with another credential")
+            }
+        }
+    }
+
+    private mutating func report(_ line: Int, _ message: String) {
+        problems.append(ConfigurationProblem(line: line, message: message))
+    }
+}
+
+extension ConfigurationEntry {
+    /// The cluster assigns the ID of a new client.
+    fileprivate var withoutClientID: ConfigurationEntry {
+        var copy = ConfigurationEntry(
+            kind, ["name": .string(name), "scopes": .strings(texts("scopes"))])
+        copy.line = line
+        return copy
+    }
+}

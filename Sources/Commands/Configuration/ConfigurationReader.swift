@@ -1,0 +1,256 @@
+import Crypto
+import Intake
+import JOSE
+import TrustStore
+import YAMLSyntax
+
+/// Reads a configuration file and checks everything that does not depend on a cluster.
+struct ConfigurationReader {
+    /// A file with the largest number of certificates that a cluster can hold is smaller than this.
+    static let bytesMax: Int = 256 << 20
+    /// Limits how far YAML aliases can expand a small file.
+    static let valuesMax: Int = 4_000_000
+
+    private var problems: [ConfigurationProblem] = []
+    private var valuesLeft: Int
+
+    static func read(_ text: String, valuesMax: Int = valuesMax) throws(ConfigurationProblems) -> TrustConfiguration {
+        let root: YAML?
+        do throws(YAML.Mistake) {
+            root = try YAML.document(text)
+        } catch {
+            throw ConfigurationProblems(all: [ConfigurationProblem(line: error.place.line, message: error.problem)])
+        }
+        guard let root, !root.isNull else {
+            let message: String = "the file is empty; create one with `credence export`"
+            throw ConfigurationProblems(all: [ConfigurationProblem(line: 1, message: message)])
+        }
+        var reader = ConfigurationReader(valuesLeft: valuesMax)
+        let configuration: TrustConfiguration = reader.configuration(root)
+        guard reader.valuesLeft >= 0 else {
+            let message: String = "the file has more than \(valuesMax) values after its aliases are expanded"
+            throw ConfigurationProblems(all: [ConfigurationProblem(line: 1, message: message)])
+        }
+        guard reader.problems.isEmpty else { throw ConfigurationProblems(all: reader.problems) }
+        return configuration
+    }
+
+    private mutating func configuration(_ root: YAML) -> TrustConfiguration {
+        var result = TrustConfiguration()
+        for (name, node) in pairs(
+            root, "the file", names: ["version", "settings"] + ResourceKind.allCases.map(\.rawValue))
+        {
+            if let kind = ResourceKind(rawValue: name) {
+                let entries: [ConfigurationEntry] = elements(node, name).compactMap { entry(kind, $0) }
+                problems += ConfigurationRules.problems(of: entries)
+                result.entries[kind] = entries
+            } else if name == "settings" {
+                readSettings(node, into: &result)
+            } else if node.text != String(TrustConfiguration.formatVersion) {
+                report(node, "version must be \(TrustConfiguration.formatVersion); a newer file needs a newer credence")
+            }
+        }
+        return result
+    }
+
+    private mutating func readSettings(_ section: YAML, into result: inout TrustConfiguration) {
+        guard !section.isNull else { return }
+        for (name, node) in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
+            let bounds: SettingBounds? = ClusterSetting(rawValue: name)?.bounds
+            let type: ResourceField.ValueType =
+                bounds == .boolean
+                ? .boolean : bounds?.areWords == true ? .text : name.contains("_seconds") ? .seconds : .integer
+            result.settings[name] = value(node, name, type)
+            result.settingLines[name] = node.place.line
+        }
+    }
+
+    private mutating func entry(_ kind: ResourceKind, _ node: YAML) -> ConfigurationEntry? {
+        guard let (object, lines) = object(node, "each \(kind.noun)", kind.fields) else { return nil }
+        var entry = ConfigurationEntry(kind, object)
+        entry.line = node.place.line
+        entry.fieldLines = lines
+        return entry
+    }
+
+    /// Returns nil after reporting a problem with any field.
+    private mutating func object(_ node: YAML, _ what: String, _ fields: [ResourceField]) -> (JSON, [String: Int])? {
+        let problemsBefore: Int = problems.count
+        var object = JSONObject()
+        var lines: [String: Int] = [:]
+        for (name, child) in pairs(node, what, names: fields.map(\.name)) where !child.isNull {
+            guard let field = fields.first(where: { $0.name == name }) else { continue }
+            object[name] = value(child, name, field.type)
+            lines[name] = child.place.line
+        }
+        guard case .mapping = node.content else { return nil }
+        for field in fields where field.defaultValue == nil && lines[field.name] == nil {
+            report(node, "\(what) needs the field \(field.name)")
+        }
+        return problems.count == problemsBefore ? (.object(object), lines) : nil
+    }
+
+    private mutating func value(_ node: YAML, _ name: String, _ type: ResourceField.ValueType) -> JSON? {
+        switch type {
+        case .texts: return texts(node, name)
+        case .claims:
+            return .object(JSONObject(pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name)) }))
+        case .rules: return rules(node)
+        case .publicKeys: return publicKeys(node)
+        case .text, .boolean, .integer, .seconds, .choice, .certificate, .certificateBundle:
+            guard let text = text(node, name) else { return nil }
+            do throws(CommandFailure) {
+                return try Self.scalar(text, name, type)
+            } catch {
+                report(node, error.message)
+                return nil
+            }
+        }
+    }
+
+    private static func scalar(_ text: String, _ name: String, _ type: ResourceField.ValueType) throws(CommandFailure)
+        -> JSON
+    {
+        switch type {
+        case .boolean:
+            guard let flag = Bool(text.lowercased()) else { throw .usage("\(name) must be true or false") }
+            return .bool(flag)
+        case .integer:
+            guard let number = Int64(text) else { throw .usage("\(name) must be a whole number") }
+            return .integer(number)
+        case .seconds:
+            if let number = Int64(text) { return .integer(number) }
+            return .integer(try Lifetime.seconds(text, option: name))
+        case .choice(let choices) where !choices.contains(text):
+            throw .usage("\(name) must be \(choices.joined(separator: " or "))")
+        case .certificate, .certificateBundle:
+            guard !text.contains("PRIVATE KEY-----") else {
+                throw .usage("\(name) contains a private key; remove it, because this file must not contain secrets")
+            }
+            if type == .certificateBundle, text.isEmpty { return "" }
+            let certificates: [Certificate]
+            do throws(CertificateFile.Flaw) {
+                certificates = try CertificateFile(sent: text).certificates
+            } catch {
+                throw .usage("\(name) must be a certificate in PEM format: \(error)")
+            }
+            guard type == .certificateBundle || certificates.count == 1 else {
+                throw .usage("\(name) must contain exactly one certificate")
+            }
+            return .string(certificates.map { PEM.encode(label: "CERTIFICATE", $0.der) }.joined())
+        default: return .string(text)
+        }
+    }
+
+    private mutating func rules(_ list: YAML) -> JSON {
+        var rules: [JSON] = []
+        var names: Set<String> = []
+        for node in elements(list, "rules") {
+            guard let (rule, lines) = object(node, "each rule", ResourceKind.ruleFields) else { continue }
+            if !names.insert(rule["name"]?.stringValue ?? "").inserted {
+                report(node, "an earlier rule has the same name")
+            }
+            if let flaw = ConfigurationRules.flaw(inRule: rule) {
+                problems.append(ConfigurationProblem(line: lines[flaw.field] ?? node.place.line, message: flaw.message))
+            }
+            rules.append(rule)
+        }
+        return .array(rules)
+    }
+
+    private mutating func publicKeys(_ node: YAML) -> JSON? {
+        do throws(PublicKeyFile.Flaw) {
+            let file: PublicKeyFile =
+                if let text = node.text { try PublicKeyFile(Array(text.utf8)) } else {
+                    try PublicKeyFile(untyped(node))
+                }
+            if let reason = file.leftOut.first { report(node, "keys cannot be used: \(Table.printable(reason))") }
+            return file.json
+        } catch {
+            report(node, "keys cannot be used: \(Table.printable("\(error)"))")
+            return nil
+        }
+    }
+
+    /// The members of a public JWK are strings and lists of strings.
+    private mutating func untyped(_ node: YAML) -> JSON {
+        switch node.content {
+        case .scalar(let text, _): .string(text)
+        case .sequence: .array(elements(node, "keys").map { untyped($0) })
+        case .mapping: .object(JSONObject(pairs(node, "keys", names: nil).map { ($0.name, untyped($0.value)) }))
+        }
+    }
+
+    // MARK: Nodes
+
+    private mutating func text(_ node: YAML, _ name: String) -> String? {
+        guard let text = node.text else {
+            report(node, "\(Table.printable(name)) must be a string; put quotes around a value that starts with [ or {")
+            return nil
+        }
+        valuesLeft -= text.utf8.count / 256
+        guard valuesLeft >= 0 else { return nil }
+        if text.unicodeScalars.contains("\u{FFFD}") {
+            report(node, "the value is not valid UTF-8; save the file as UTF-8")
+        }
+        return text
+    }
+
+    /// A single string is read as a list with one element.
+    private mutating func texts(_ node: YAML, _ name: String) -> JSON {
+        let nodes: [YAML] = node.text == nil || node.isNull ? elements(node, name) : [node]
+        return .strings(nodes.compactMap { text($0, name) })
+    }
+
+    private mutating func elements(_ node: YAML, _ name: String) -> [YAML] {
+        guard case .sequence(let elements) = node.content else {
+            report(node, "\(Table.printable(name)) must be a list; write [] for an empty one")
+            return []
+        }
+        valuesLeft -= elements.count
+        return valuesLeft < 0 ? [] : elements
+    }
+
+    /// - Parameter names: The allowed keys, or nil if any key is allowed.
+    private mutating func pairs(_ node: YAML, _ what: String, names: [String]?) -> [(name: String, value: YAML)] {
+        guard case .mapping(let pairs) = node.content else {
+            report(node, "\(what) must consist of NAME: VALUE pairs, with a space after the colon")
+            return []
+        }
+        valuesLeft -= pairs.count
+        guard valuesLeft >= 0 else { return [] }
+        var seen: Set<String> = []
+        return pairs.compactMap { pair in
+            guard let name = text(pair.key, "a field name") else { return nil }
+            if let names, !names.contains(name) {
+                report(pair.key, Self.explanation(ofUnknown: name, among: names))
+            } else if !seen.insert(name).inserted {
+                report(pair.key, "\"\(Table.printable(name))\" is set twice")
+            } else {
+                return (name, pair.value)
+            }
+            return nil
+        }
+    }
+
+    private static func explanation(ofUnknown name: String, among names: [String]) -> String {
+        let word = String(name.prefix(64))
+        let start: String = "unknown field \"\(Table.printable(word))\""
+        if let nearest = names.min(by: { EditDistance.between(word, $0) < EditDistance.between(word, $1) }),
+            EditDistance.between(word, nearest) <= EditDistance.tolerated(word)
+        {
+            return "\(start); did you mean \(nearest)?"
+        }
+        return "\(start); the fields are \(names.joined(separator: ", "))"
+    }
+
+    private mutating func report(_ node: YAML, _ message: String) {
+        problems.append(ConfigurationProblem(line: node.place.line, message: message))
+    }
+}
+
+extension YAML {
+    fileprivate var isNull: Bool {
+        if case .scalar(let text, .plain) = content { ["", "~", "null", "Null", "NULL"].contains(text) } else { false }
+    }
+}

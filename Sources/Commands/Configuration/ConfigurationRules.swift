@@ -1,0 +1,164 @@
+import Crypto
+import HTTP
+import JOSE
+import TrustStore
+
+/// Checks the entries of a file with the rules that the cluster applies, so that an invalid entry stops `apply` before its first change.
+enum ConfigurationRules {
+    struct Flaw: Error {
+        let field: String
+        let message: String
+    }
+
+    /// - Parameter entries: One section of the file.
+    static func problems(of entries: [ConfigurationEntry]) -> [ConfigurationProblem] {
+        var problems: [ConfigurationProblem] = []
+        var lines: [String: Int] = [:]
+        for entry in entries {
+            if !entry.id.isEmpty, let first = lines.updateValue(entry.line, forKey: entry.id) {
+                let message: String = "\(entry.label) is the same \(entry.kind.noun) as the one on line \(first)"
+                problems.append(ConfigurationProblem(line: entry.line, message: message))
+            }
+            do throws(Flaw) {
+                try check(entry)
+            } catch {
+                problems.append(
+                    ConfigurationProblem(line: entry.line(of: error.field), message: "\(entry.label): \(error.message)")
+                )
+            }
+        }
+        return problems
+    }
+
+    static func flaw(inRule json: JSON) -> Flaw? {
+        let rule: IssuerRule = issuerRule(json)
+        do throws(Flaw) {
+            try require(IssuerName.isValid(rule.name), "name", IssuerName.rule)
+            try checkScopes(rule.scopes, "scopes")
+            try check(AddIssuerRule(rule, to: "issuer"))
+            return nil
+        } catch {
+            return error
+        }
+    }
+
+    static func issuerRule(_ json: JSON) -> IssuerRule {
+        var rule = IssuerRule(
+            name: json["name"]?.stringValue ?? "",
+            match: (json["match"]?.objectValue?.members ?? []).map { ClaimMatch($0.name, $0.value.texts) },
+            scopes: json["scopes"]?.texts ?? [], projects: json["projects"]?.texts ?? [])
+        rule.version = json["version"]?.integerValue ?? IssuerRule.newestVersion
+        return rule
+    }
+
+    /// - Parameter settings: Every setting, because the limits of some depend on others.
+    static func flaw(inSettings settings: JSONObject) -> Flaw? {
+        let values: [(ClusterSetting, JSON)] = ClusterSetting.allCases.compactMap { setting in
+            settings[setting.rawValue].map { (setting, $0) }
+        }
+        do throws(CommandRefusal) {
+            try SettingsChange(Dictionary(uniqueKeysWithValues: values)).checkValues()
+            return nil
+        } catch {
+            return flaw(error)
+        }
+    }
+
+    private static func check(_ entry: ConfigurationEntry) throws(Flaw) {
+        switch entry.kind {
+        case .roles: try checkRole(entry)
+        case .issuers: try checkIssuer(entry)
+        case .authorities, .certificates: try checkCertificate(entry)
+        case .clients:
+            let anyID: String = OAuthClientID.of(
+                random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
+            try require(
+                entry.id.isEmpty || OAuthClientID.isValid(entry.id), "client_id",
+                "must be omitted, or be an ID that a cluster assigned")
+            try checkScopes(entry.texts("scopes"), "scopes")
+            try check(ChangeOAuthClient(id: anyID, name: entry.name, scopes: entry.texts("scopes")))
+        }
+    }
+
+    private static func checkRole(_ entry: ConfigurationEntry) throws(Flaw) {
+        try check(RemoveRole(name: entry.name))
+        let allow: [RolePermission] = entry.texts("allow").compactMap(RolePermission.init)
+        try require(
+            allow.count == entry.texts("allow").count, "allow",
+            "must list only these permissions: \(RolePermission.allCases.map(\.rawValue).joined(separator: ", "))")
+        let limits = RoleLimits(
+            allow: allow, subjects: entry.texts("subjects"), scopes: entry.texts("scopes"),
+            audiences: entry.texts("audiences"),
+            projects: entry.texts("projects"), secondsMax: entry.values["expires_in_max"]?.integerValue ?? 0)
+        do throws(CommandRefusal) { try limits.check() } catch { throw flaw(error) }
+    }
+
+    private static func checkIssuer(_ entry: ConfigurationEntry) throws(Flaw) {
+        func optional(_ field: String) -> String? { entry.text(field).isEmpty ? nil : entry.text(field) }
+        let refreshSeconds: Int64? = entry.values["refresh_seconds"]?.integerValue
+        if entry.values["keys"] != .null {
+            try require(optional("keys_url") == nil, "keys_url", "cannot be combined with keys")
+            try require(
+                refreshSeconds == IssuerRecord.refreshSecondsDefault, "refresh_seconds", "cannot be combined with keys")
+        }
+        try require(
+            entry.rules.count <= StateLimits.issuerRulesMax, "rules",
+            "must have at most \(StateLimits.issuerRulesMax) rules")
+        try checkScopes(entry.texts("login_scopes"), "login_scopes")
+        for field in ["discovery_url", "keys_url"] {
+            guard let url = optional(field) else { continue }
+            do { _ = try WebURL(url) } catch { throw Flaw(field: field, message: "field \"\(field)\" \(error)") }
+        }
+        var issuer = NewIssuer(
+            name: entry.name, issuer: entry.text("issuer"), audiences: entry.texts("audiences"),
+            clientID: optional("client_id"),
+            source: optional("keys_url") == nil ? .discovery : .url, keysURL: optional("keys_url"),
+            refreshSeconds: refreshSeconds)
+        issuer.discoveryURL = optional("discovery_url")
+        issuer.loginScopes = entry.texts("login_scopes")
+        issuer.audienceClaim = optional("audience_claim")
+        issuer.subjectClaim = optional("subject_claim")
+        try check(issuer)
+    }
+
+    private static func checkCertificate(_ entry: ConfigurationEntry) throws(Flaw) {
+        let isAuthority: Bool = (try? Certificate(pem: entry.text("certificate")))?.isAuthority == true
+        try require(
+            isAuthority || entry.kind == .certificates, "certificate",
+            "is not a CA certificate; list it under certificates")
+        let projects: [String] = entry.texts("projects")
+        guard entry.kind == .authorities else {
+            return try check(
+                ChangeCertificate(
+                    fingerprint: entry.id, name: entry.name, summary: entry.text("description"), projects: projects))
+        }
+        try check(
+            ChangeAuthority(
+                fingerprint: entry.id, name: entry.name, summary: entry.text("description"), projects: projects,
+                listURL: entry.text("crl_url"), listRefreshSeconds: entry.values["crl_refresh_seconds"]?.integerValue))
+    }
+
+    private static func checkScopes(_ scopes: [String], _ field: String) throws(Flaw) {
+        try require(
+            scopes.allSatisfy(ScopeToken.isValid), field,
+            "must contain only scope names of printable ASCII characters, without spaces, quotes or backslashes")
+    }
+
+    private static func require(_ condition: Bool, _ field: String, _ rule: String) throws(Flaw) {
+        if !condition { throw Flaw(field: field, message: "field \"\(field)\" \(rule)") }
+    }
+
+    private static func check(_ change: any Change) throws(Flaw) {
+        do throws(CommandRefusal) { try change.check() } catch { throw flaw(error) }
+    }
+
+    /// A refusal names its field between the first pair of quotes, such as `field "rule.scopes[2]" must ...`.
+    private static func flaw(_ refusal: CommandRefusal) -> Flaw {
+        let path: Substring = refusal.message.split(separator: "\"").dropFirst().first ?? ""
+        let field: Substring =
+            path.split(whereSeparator: ".[".contains).first { $0 != "rule" && $0 != "settings" } ?? ""
+        return Flaw(
+            field: field == "summary" ? "description" : String(field),
+            message: Table.printable(RefusalWording.text(for: refusal)))
+    }
+}

@@ -1,0 +1,69 @@
+import JOSE
+
+/// Writes a configuration as a file. The same configuration always gives the same text, so that a diff shows only real changes.
+enum ConfigurationText {
+    /// Fields with their default value are omitted.
+    static func json(_ configuration: TrustConfiguration) -> JSON {
+        var file: JSONObject = [
+            "version": .integer(TrustConfiguration.formatVersion), "settings": .object(configuration.settings),
+        ]
+        for kind in ResourceKind.allCases {
+            let entries: [ConfigurationEntry] = configuration[kind].filter { $0.unmanagedReason == nil }.sorted(
+                by: precedes)
+            file[kind.rawValue] = .array(entries.map { withoutDefaults($0.values, kind.fields) })
+        }
+        return .object(file)
+    }
+
+    static func yaml(_ configuration: TrustConfiguration) -> String {
+        let sections: [JSONObject.Member] = json(configuration).objectValue?.members ?? []
+        return sections.map { lines($0.name, $0.value).joined(separator: "\n") }.joined(separator: "\n\n")
+    }
+
+    static func withoutDefaults(_ values: JSONObject, _ fields: [ResourceField]) -> JSON {
+        var shown = JSONObject()
+        for field in fields where values[field.name] != field.defaultValue {
+            let rules: [JSONObject]? =
+                field.type == .rules ? values[field.name]?.arrayValue?.compactMap(\.objectValue) : nil
+            shown[field.name] =
+                rules.map { .array($0.map { withoutDefaults($0, ResourceKind.ruleFields) }) } ?? values[field.name]
+        }
+        return .object(shown)
+    }
+
+    /// Clients may share a name. Their scopes decide before their IDs, which differ from cluster to cluster.
+    private static func precedes(_ one: ConfigurationEntry, _ other: ConfigurationEntry) -> Bool {
+        if one.name != other.name { return one.name < other.name }
+        let (scopes, otherScopes): ([String], [String]) = (one.texts("scopes"), other.texts("scopes"))
+        return scopes == otherScopes ? one.id < other.id : scopes.lexicographicallyPrecedes(otherScopes)
+    }
+
+    private static func lines(_ name: String, _ value: JSON) -> [String] {
+        let key: String = BlockYAML.quoted(name) + ":"
+        switch value {
+        case .object(let object) where !object.isEmpty: return [key] + lines(object).map { "  " + $0 }
+        case .array(let elements) where elements.contains(where: { $0.objectValue != nil }):
+            return [key]
+                + elements.flatMap {
+                    lines($0.objectValue ?? JSONObject()).enumerated().map { ($0 == 0 ? "  - " : "    ") + $1 }
+                }
+        case .string(let text) where (name == "certificate" || name == "ca") && text.hasPrefix("-----BEGIN"):
+            return [key + " |"] + text.split(separator: "\n").map { "  " + $0 }
+        default: return [key + " " + inline(value)]
+        }
+    }
+
+    private static func lines(_ object: JSONObject) -> [String] { object.members.flatMap { lines($0.name, $0.value) } }
+
+    /// A value on one line.
+    static func inline(_ value: JSON) -> String {
+        switch value {
+        case .string(let text): BlockYAML.quoted(text)
+        case .array(let elements): "[" + elements.map(inline).joined(separator: ", ") + "]"
+        case .object(let object):
+            "{" + object.members.map { "\(BlockYAML.quoted($0.name)): \(inline($0.value))" }.joined(separator: ", ")
+                + "}"
+        default: value.encodedString
+        }
+    }
+}

@@ -1,0 +1,182 @@
+import ArgumentParser
+import Bodies
+import Crypto
+import EventLoop
+import HTTP
+import HTTPTypes
+import Intake
+import JOSE
+import SignIn
+
+struct LoginCommand: Verb {
+    static let configuration = CommandConfiguration(
+        commandName: "login",
+        abstract: "Sign in with an identity provider (OIDC) that the cluster trusts.",
+        discussion: """
+            The command opens a browser. If there is none, it shows a code to enter in a browser on another \
+            device. Until you run `credence logout`, commands for this cluster use your sign-in unless you pass \
+            other credentials. The sign-in is renewed automatically for as long as the provider allows. It is \
+            stored in logins.json, next to the remotes, and is readable only by you.
+
+            Example:
+              credence login --remote prod
+            """)
+
+    @Argument(help: "Issuer name of the identity provider. Required only if the cluster trusts several.") var name:
+        String?
+    @Flag(help: "Use the device flow (enter a code on another device) even if a browser is available.") var device =
+        false
+    @Option(
+        help:
+            "Port on 127.0.0.1 for the browser redirect, for providers that require a fixed port. Default: any free port."
+    ) var port: UInt16 = 0
+    @Option(
+        help:
+            "File with the OAuth client secret, if the provider requires one. Public clients have no secret. Default: $\(ClientSecret.variable).",
+        completion: .file())
+    var clientSecretFile: String?
+    @Flag(help: "Print the requested scopes and the claims of the ID token, to troubleshoot a sign-in or write a rule.")
+    var explain = false
+    @OptionGroup var connection: ConnectionOptions
+
+    func perform() async throws(CommandFailure) {
+        let (remote, place) = try connection.anonymous()
+        let provider = try await provider(at: remote)
+        let secret = try ClientSecret.find(file: clientSecretFile)
+        let tokens = try await tokens(of: provider, secret)
+        let idToken = try ProviderSession.speaking(of: provider) { () throws(SignInError) in try tokens.requireIDToken()
+        }
+        if explain {
+            SignInExplanation.show(
+                SignInExplanation.response(
+                    idToken: idToken, hasRefreshToken: tokens.refreshToken != nil, now: WallClock.nowSeconds()))
+        }
+        let granted = try await remote.exchange(idToken, of: provider)
+        let server = try? await remote.speaking(as: granted.token).server()
+        let subject = TokenArgument.claims(granted.token)?["sub"]?.stringValue ?? provider.name
+        let login = SignedIn(
+            provider: provider, secret: secret,
+            user: IDToken.person(idToken).map { "\($0) (\(subject))" } ?? subject,
+            token: granted.token, endsAt: granted.endsAt, refreshToken: tokens.refreshToken,
+            place: place.known(by: server?.environment))
+        let store = LoginStore()
+        try await store.locked { () throws(CommandFailure) in try store.put(login) }
+        report(login, granted)
+    }
+
+    private func provider(at remote: Remote) async throws(CommandFailure) -> SignInProvider {
+        let response = try await remote.send(
+            ClientRequest(method: .get, target: "/1.0/providers", fields: [.userAgent: "credence"]))
+        guard response.status != .notFound else {
+            throw .refused("\(remote.name) runs a version that does not support sign-in; upgrade it, or use a token")
+        }
+        let list = try remote.metadata(of: response).arrayValue ?? []
+        let providers = list.compactMap { try? SignInProvider(json: $0) }
+        let names = Table.printable(providers.map(\.name).joined(separator: ", "))
+        guard !providers.isEmpty else {
+            throw .refused(
+                "the cluster has no identity provider for signing in; an administrator can add one: credence issuer add NAME --issuer URL --audience ID --client-id ID"
+            )
+        }
+        guard let name else {
+            guard providers.count == 1 else {
+                throw .usage("the cluster trusts several identity providers; pass one of these names: \(names)")
+            }
+            return providers[0]
+        }
+        guard let provider = providers.first(where: { $0.name == name }) else {
+            throw .usage(
+                "the cluster has no identity provider named \(Table.printable(name)); available providers: \(names)")
+        }
+        return provider
+    }
+
+    private func tokens(of provider: SignInProvider, _ secret: String?) async throws(CommandFailure) -> ProviderTokens {
+        let loop = try Remote.makeLoop()
+        defer { loop.shutdown() }
+        let client: ProviderClient
+        let document: ProviderDocument
+        do throws(SignInError) {
+            client = try ProviderClient(provider, secret: secret, on: loop, now: WallClock.nowSeconds)
+            document = try await client.document()
+        } catch {
+            throw ProviderSession.failure(error, at: provider)
+        }
+        let isByDevice =
+            device || (port == 0 && !Terminal.hasBrowser && (try? document.url(of: .deviceAuthorization)) != nil)
+        if explain { SignInExplanation.show(SignInExplanation.request(to: provider, document, isByDevice: isByDevice)) }
+        guard !isByDevice else { return try await DeviceSignIn(provider: provider).tokens(by: client, at: document) }
+        return try await BrowserSignIn(provider: provider, port: port).tokens(by: client, at: document, on: loop)
+    }
+
+    private func report(_ login: SignedIn, _ granted: Remote.Granted) {
+        let scopes = granted.scopes.isEmpty ? "none" : Table.printable(granted.scopes.joined(separator: " "))
+        let end =
+            login.refreshToken == nil
+            ? ". The sign-in expires in \((login.endsAt - WallClock.nowSeconds()) / 60) minutes"
+            : ". The sign-in is renewed automatically for as long as \(Table.printable(login.provider.name)) allows"
+        Terminal.error("you are signed in as \(Table.printable(login.user)) (scopes: \(scopes))\(end)")
+    }
+}
+
+struct LogoutCommand: Verb {
+    static let configuration = CommandConfiguration(
+        commandName: "logout",
+        abstract: "Sign out: delete the local sign-in and revoke it at the cluster and the identity provider.")
+
+    @OptionGroup var connection: ConnectionOptions
+
+    func perform() async throws(CommandFailure) {
+        let (remote, place) = try connection.anonymous()
+        let store = LoginStore()
+        let login = try await store.locked { () async throws(CommandFailure) -> SignedIn? in
+            guard let login = try store.login(at: place) else { return nil }
+            try store.remove(login)
+            return login
+        }
+        guard let login else { throw .refused("you are not signed in to \(remote.name)") }
+        // The sign-in is already deleted locally. Tokens that cannot be revoked remotely expire on their own.
+        var left: [String] = []
+        do throws(CommandFailure) { try await remote.revoke(login.token) } catch { left.append(error.message) }
+        do throws(CommandFailure) { try await Self.endRenewal(of: login) } catch { left.append(error.message) }
+        Terminal.error("\(Table.printable(login.user)) is signed out")
+        for reason in left {
+            Terminal.error("the sign-in was deleted locally but could not be revoked remotely: \(reason)")
+        }
+    }
+
+    private static func endRenewal(of login: SignedIn) async throws(CommandFailure) {
+        guard let token = login.refreshToken else { return }
+        try await ProviderSession.with(login.provider, secret: login.secret) { (client) async throws(SignInError) in
+            try await client.revoke(refreshToken: token, at: try await client.document())
+        }
+    }
+}
+
+/// The OAuth client secret for a provider. It is never passed on the command line, where all local users could see it.
+enum ClientSecret {
+    static let variable = "CREDENCE_CLIENT_SECRET"
+    private static let bytesMax = 4_096
+
+    static func find(file: String?) throws(CommandFailure) -> String? {
+        guard let file else { return Terminal.environment(variable) }
+        let secret = PlainText.trimmed(PlainText.of(try FileArgument.read(file, bytesMax: bytesMax)))
+        guard !secret.isEmpty else { throw .usage("\(file) is empty") }
+        return secret
+    }
+}
+
+extension ClusterPlace {
+    /// Adds the certificate fingerprints that the cluster reports to a trusted caller.
+    fileprivate func known(by environment: Body<ServerEnvironmentFields>?) -> ClusterPlace {
+        var known = self
+        if let fingerprint = environment?.certificateFingerprint, !fingerprint.isEmpty {
+            known.ownFingerprints.append(fingerprint)
+        }
+        if let pem = environment?.certificateAuthority, let authority = try? Certificate(pem: pem) {
+            known.ownFingerprints.append(authority.fingerprint)
+        }
+        known.fingerprints = Set(known.fingerprints + known.ownFingerprints).sorted()
+        return known
+    }
+}

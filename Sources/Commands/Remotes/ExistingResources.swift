@@ -1,0 +1,85 @@
+import Bodies
+import Crypto
+import EventLoop
+import HTTP
+import JOSE
+import Notation
+import TrustStore
+
+/// Finds the resource that a command with `--if-not-exists` would create again.
+struct ExistingResources {
+    let remote: Remote
+
+    func client(named name: String) async throws(CommandFailure) -> JSON? {
+        try await remote.list(ClientCommand.path, by: \OAuthClientFields.clientID).first { $0.name == name }?.json
+    }
+
+    func issuer(named name: String) async throws(CommandFailure) -> JSON? {
+        try await remote.getAll(IssuerCommand.path, of: IssuerFields.self).first { $0.name == name }?.json
+    }
+
+    /// A rule is identified by its name. Without a name, it is identified by its claims, scopes and projects.
+    func rule(_ wanted: Body<NewIssuerRuleFields>, of issuer: String) async throws(CommandFailure) -> JSON? {
+        try await remote.get(IssuerCommand.target(issuer), as: IssuerFields.self).rules.first { rule in
+            if wanted[\.name] != nil { return rule.name == wanted.name }
+            return Self.claims(rule.match) == Self.claims(wanted.match) && Set(rule.scopes) == Set(wanted.scopes)
+                && Set(rule.projects) == Set(wanted.projects)
+        }?.json
+    }
+
+    /// - Parameter collection: `certificates` or `authorities`.
+    func entry(in collection: String, pem: String?) async throws(CommandFailure) -> JSON? {
+        guard let fingerprint = pem.flatMap({ try? Certificate(pem: $0) })?.fingerprint else { return nil }
+        let filter = collection == "certificates" ? "&filter=fingerprint%20eq%20\(fingerprint)" : ""
+        return try await remote.get("/1.0/\(collection)?recursion=1\(filter)").arrayValue?.first {
+            $0["fingerprint"]?.stringValue == fingerprint
+        }
+    }
+
+    /// Expired and revoked certificates do not count, so that the command replaces them.
+    func certificate(named name: String) async throws(CommandFailure) -> JSON? {
+        try await TrustArgument.candidates(named: name, remote).first { entry in
+            guard entry.name == name, entry.type != "server", entry.revoked != true else { return false }
+            return (try? Certificate(pem: entry.certificate)).map { $0.notAfterAt > WallClock.nowSeconds() } ?? true
+        }?.json
+    }
+
+    /// Members before 0.3.0 ignore the filter and return all tokens, so the caller must check the result.
+    func tokens(withNameOrID text: String) async throws(CommandFailure) -> [Body<TokenFields>] {
+        guard (1...StateLimits.textBytesMax).contains(text.utf8.count) else { return [] }
+        return try await remote.list("/1.0/tokens?resolve=true&name_or_id=\(PercentEncoding.encode(text))", by: \.id)
+    }
+
+    /// Expired and revoked tokens do not count, so that the command replaces them.
+    func token(named name: String) async throws(CommandFailure) -> JSON? {
+        try await tokens(withNameOrID: name).first {
+            $0.name == name && !$0.revoked && $0.expiresAt > WallClock.nowSeconds()
+        }?.json
+    }
+
+    func signingKey(algorithm: String) async throws(CommandFailure) -> JSON? {
+        try await remote.getAll("/1.0/keys", of: KeyFields.self).last {
+            $0.algorithm.lowercased() == algorithm.lowercased() && ["active", "pending"].contains($0.state)
+        }?.json
+    }
+
+    func member(named name: String) async throws(CommandFailure) -> JSON? {
+        try await remote.getAll("/1.0/cluster/members?recursion=1", of: MemberFields.self).first {
+            $0.serverName == name
+        }?.json
+    }
+
+    /// A join token or an enrollment token that can still be used. The result does not contain its secret.
+    func unusedToken(for name: String, nameIn storedName: (Body<OperationMetadataFields>) -> String?)
+        async throws(CommandFailure) -> JSON?
+    {
+        guard let found = try await remote.operations().map(\.metadata).first(where: { storedName($0) == name }) else {
+            return nil
+        }
+        return ["name": .string(name), "expires_at": found[\.expiresAt] ?? .null]
+    }
+
+    private static func claims(_ match: JSONObject) -> [String: Set<String>] {
+        match.members.reduce(into: [:]) { $0[$1.name] = Set($1.value.texts) }
+    }
+}

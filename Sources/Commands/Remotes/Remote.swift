@@ -1,0 +1,207 @@
+import Bodies
+package import EventLoop
+package import HTTP
+import HTTPTypes
+package import JOSE
+import TLS
+
+/// One member, as a command talks to it.
+package struct Remote {
+    /// For messages.
+    package let name: String
+    package let endpoint: HTTPEndpoint
+    /// Tried in this order when the first cannot be reached.
+    package var others: [HTTPEndpoint] = []
+    package let token: String?
+    /// Who has signed in; nil when there is another credential.
+    var login: SignedIn?
+    /// Further entries of `CREDENCE_API_INFO`, each with its own token. They are tried when no endpoint is reachable.
+    var fallbacks: [Remote] = []
+    /// The same addresses without a request for the member certificate. See `reach`.
+    var serverCertificateEndpoints: [HTTPEndpoint] = []
+    /// Neither a fingerprint nor a CA file was given.
+    var usesSystemAuthorities = false
+
+    static let timeout: Duration = .seconds(30)
+
+    package func get(_ target: String) async throws(CommandFailure) -> JSON {
+        try await call(.get, target, body: nil)
+    }
+
+    /// All of a list that comes in pages.
+    package func list(_ target: String, id: String = "id") async throws(CommandFailure) -> JSON {
+        var all: [JSON] = []
+        let firstQuery = "\(target.contains("?") ? "&" : "?")limit=\(Self.pageLimit)"
+        var query = firstQuery
+        var beginningsLeft = Self.beginningsMax
+        while true {
+            let page: [JSON]
+            do throws(CommandFailure) {
+                page = try await get(target + query).arrayValue ?? []
+            } catch {
+                // The last one that was shown may be gone by now.
+                guard !all.isEmpty, beginningsLeft > 0 else { throw error }
+                beginningsLeft -= 1
+                (all, query) = ([], firstQuery)
+                continue
+            }
+            // Before 0.3.0, members ignored the cursor of the certificate list and sent the whole list again.
+            if let first = all.first?[id], page.first?[id] == first { return .array(page) }
+            all += page
+            guard page.count == Self.pageLimit, let last = page.last?[id]?.stringValue else { return .array(all) }
+            query = "\(firstQuery)&after=\(PercentEncoding.encode(last))"
+        }
+    }
+
+    private static let pageLimit = 1000
+    private static let beginningsMax = 5
+
+    package func post(_ target: String, _ body: JSONObject = [:]) async throws(CommandFailure) -> JSON {
+        try await call(.post, target, body: body)
+    }
+
+    /// For work that takes its time: as long as an upload may.
+    func postLong(_ target: String, _ body: JSONObject = [:]) async throws(CommandFailure) -> JSON {
+        try await call(.post, target, body: body, timeout: Self.uploadTimeout)
+    }
+
+    func patch(_ target: String, _ body: JSONObject) async throws(CommandFailure) -> JSON {
+        try await call(.patch, target, body: body)
+    }
+
+    /// A long list takes its time on a slow disk.
+    static let uploadTimeout: Duration = .seconds(600)
+
+    /// Bytes as they are.
+    func put(_ target: String, _ bytes: [UInt8], contentType: String) async throws(CommandFailure) -> JSON {
+        var fields = HTTPFields()
+        fields[.userAgent] = "credence"
+        fields[.contentType] = contentType
+        return try metadata(of: try await send(ClientRequest(method: .put, target: target, fields: fields, body: .bytes(bytes)), timeout: Self.uploadTimeout))
+    }
+
+    func delete(_ target: String) async throws(CommandFailure) -> JSON {
+        try await call(.delete, target, body: nil)
+    }
+
+    /// - Returns: the `metadata` of the envelope.
+    func call(
+        _ method: HTTPRequest.Method, _ target: String, body: JSONObject?, timeout: Duration = Self.timeout
+    ) async throws(CommandFailure) -> JSON {
+        var fields = HTTPFields()
+        fields[.userAgent] = "credence"
+        var content = ClientRequest.Body.none
+        if let body {
+            fields[.contentType] = "application/json"
+            content = .bytes(JSON.object(body).encoded())
+        }
+        let request = ClientRequest(method: method, target: target, fields: fields, body: content)
+        return try metadata(of: try await send(request, timeout: timeout))
+    }
+
+    /// The request as whoever sends it.
+    package func authorized(_ request: ClientRequest) async throws(CommandFailure) -> ClientRequest {
+        var bearer = token
+        if bearer == nil, let login { bearer = try await self.bearer(of: login) }
+        guard let bearer else { return request }
+        var request = request
+        request.fields[.authorization] = "Bearer \(bearer)"
+        return request
+    }
+
+    package static func makeLoop() throws(CommandFailure) -> EventLoop {
+        do throws(EventLoopError) { return try EventLoop(name: "client") } catch { throw .refused("cannot start an event loop: \(error)") }
+    }
+
+    package func send(_ request: ClientRequest, timeout: Duration = Self.timeout) async throws(CommandFailure) -> ClientResponse {
+        let unauthorized = request
+        let request = try await authorized(request)
+        let loop = try Self.makeLoop()
+        defer { loop.shutdown() }
+        var failure = HTTPClientError.timedOut
+        for endpoint in [endpoint] + others {
+            let response: ClientResponse
+            do throws(HTTPClientError) {
+                response = try await reach(endpoint) { (endpoint) async throws(HTTPClientError) in
+                    try await HTTPClient(loop: loop).send(request, to: endpoint, timeout: timeout)
+                }
+            } catch {
+                failure = error
+                // Only where nothing was sent: another member might do the same a second time.
+                guard case .unreachable = error else { break }
+                continue
+            }
+            try await forgetLogin(request, refusedBy: response)
+            return response
+        }
+        if case .unreachable = failure, var next = fallbacks.first {
+            next.fallbacks = Array(fallbacks.dropFirst())
+            return try await next.send(unauthorized, timeout: timeout)
+        }
+        if usesSystemAuthorities, case .tls(.peerNotTrusted) = failure { throw .usage(describe(failure, timeout)) }
+        throw .unreachable(describe(failure, timeout))
+    }
+
+    /// A user who has saved a remote may expect commands to use it instead of the local socket.
+    private var savedRemotes: String {
+        guard name.hasPrefix("unix:"), let entries = try? RemoteStore().entries(), !entries.isEmpty else { return "" }
+        return " (saved remotes: \(Table.printable(entries.map(\.name).joined(separator: ", "))); CREDENCE_REMOTE sets a default)"
+    }
+
+    package func describe(_ error: HTTPClientError, _ timeout: Duration) -> String {
+        switch error {
+        case .unreachable(let reason):
+            "cannot reach a member at \(name): \(reason); check that it is running, or select another member with --address, --data or --remote\(savedRemotes)"
+        case .tls(.peerNotTrusted) where usesSystemAuthorities:
+            "cannot verify the server certificate of \(name) with the system's CAs, so no request was sent; pass --fingerprint SHA256 (members log the fingerprint at startup) or --ca FILE"
+        case .tls(.peerNotTrusted):
+            "the server certificate of \(name) does not match the expected one, so no request was sent; check --fingerprint, --ca or --remote"
+        case .tls(let reason): "the TLS connection to \(name) failed: \(reason)"
+        case .connectionLost: "\(name) closed the connection before responding; the request may still have taken effect"
+        case .timedOut: "\(name) did not respond within \(timeout.components.seconds) s; the request may still have taken effect"
+        case .malformedResponse: "the response from \(name) is not a Credence response; check the address and port"
+        case .invalidRequest:
+            "cannot send the request: the token or an argument contains a character that is not allowed in HTTP"
+        }
+    }
+
+    package func metadata(of response: ClientResponse) throws(CommandFailure) -> JSON {
+        let envelope: JSON
+        do throws(JSONError) {
+            envelope = try JSON(trusting: response.body)
+        } catch {
+            throw .unreachable("the response from \(name) (HTTP status \(response.status.code)) is not a Credence response; check the address and port")
+        }
+        if (200..<300).contains(response.status.code), envelope["type"]?.stringValue != "error" {
+            return envelope["metadata"] ?? .null
+        }
+        let reason = Table.printable(envelope["error"]?.stringValue ?? response.status.reasonPhrase)
+        throw CommandFailure(status: .refused, message: reason + advice(response), code: Self.code(of: response))
+    }
+
+    private static func code(of response: ClientResponse) -> ErrorCode? {
+        if let code = HTTPField.Name(ErrorCode.headerName).flatMap({ response.fields[$0] }) { return ErrorCode(rawValue: code) }
+        let message = (try? JSON(trusting: response.body))?["error"]?.stringValue ?? ""
+        return ErrorCode(ofOlderMember: message, challenge: response.fields[.wwwAuthenticate] ?? "")
+    }
+
+    /// What the reason alone does not tell: who the member took the caller for.
+    func advice(_ response: ClientResponse) -> String {
+        guard response.status == .forbidden || response.status == .unauthorized else { return "" }
+        let challenge = response.fields[.wwwAuthenticate] ?? ""
+        if Self.code(of: response) == .roleForbids { return "" }
+        if challenge.contains("insufficient_scope") {
+            return login.map { "; you are signed in as \(Table.printable($0.user)), and an administrator can grant you more scopes with `credence issuer rule add`" }
+                ?? "; use a token with the required scope"
+        }
+        if let login { return Self.afterRefusal(of: login, challenge) }
+        if token == nil {
+            return "; pass --token, set CREDENCE_TOKEN, or run this command on a member's machine as root or as the user that runs the member"
+        }
+        for reason in ["expired", "not_yet_valid", "malformed", "unsupported_algorithm"]
+        where challenge.contains("\"\(reason)\"") {
+            return "; your token was rejected: \(reason)"
+        }
+        return "; your token was rejected, and an administrator can find out why with `credence token explain`"
+    }
+}

@@ -1,0 +1,159 @@
+import ArgumentParser
+import Bodies
+import EventLoop
+import HTTP
+import HTTPTypes
+import JOSE
+
+/// `credence token renew`. FILE.pending exists from before the file is replaced until the hook has succeeded.
+struct TokenRenewCommand: Verb {
+    static let configuration = CommandConfiguration(
+        commandName: "renew", abstract: "Keep a valid token for an OAuth client in a file.",
+        discussion: """
+            If the token in --out has more than a third of its lifetime left, the command does nothing and exits with \
+            code 0. Otherwise it requests a token with the client credentials grant, replaces the file atomically and \
+            runs --then. The client authenticates with --secret-file or with --cert. Run the command from a timer, such \
+            as credence-token@.timer.
+
+            Example:
+              credence token renew --remote prod --secret-file billing.client \\
+                --audience invoices --out billing.token
+            """)
+    @Option(help: "File that holds the token. An existing file keeps its owner and mode.", completion: .file())
+    var out: String
+    @Option(
+        help: "File with the output of `credence client create`, or with only the client secret.", completion: .file())
+    var secretFile: String?
+    @Option(help: "Client ID. Required if --secret-file contains only the secret.") var clientID: String?
+    @Option(
+        name: [.customLong("scope"), .customLong("scopes")],
+        help: "Scopes to request. Separate with commas or repeat the option. Default: the client's default scopes.")
+    var scopes: [String] = []
+    @Option(help: "Audience (aud) of the token. Can be repeated.") var audience: [String] = []
+    @Option(
+        name: [.long, .customLong("ttl")],
+        help: "Token lifetime, in seconds or with a unit (30m, 12h). It can only shorten the cluster's default.")
+    var expiresIn: String?
+    @Flag(help: "Bind the token to the certificate in --cert.") var certificateBound = false
+    @Flag(help: "Request a new token even if the current one is not due, for example after it was revoked.")
+    var force = false
+    @OptionGroup var hook: RenewalHook
+    @OptionGroup var connection: ConnectionOptions
+
+    private static let fileBytesMax = 64 << 10
+
+    private var pendingPath: String { out + ".pending" }
+    private var scopeNames: [String] { ClientCommand.names(scopes) }
+
+    func perform() async throws(CommandFailure) {
+        let client = try client()
+        if let outcome = current(of: client), !PrivateFile.exists(pendingPath) {
+            return outcome.show(as: connection.format)
+        }
+        let lock = try RenewalLock(for: out)
+        defer { lock.release() }
+        var outcome: RenewalOutcome
+        if let current = current(of: client) { outcome = current } else { outcome = try await replace(as: client) }
+        if PrivateFile.exists(pendingPath) {
+            try hook.run()
+            Terminal.remove(pendingPath)
+            outcome.isRenewed = true
+        }
+        outcome.show(as: connection.format)
+    }
+
+    private func client() throws(CommandFailure) -> TokenClient {
+        guard out != "-", ![secretFile, connection.clientCertificate, connection.clientKey].contains(out) else {
+            throw .usage("--out must be a file that holds only the token")
+        }
+        if let secretFile { return try TokenClient(secretFile: try TextFile.read(secretFile), id: clientID) }
+        guard let certificate = connection.clientCertificate else {
+            throw .usage("pass the client's credentials with --secret-file, or with --cert and --key")
+        }
+        return TokenClient(id: try FileArgument.fingerprint(certificate), secret: nil)
+    }
+
+    /// Nil if the file needs a new token.
+    private func current(of client: TokenClient) -> RenewalOutcome? {
+        guard !force, let bytes = try? PrivateFile.read(out, bytesMax: Self.fileBytesMax),
+            let claims = Self.claims(of: bytes), claims.subject == client.id,
+            Set(scopeNames).isSubset(of: claims.scope ?? []), Set(audience).isSubset(of: claims.audiences ?? []),
+            (claims.object["cnf"] != nil) == certificateBound, let outcome = outcome(claims)
+        else { return nil }
+        return WallClock.nowSeconds() < outcome.dueAt ? outcome : nil
+    }
+
+    private func replace(as client: TokenClient) async throws(CommandFailure) -> RenewalOutcome {
+        let token = try await requestToken(as: client)
+        guard let outcome = Self.claims(of: Array(token.utf8)).flatMap(outcome) else {
+            throw .refused("the response does not contain a token with a lifetime; nothing was changed")
+        }
+        try StagedFile.commit([
+            try StagedFile("", for: pendingPath, like: out), try StagedFile(token, for: out, like: out),
+        ])
+        return outcome
+    }
+
+    private func requestToken(as client: TokenClient) async throws(CommandFailure) -> String {
+        var form: [(name: String, value: String)] = [("grant_type", "client_credentials"), ("client_id", client.id)]
+        if let secret = client.secret { form.append(("client_secret", secret)) }
+        if !scopeNames.isEmpty { form.append(("scope", scopeNames.joined(separator: " "))) }
+        for name in audience { form.append(("audience", name)) }
+        if let expiresIn {
+            form.append(("expires_in", String(try Lifetime.seconds(expiresIn, option: "--expires-in"))))
+        }
+        if certificateBound { form.append(("certificate_bound", "true")) }
+        let remote = client.secret == nil ? try connection.remote() : try connection.anonymous().remote
+        if case .unix = remote.endpoint {
+            throw .usage(
+                "an OAuth client needs a TLS connection; pass --remote, or --address with --ca or --fingerprint")
+        }
+        let response = try await remote.send(
+            ClientRequest(
+                method: .post, target: "/oauth2/token",
+                fields: [.userAgent: "credence", .contentType: "application/x-www-form-urlencoded"],
+                body: .bytes(Array(PercentEncoding.form(form).utf8))))
+        if response.status == .ok, let granted = try? Body<OAuthTokenFields>(response: JSON(trusting: response.body)) {
+            return granted.accessToken
+        }
+        let reason = Remote.oauthError(in: response).map { $0.errorDescription ?? $0.error }
+        throw .refused(
+            "\(remote.name) issued no token: \(Table.printable(reason ?? "HTTP status \(response.status.code)"))")
+    }
+
+    private func outcome(_ claims: JWTClaims) -> RenewalOutcome? {
+        guard let start = claims.issuedAt, let end = claims.expiresAt, start >= 0, start < end else { return nil }
+        return RenewalOutcome(path: out, isRenewed: false, expiresAt: end, dueAt: end - (end - start) / 3)
+    }
+
+    /// The signature is not checked. The claims only decide when to request the next token.
+    private static func claims(of token: [UInt8]) -> JWTClaims? {
+        guard let jws = try? JWSCompact(parsing: token.span) else { return nil }
+        return try? JWTClaims(parsing: jws.payload)
+    }
+}
+
+/// An OAuth client's credentials. A client with a certificate has its fingerprint as its ID, and no secret.
+struct TokenClient: Equatable {
+    let id: String
+    let secret: String?
+}
+
+extension TokenClient {
+    /// Reads the table or JSON output of `credence client create`, or a bare secret.
+    init(secretFile text: String, id givenID: String?) throws(CommandFailure) {
+        let json = try? JSON(parsing: text)
+        let words = text.split(whereSeparator: \.isWhitespace)
+        func value(_ name: String) -> String? {
+            json?[name]?.stringValue
+                ?? words.first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+        }
+        guard let secret = value("client_secret") ?? (words.count == 1 ? String(words[0]) : nil), !secret.isEmpty else {
+            throw .usage("--secret-file must contain the output of `credence client create`, or only the client secret")
+        }
+        guard let id = givenID ?? value("client_id") else {
+            throw .usage("--secret-file does not contain a client ID; pass --client-id")
+        }
+        self.init(id: id, secret: secret)
+    }
+}

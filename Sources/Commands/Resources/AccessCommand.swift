@@ -1,0 +1,132 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import Intake
+import JOSE
+
+struct AccessCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "access", abstract: "List or revoke all credentials of one person or service.",
+        subcommands: [List.self, Revoke.self])
+
+    fileprivate static var holderHelp: ArgumentHelp {
+        "A token subject, the name or fingerprint of a certificate, or the name or id of an OAuth client."
+    }
+}
+
+extension AccessCommand {
+    struct List: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "List an owner's stored credentials and those that the owner issued.",
+            discussion: """
+                Unnamed tokens without the admin scope are not stored, so they do not appear here. `credence revoke` revokes them too.
+
+                Example:
+                    credence access list alice
+                """)
+        @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String
+        @Option(help: "Omit what the owner issued before this time: a timestamp, a date, or a duration such as 2d.")
+        var since: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let start = try await Moment.since(since, at: connection)
+            let access = try await Access.of(holder, since: start, connection.remote())
+            connection.format.show(
+                access.items,
+                columns: Access.columns + (connection.format == .csv ? Access.earlierColumns : []))
+            if access.count > access.items.count {
+                Terminal.error("showing \(access.items.count) of \(access.count) credentials, working ones first")
+            }
+            if access.items.isEmpty, connection.format == .table {
+                Terminal.error("no stored credential belongs to \(Table.printable(holder))")
+            }
+        }
+    }
+
+    struct Revoke: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Revoke an owner's certificates, OAuth clients and tokens.",
+            discussion: """
+                Use this command when a person leaves or a laptop is lost. Credentials that the owner issued to others stay valid, unless you pass --with-descendants. It is safe to run the command again.
+
+                Example:
+                    credence access revoke alice --with-descendants --since 2d --wait everywhere
+                """)
+        @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String
+        @Flag(help: "Also revoke everything that the owner issued, at any depth, including unnamed tokens.")
+        var withDescendants = false
+        @Option(
+            help:
+                "With --with-descendants, keep what the owner issued before this time: a timestamp, a date, or a duration such as 2d."
+        )
+        var since: String?
+        @OptionGroup var options: RevocationOptions
+
+        func perform() async throws(CommandFailure) {
+            try options.checkWait()
+            guard since == nil || withDescendants else { throw .usage("--since requires --with-descendants") }
+            var body = Body<AccessRevocationRequestFields> { ($0.of, $0.withDescendants) = (holder, withDescendants) }
+            body.since = try await Moment.since(since, at: options.connection)
+            let removal = AccessRemoval(options: options)
+            try await removal.requireSupport()
+            let answer = try await removal.run(body)
+            options.show(answer.json, effect: answer.effect)
+            try options.checkEffect(answer.effect)
+            try await removal.checkEncoding(of: holder)
+            // A warning or a remaining credential is the last thing that the operator reads.
+            guard removal.showWhatRemains(after: answer, of: holder) else { return }
+            Terminal.error(
+                withDescendants
+                    ? "the credentials of \(Table.printable(holder)) and their descendants are revoked; review their other changes with `credence audit list`"
+                    : "the credentials of \(Table.printable(holder)) are revoked; unnamed tokens that they issued to others stay valid, unless you pass --with-descendants"
+            )
+        }
+    }
+}
+
+extension Moment {
+    /// The first second of `--since`, by the cluster's clock.
+    static func since(_ text: String?, at connection: ConnectionOptions) async throws(CommandFailure)
+        -> Int64?
+    {
+        guard let text else { return nil }
+        return try start(of: text, option: "--since", .past, now: try await now(for: text, at: connection))
+    }
+}
+
+/// The response of `GET /1.0/access`.
+enum Access {
+    typealias Item = Body<AccessItemFields>
+
+    static func of(_ holder: String, since: Int64? = nil, _ remote: Remote) async throws(CommandFailure) -> Body<
+        OwnerAccessFields
+    > {
+        try await remote.get(
+            "/1.0/access?of=\(PercentEncoding.encode(holder))\(since.map { "&since=\($0)" } ?? "")",
+            as: OwnerAccessFields.self)
+    }
+
+    /// Scripts for version 0.2.0 read these names.
+    static var earlierColumns: [Table.Column<Item>] {
+        [.init("WHAT", \.kind), .init("FOR", \.subject), .init("UNTIL", \.expiresAt)]
+    }
+
+    static var columns: [Table.Column<Item>] {
+        [
+            .init("KIND", \.kind), .init("NAME", \.name),
+            .init("ID") { .string(String($0.id.prefix($0.id.count == 64 ? 12 : 64))) },
+            .init("SUBJECT", \.subject), .init("SCOPES", \.scopes), .init("STATE", \.state),
+            .maker { ($0.createdByName, $0.createdBy) },
+            .init("EXPIRES", \.expiresAt), .lastUse(),
+        ]
+    }
+}
+
+extension Body<AccessItemFields> {
+    /// For example: `token "deploy" of ci`.
+    var text: String {
+        let owner: String = self.subject.map { " of \(Table.printable($0))" } ?? ""
+        return "\(self.kind.replacing("_", with: " ")) \"\(Table.printable(self.name))\"\(owner)"
+    }
+}

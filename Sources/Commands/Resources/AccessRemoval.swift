@@ -1,0 +1,116 @@
+import Bodies
+import JOSE
+
+/// The command line's side of `POST /1.0/access/revoke`. The member decides what to revoke.
+struct AccessRemoval {
+    let options: RevocationOptions
+
+    /// Enough requests for as many certificates and clients as a cluster can store.
+    static let requestsMax = 256
+    private static let shownMax = 20
+
+    /// Repeats the request until the member reports that it is complete.
+    ///
+    /// - Returns: the last response.
+    func run(_ request: Body<AccessRevocationRequestFields>) async throws(CommandFailure) -> Body<
+        AccessRevocationResultFields
+    > {
+        var body = request
+        body.reason = options.reason
+        body.wait = options.wait
+        let remote = try options.connection.remote()
+        for _ in 0..<Self.requestsMax {
+            let answer = try await remote.postLong("/1.0/access/revoke", body.object).decoded(
+                as: AccessRevocationResultFields.self)
+            show(answer.revoked, count: answer.revokedCount, prefix: "revoked: ")
+            if answer.complete { return answer }
+        }
+        throw .refused("new credentials appear as fast as they are revoked; run this command again")
+    }
+
+    func requireSupport() async throws(CommandFailure) {
+        try await options.connection.remote().requireVersion(
+            minor: 3, alternative: "use the credence binary of that version")
+    }
+
+    /// Revokes one subject or certificate, and then revokes or lists its descendants.
+    func revoke(_ target: Body<RevocationRequestFields>, of holder: String, withDescendants: Bool)
+        async throws(CommandFailure)
+    {
+        if withDescendants { try await requireSupport() }
+        let first = try await options.revokeAndShow(target)
+        guard withDescendants else {
+            try await check(target, of: holder, after: first)
+            return try options.checkEffect(first.effect)
+        }
+        let answer = try await run(Body { ($0.of, $0.onlyDescendants) = (holder, true) })
+        try Self.checkSpelling(of: target, among: answer.remaining)
+        try options.checkEffect(answer.effect)
+        _ = showWhatRemains(after: answer, of: holder)
+        for warning in first.warnings ?? [] where !answer.warnings.contains(warning) {
+            Terminal.error("WARNING: \(Table.printable(warning))")
+        }
+        try await checkEncoding(of: holder)
+    }
+
+    private func check(
+        _ target: Body<RevocationRequestFields>, of holder: String, after response: Body<RevocationResultFields>
+    ) async throws(CommandFailure) {
+        for line in PlanText.remainder(response.remainder, warnings: response.warnings) { Terminal.error(line) }
+        try await checkEncoding(of: holder)
+        // A member of version 0.1.0 has no such list.
+        guard let items = try? await Access.of(holder, options.connection.remote()).items else { return }
+        let working: [Access.Item] = items.filter { $0.state == "works" }
+        try Self.checkSpelling(of: target, among: working)
+        showDescendants(working.filter { !$0.own }, of: holder, after: response.remainder)
+    }
+
+    /// Bytes that are not valid UTF-8 reach the command as U+FFFD. Only a stored credential shows that this was intended.
+    func checkEncoding(of holder: String) async throws(CommandFailure) {
+        guard holder.unicodeScalars.contains("\u{FFFD}"),
+            (try? await Access.of(holder, options.connection.remote()))?.count ?? 0 == 0
+        else { return }
+        throw .refused(
+            "the name is not valid UTF-8, so the intended credentials may still work; set the terminal or script to UTF-8, and revoke again"
+        )
+    }
+
+    /// Members compare subjects by their bytes, but the same text can have several Unicode normalizations.
+    private static func checkSpelling(of target: Body<RevocationRequestFields>, among working: [Access.Item])
+        throws(CommandFailure)
+    {
+        guard let typed = target.subject,
+            working.contains(where: { $0.subject == typed && $0.subject?.utf8.elementsEqual(typed.utf8) == false })
+        else { return }
+        throw .refused(
+            "tokens whose subject looks the same, but has different Unicode bytes, are still valid; `credence revoke NAME` revokes every stored spelling"
+        )
+    }
+
+    /// - Returns: true if there was nothing to show.
+    func showWhatRemains(after answer: Body<AccessRevocationResultFields>, of holder: String) -> Bool {
+        let descendants = answer.remaining.filter { !$0.own }
+        let lines: [String] = PlanText.remainder(answer.remainder, warnings: answer.warnings)
+        for line in lines { Terminal.error(line) }
+        showDescendants(descendants, of: holder, after: answer.remainder)
+        return descendants.isEmpty && lines.isEmpty
+    }
+
+    private func showDescendants(_ items: [Access.Item], of holder: String, after remainder: Body<StillWorksFields>) {
+        // Members before 0.4.0 do not report what still works.
+        if !items.isEmpty, remainder.stillWorks == nil {
+            Terminal.error("still valid, and issued by \(Table.printable(holder)) or by a descendant:")
+            show(items, count: nil, prefix: "    ")
+        }
+        let shared: [String] = ["authority", "issuer", "imported_key", "member", "role"]
+        if items.contains(where: { !shared.contains($0.kind) }) {
+            Terminal.error("pass --with-descendants to revoke the credentials that this owner issued")
+        }
+    }
+
+    private func show(_ items: [Access.Item], count: Int64?, prefix: String) {
+        for item in items.prefix(Self.shownMax) { Terminal.error(prefix + item.text) }
+        let more = (count ?? Int64(items.count)) - Int64(Self.shownMax)
+        if more > 0 { Terminal.error("\(prefix)\(more) more; see `credence access list`") }
+    }
+}

@@ -1,0 +1,160 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import JOSE
+
+struct AuthorityCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "authority", abstract: "Manage the certificate authorities (CAs) that are trusted to issue client certificates.",
+        subcommands: [List.self, Add.self, Show.self, Edit.self, Remove.self, ImportCRL.self, FetchCRL.self], aliases: ["ca"])
+}
+
+extension AuthorityCommand {
+    struct List: Verb {
+        static let configuration = CommandConfiguration(abstract: "List trusted CAs and the status of their certificate revocation lists (CRLs).")
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            connection.format.show(
+                try await connection.remote().getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self),
+                columns: [
+                    .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
+                    .init("NAME", \.name), .init("TYPE", \.type), .init("RESTRICTED", \.restricted), .init("PROJECTS", \.projects),
+                    .init("CRL NUMBER") { $0.crl?[\.number] }, .init("REVOKED") { $0.crl?[\.entries] },
+                    .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }, .init("OVERDUE", \.crlOverdue),
+                    .init("FETCHED FROM", \.crlURL, heading: "CRL URL"), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] },
+                ])
+        }
+    }
+
+    struct Add: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Trust a CA, so that every member accepts the client certificates it issues.",
+            discussion: """
+                Example:
+                  credence authority add ca.crt --restricted --crl-url http://ca.example/crl
+                """)
+        @Argument(help: "CA certificate file.", completion: .file()) var file: String
+        @Option(help: "Display name. Default: the certificate's common name.") var name: String?
+        @Option(help: "Access type of the CA's clients: client, or metrics (can only read metrics).") var type = "client"
+        @Option(help: "Free-text description.") var description: String?
+        @Option(help: "What to do when the CA's CRL is missing or past its nextUpdate time: refuse (reject the CA's certificates) or warn.") var crlOverdue = "refuse"
+        @OptionGroup var source: ListSource
+        @OptionGroup var conditions: TrustConditions
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            var body = Body<NewAuthorityFields>()
+            (body.type, body.certificate, body.crlOverdue) = (type, try FileArgument.authority(file), crlOverdue)
+            body.name = name
+            body.description = description
+            (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
+            (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
+            conditions.warnIfUnrestricted()
+            let exists = try await existing.skips("an entry for this CA", connection.format) { () async throws(CommandFailure) in
+                try await ExistingResources(remote: remote).entry(in: "authorities", pem: body.certificate)
+            }
+            if exists { return }
+            let answer = try await remote.post("/1.0/authorities", body.object)
+            if let warning = try? answer.decoded(as: AuthorityWarningFields.self).warning { Terminal.error("WARNING: \(Table.printable(warning))") }
+        }
+    }
+
+    struct Edit: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Change the settings of a trusted CA.",
+            discussion: "Only the options that you pass are changed. The certificate and the type cannot be changed.")
+        @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
+        @Option(help: "New name.") var name: String?
+        @Option(help: "New description.") var description: String?
+        @Option(help: "What to do when the CA's CRL is missing or past its nextUpdate time: refuse (reject the CA's certificates) or warn.") var crlOverdue: String?
+        @OptionGroup var source: ListSource
+        @OptionGroup var conditions: TrustConditions
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<AuthorityChangeFields>()
+            body.name = name
+            body.description = description
+            body.crlOverdue = crlOverdue
+            (body.crlURL, body.crlRefreshSeconds) = (source.crlUrl, try source.refreshSeconds())
+            (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
+            guard !body.object.isEmpty else {
+                throw .usage(
+                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --crl-overdue, --crl-url or --crl-refresh")
+            }
+            let remote = try connection.remote()
+            let target = try await AuthorityArgument.target(fingerprint, remote)
+            if conditions.projects != nil { conditions.warnIfUnrestricted(isRestricted: try await remote.get(target, as: AuthorityFields.self).restricted) }
+            _ = try await remote.patch(target, body.object)
+        }
+    }
+
+    /// From where, and how often, the leader fetches the CRL.
+    struct ListSource: ParsableArguments {
+        @Option(help: "URL from which the leader fetches the CRL (http://HOST[:PORT]/PATH). An empty value turns fetching off.") var crlUrl: String?
+        @Option(help: "Interval between CRL fetches, in seconds or with a unit (10s to 7d). Default: 1h.") var crlRefresh: String?
+
+        func refreshSeconds() throws(CommandFailure) -> Int64? {
+            try crlRefresh.map { (text) throws(CommandFailure) in try Lifetime.seconds(text, option: "--crl-refresh") }
+        }
+    }
+
+    struct Show: Verb {
+        static let configuration = CommandConfiguration(abstract: "Show a trusted CA.")
+        @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            connection.format.show(try await remote.get(try await AuthorityArgument.target(fingerprint, remote)))
+        }
+    }
+
+    struct Remove: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Stop trusting a CA and delete its CRL.",
+            discussion: "Certificates from this CA that have their own entry in the trust store keep that entry.")
+        @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
+        @Flag(help: "Remove the CA even if its clients would then get more access through another trusted CA.") var force = false
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            _ = try await remote.delete(try await AuthorityArgument.target(fingerprint, remote) + (force ? "?force=true" : ""))
+        }
+    }
+
+    struct ImportCRL: Verb {
+        static let configuration = CommandConfiguration(
+            commandName: "import-crl", abstract: "Import the CRL of a trusted CA. Every member enforces it.")
+        @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
+        @Argument(help: "CRL file, in DER or PEM format.", completion: .file()) var file: String
+        @OptionGroup var connection: ConnectionOptions
+
+        static let bytesMax = 64 << 20
+
+        func perform() async throws(CommandFailure) {
+            let bytes = try FileArgument.read(file, bytesMax: Self.bytesMax)
+            let remote = try connection.remote()
+            let answer = try await remote.put(
+                try await AuthorityArgument.target(fingerprint, remote) + "/crl", bytes, contentType: "application/pkix-crl")
+            connection.format.show(answer)
+        }
+    }
+
+    struct FetchCRL: Verb {
+        static let configuration = CommandConfiguration(
+            commandName: "fetch-crl", abstract: "Fetch the CRL of a trusted CA from its URL now and import it.",
+            discussion: "The member that you connect to downloads the CRL.")
+        @Argument(help: "Name, fingerprint or fingerprint prefix of the CA.", completion: Completion.names("authorities")) var fingerprint: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            connection.format.show(try await remote.postLong(try await AuthorityArgument.target(fingerprint, remote) + "/crl/fetch"))
+        }
+    }
+}

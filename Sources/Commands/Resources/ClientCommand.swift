@@ -1,0 +1,141 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import JOSE
+
+struct ClientCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "client",
+        abstract: "Manage OAuth 2 clients, which use an ID and a secret to request and check tokens.",
+        subcommands: [Create.self, List.self, Show.self, Edit.self, Rotate.self, Remove.self])
+
+    static let path = "/1.0/clients"
+    static func target(_ id: String) -> String { "\(path)/\(PercentEncoding.encode(id))" }
+
+    /// The secret is shown only once. It is printed as shell assignments, because it usually goes into a configuration
+    /// file next.
+    static func show(_ response: JSON, _ connection: ConnectionOptions) throws(CommandFailure) {
+        if let text = connection.format.text(of: response) { return Terminal.out(text) }
+        let grant = try response.decoded(as: OAuthClientSecretFields.self)
+        Terminal.error("save the secret now; it cannot be shown again")
+        Terminal.out("client_id=\(grant.clientID)\nclient_secret=\(grant.clientSecret)")
+    }
+
+    static func names(_ scopes: [String]) -> [String] {
+        scopes.flatMap { $0.split(whereSeparator: { $0 == "," || $0 == " " }).map(String.init) }
+    }
+}
+
+extension ClientCommand {
+    struct Create: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Create an OAuth 2 client and print its ID and secret.",
+            discussion: """
+                The secret is shown only once.
+
+                Example:
+                  credence client create billing --scope invoices:read
+                """)
+        @Argument(help: "Display name of the client.") var name: String
+        @Option(
+            name: [.customLong("scope"), .customLong("scopes")],
+            help:
+                "Scopes that this client's tokens may have: read (also allows introspection), write, sign, admin, or custom scopes. Separate with commas or repeat the option."
+        )
+        var scopes: [String] = []
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let exists = try await existing.skips("a client named \(name)", connection.format) {
+                () async throws(CommandFailure) in
+                try await ExistingResources(remote: connection.remote()).client(named: name)
+            }
+            if exists { return }
+            let body = Body<NewOAuthClientFields> { ($0.name, $0.scopes) = (name, ClientCommand.names(scopes)) }
+            try ClientCommand.show(await connection.remote().post(ClientCommand.path, body.object), connection)
+        }
+    }
+
+    struct List: Verb {
+        static let configuration = CommandConfiguration(abstract: "List OAuth 2 clients.")
+        @Option(help: ListFilter.scopeHelp) var scope: String?
+        @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            connection.format.show(
+                try await ListFilter(scope: scope, unusedFor: unusedFor).list(
+                    ClientCommand.path, by: \OAuthClientFields.clientID, at: connection),
+                columns: [
+                    .init("ID", \.clientID), .init("NAME", \.name), .init("SCOPES", \.scopes),
+                    .init("SECRET SINCE", \.secretSince, heading: "SECRET CREATED"),
+                    .init("FORMER SECRET UNTIL", \.formerSecretUntil, heading: "OLD SECRET EXPIRES"),
+                    .lastUse(),
+                ])
+        }
+    }
+
+    struct Show: Verb {
+        static let configuration = CommandConfiguration(abstract: "Show an OAuth 2 client.")
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote: Remote = try connection.remote()
+            connection.format.show(try await remote.get(ClientArgument.target(id, remote)))
+        }
+    }
+
+    struct Edit: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Change a client's name or scopes.",
+            discussion: "Existing tokens with a scope that the client no longer has are rejected.")
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
+        @Option(help: "New name.") var name: String?
+        @Option(
+            name: [.customLong("scope"), .customLong("scopes")],
+            help: "Replace the scopes that this client's tokens may have.")
+        var scopes: [String] = []
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<OAuthClientChangeFields>()
+            body.name = name
+            if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
+            guard !body.object.isEmpty else { throw .usage("nothing to change; pass --name or --scope") }
+            let remote: Remote = try connection.remote()
+            _ = try await remote.patch(ClientArgument.target(id, remote), body.object)
+        }
+    }
+
+    struct Rotate: Verb {
+        static let configuration = CommandConfiguration(abstract: "Generate a new secret for a client and print it.")
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
+        @Option(
+            help:
+                "How long the previous secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: it stops working immediately."
+        ) var overlap: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<ClientSecretRotationFields>()
+            if let overlap { body.overlapSeconds = try Lifetime.seconds(overlap, option: "--overlap") }
+            let remote: Remote = try connection.remote()
+            try ClientCommand.show(
+                await remote.post(ClientArgument.target(id, remote) + "/secret", body.object), connection)
+        }
+    }
+
+    struct Remove: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Delete a client and invalidate all tokens issued to it.", aliases: ["revoke"])
+        @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote: Remote = try connection.remote()
+            _ = try await remote.delete(ClientArgument.target(id, remote))
+        }
+    }
+}

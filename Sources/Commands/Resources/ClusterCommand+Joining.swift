@@ -1,0 +1,147 @@
+import ArgumentParser
+import Bodies
+import Crypto
+import HTTP
+import HTTPTypes
+import Health
+import Intake
+import JOSE
+import Notation
+import TLS
+
+extension ClusterCommand {
+    struct Add: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Create a join token for a new member.",
+            discussion: """
+                Only the token is printed to standard output. Pass it to `credence init` or `credence serve` on \
+                the new machine with --join.
+
+                Example:
+                  credence cluster add m2
+                """)
+
+        @Argument(help: "Name of the new member.") var name: String
+        @Flag(
+            help:
+                "Add a verifier: a member that only verifies tokens for services on its own machine. It receives no cluster secrets and cannot make changes."
+        )
+        var verifier = false
+        @Option(help: "Let this many machines join with the same token. They never vote, and are named NAME-ID.")
+        var replicas: Int64?
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let exists = try await existing.skips("a member or join token named \(name)", connection.format) {
+                () async throws(CommandFailure) in
+                let resources = try ExistingResources(remote: connection.remote())
+                if let member = try await resources.member(named: name) { return member }
+                return try await resources.unusedToken(for: name) { $0.serverName }
+            }
+            if exists { return }
+            let token = try Self.joinToken(of: try await operation(connection.remote()))
+            let expiresAt = RFC3339.text(token.expiresAt)
+            let shown: JSON = [
+                "name": .string(token.serverName), "token": .string(token.text), "expires_at": .string(expiresAt),
+            ]
+            if let text = connection.format.text(of: shown) { return Terminal.out(text) }
+            let whom = replicas.map { "up to \($0) members named \(name)-ID" } ?? "\(name) (single use)"
+            Terminal.error(
+                "join token for \(whom), valid until \(expiresAt). On the new machine, run: credence init --join TOKEN\(verifier ? " --listen-loopback PORT" : "")"
+            )
+            Terminal.out(token.text)
+            if !verifier, let advice = await Self.advice(connection) { Terminal.error(advice) }
+        }
+
+        /// An older member ignores fields that it does not know, and its token would hand a verifier all keys.
+        private func operation(_ remote: Remote) async throws(CommandFailure) -> Body<OperationFields> {
+            let body = Body<JoinTokenRequestFields> {
+                ($0.serverName, $0.verifier, $0.replicas) = (name, verifier ? true : nil, replicas)
+            }
+            let operation = try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)
+            guard operation.metadata.verifier == body.verifier, operation.metadata.replicas == replicas else {
+                _ = try? await remote.delete("/1.0/operations/\(PercentEncoding.encode(operation.id))")
+                throw .refused(
+                    "this member's version does not support --verifier or --replicas; upgrade all members first")
+            }
+            return operation
+        }
+
+        /// Members join without it; clients that check the name of whom they talk to do not.
+        private static func advice(_ connection: ConnectionOptions) async -> String? {
+            guard let remote = try? connection.remote(), let server = try? await remote.server(),
+                let status = try? await remote.status()
+            else { return nil }
+            let missing = ServerNames.missing(in: server.json, of: status.json)
+            return missing.isEmpty
+                ? "after the member has joined, run `credence doctor` to check that the server certificate covers its address"
+                : "the server certificate does not cover \(missing.joined(separator: ", ")); after all members have joined, run: credence cluster update-certificate --reset"
+        }
+
+        /// The client builds the token's text, as Incus has it.
+        static func joinToken(of operation: Body<OperationFields>) throws(CommandFailure) -> JoinToken {
+            let metadata = operation.metadata
+            guard let name = metadata.serverName, let expiresAt = metadata.expiresAt
+            else {
+                throw .refused(
+                    "the member's response does not contain a join token; check that the CLI and the member run the same version"
+                )
+            }
+            return JoinToken(
+                serverName: name, fingerprint: metadata.fingerprint, addresses: metadata.addresses,
+                secret: metadata.secret, expiresAt: expiresAt,
+                isForVerifiers: metadata.verifier == true)
+        }
+    }
+
+    struct ListTokens: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "List the join tokens that are still valid, or print one of them again.")
+        @Argument(help: "Name of the new member. If given, only its join token is printed.") var name: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let operations = try await connection.remote().operations().filter { $0.metadata.serverName != nil }
+            if let name {
+                guard let operation = operations.first(where: { $0.metadata.serverName == name }) else {
+                    throw .refused("there is no join token for \(name); see `credence cluster list-tokens`")
+                }
+                guard !operation.metadata.secret.isEmpty else {
+                    throw .refused(
+                        "the token is still valid but cannot be shown again, because it was created before the cluster's encryption key was rotated or by an older version"
+                    )
+                }
+                let token = try Add.joinToken(of: operation)
+                let shown: JSON = [
+                    "name": .string(name), "token": .string(token.text),
+                    "expires_at": .string(RFC3339.text(token.expiresAt)),
+                ]
+                return Terminal.out(connection.format.text(of: shown) ?? token.text)
+            }
+            connection.format.show(
+                operations,
+                columns: [
+                    .init("NAME") { $0.metadata[\.serverName] }, .init("ID", \.id),
+                    .init("EXPIRES") { $0.metadata[\.expiresAt] }, .init("USES LEFT") { $0.metadata[\.replicas] ?? 1 },
+                    .init("VERIFIER") { $0.metadata[\.verifier] ?? false },
+                ])
+        }
+
+    }
+
+    struct RevokeToken: Verb {
+        static let configuration = CommandConfiguration(abstract: "Revoke a join token.")
+        @Argument(help: "Member name that the join token was created for.") var name: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            let operations = try await remote.operations()
+            guard let id = operations.first(where: { $0.metadata.serverName == name })?.id
+            else { throw .refused("there is no join token for \(name); see `credence cluster list-tokens`") }
+            _ = try await remote.delete("/1.0/operations/\(PercentEncoding.encode(id))")
+            Terminal.error("revoked the join token for \(name)")
+        }
+    }
+}

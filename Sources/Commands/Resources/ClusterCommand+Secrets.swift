@@ -1,0 +1,168 @@
+import ArgumentParser
+import Bodies
+import Crypto
+import HTTP
+import HTTPTypes
+import Health
+import Intake
+import JOSE
+import Notation
+import TLS
+
+extension ClusterCommand {
+    struct Certificate: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Print the cluster's server (TLS) certificate in PEM format, for clients to trust.",
+            discussion: """
+                Example:
+                  credence cluster certificate --authority
+                """)
+
+        @Flag(
+            help:
+                "Print the certificate of the CA that signed it instead, for clients that only trust CAs (nginx, HAProxy)."
+        ) var authority = false
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let environment = try await connection.remote().server().environment
+            // In an overlap there are two CAs, and who trusts both notices nothing when it ends.
+            let texts =
+                (authority
+                ? [environment?.certificateAuthority, environment?.certificateAuthorityNext]
+                : [environment?.certificate]).compactMap(\.self).filter { !$0.isEmpty }
+            guard !texts.isEmpty else {
+                throw .refused(
+                    "the member returns its certificate only to authenticated callers; pass --token, or run this command as root on a member's machine"
+                )
+            }
+            let pem = texts.map(PEMText.withoutNewlineAtEnd).joined(separator: "\n")
+            Terminal.out(connection.format.text(of: ["certificate": .string(pem + "\n")]) ?? pem)
+        }
+    }
+
+    struct UpdateCertificate: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Replace the server (TLS) certificate on all members.",
+            discussion: """
+                Install your own certificate, or use --reset to get a new one from the cluster CA. Clients that \
+                pinned the previous certificate must be updated to trust the new one. Credence does not renew a \
+                certificate that you supply.
+
+                Example:
+                  credence cluster update-certificate fullchain.pem key.pem
+                """)
+        @Argument(help: "Certificate file, including any intermediate certificates.", completion: .file())
+        var certificate: String?
+        @Argument(help: "Private key file. It can be the same file as the certificate.", completion: .file()) var key:
+            String?
+        @Flag(
+            help:
+                "Issue a new certificate from the cluster CA that covers the issuer URL and the addresses of all members."
+        ) var reset = false
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            let shown: String
+            if reset {
+                guard certificate == nil else {
+                    throw .usage("pass either --reset or a certificate and its key, not both")
+                }
+                _ = try await remote.delete("/1.0/cluster/certificate")
+                shown = try await remote.server().environment?.certificateFingerprint ?? ""
+            } else {
+                guard let certificate, let key else { throw .usage("pass a certificate and its key, or --reset") }
+                let identity = try Self.identity(certificate, key)
+                var body = Body<ServerCertificateRequestFields>()
+                body.clusterCertificate = identity.chain.map(\.pem).joined()
+                body.clusterCertificateKey = FileArgument.pem(identity.key)
+                _ = try await remote.call(.put, "/1.0/cluster/certificate", body: body.object)
+                // No second request: --fingerprint or --ca may not match the new certificate.
+                shown = identity.chain[0].fingerprint
+            }
+            Terminal.error("all members now present the new certificate, which has this fingerprint:")
+            Terminal.out(connection.format.text(of: ["fingerprint": .string(shown)]) ?? shown)
+        }
+
+        /// Files that do not fit are refused; nothing is wrong with how the command was written.
+        private static func identity(_ certificate: String, _ key: String) throws(CommandFailure) -> TLSIdentity {
+            do throws(CommandFailure) {
+                return try ClientIdentity.read(certificate: certificate, key: key)
+            } catch {
+                throw .refused(error.message)
+            }
+        }
+    }
+
+    struct RotateAuthority: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Rotate the cluster CA, with an overlap period for updating clients.",
+            discussion: """
+                The new CA issues all member and client certificates from now on. During the overlap, members \
+                keep presenting a server certificate from the old CA. Use that time to give clients the output \
+                of `credence cluster certificate --authority`, which contains both CAs. When the overlap ends, \
+                members automatically switch to a server certificate from the new CA, and the old CA is deleted.
+                """)
+        @Option(help: "Time until the old CA is deleted (12h, 7d), at most 90d. A number without a unit means days.")
+        var overlap = "30"
+        @Flag(help: "End the current overlap now.") var end = false
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            let answer: JSON
+            if end {
+                answer = try await remote.delete("/1.0/cluster/authority/former")
+            } else {
+                let seconds =
+                    try Int64(overlap) == nil
+                    ? Lifetime.seconds(overlap, option: "--overlap")
+                    : Lifetime.seconds(overlap + "d", option: "--overlap")
+                guard (0...(90 * 86_400)).contains(seconds) else { throw .usage("--overlap must be 0 to 90 days") }
+                answer = try await remote.post(
+                    "/1.0/cluster/authority",
+                    Body<AuthorityRotationRequestFields> { $0.overlapSeconds = seconds }.object)
+            }
+            if let text = connection.format.text(of: answer) { return Terminal.out(text) }
+            let authority = try answer.decoded(as: ClusterAuthorityFields.self)
+            if let until = authority.former.map({ RFC3339.text($0.overlapEndsAt) }) {
+                Terminal.error(
+                    "give clients the output of `credence cluster certificate --authority` before \(until). Members then switch to a server certificate from the new CA, which has this fingerprint:"
+                )
+            } else {
+                Terminal.error("members now present a server certificate from the new CA, which has this fingerprint:")
+            }
+            Terminal.out(authority.current.fingerprint)
+        }
+    }
+
+    struct RotateEncryptionKey: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Re-encrypt all cluster secrets with a new key that only current members receive.",
+            discussion: """
+                Run this after removing a member whose disk may be compromised. That disk cannot decrypt \
+                anything that is encrypted from now on. It still contains the existing signing keys, so also \
+                replace them with `credence key rotate` and `credence revoke key`.
+                """)
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            _ = try await connection.remote().post("/1.0/cluster/data-key", [:])
+            Terminal.error("rotated the encryption key and re-encrypted all cluster secrets")
+        }
+    }
+
+    /// The same under its first name.
+    struct RotateDataKey: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Alias for `cluster rotate-encryption-key`.", shouldDisplay: false)
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var command = RotateEncryptionKey()
+            command.connection = connection
+            try await command.perform()
+        }
+    }
+}

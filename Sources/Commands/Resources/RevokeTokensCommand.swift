@@ -1,0 +1,115 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import HTTPTypes
+import Intake
+import JOSE
+
+extension RevokeCommand {
+    struct Tokens: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Revoke many tokens from a file of token IDs.",
+            discussion:
+                "If the command is interrupted, it is safe to run it again. Tokens that are already revoked stay revoked."
+        )
+        @Argument(help: "File with one token ID (jti) per line.", completion: .file()) var file: String
+        @Option(
+            help:
+                "Time by which all of these tokens have expired: a timestamp, a date, or a duration from now. The revocations are deleted at that time. Default: keep them permanently."
+        )
+        var expiresAt: String?
+        @Flag(
+            help: "Accept IDs in any format, such as the jti of tokens that were signed elsewhere with an imported key."
+        )
+        var anyFormat = false
+        @OptionGroup var options: RevocationOptions
+
+        private static let fileBytesMax = 256 << 20
+        /// The limits on the body size and the number of IDs in one request.
+        private static let batchBytesMax = 8_000_000
+        private static let batchCountMax = 100_000
+
+        func perform() async throws(CommandFailure) {
+            try options.checkWait()
+            let text = try TextFile.read(file, bytesMax: Self.fileBytesMax)
+            var ids = try TokenIDList.ids(in: text, file: file == "-" ? "standard input" : file, anyFormat: anyFormat)
+            guard !ids.isEmpty else { throw .usage("\(file) contains no token IDs") }
+            let foreignCount = ids.count { !TokenIDText.isStandard($0) }
+            if foreignCount > 0, !anyFormat {
+                Terminal.error(
+                    "WARNING: \(foreignCount) of the IDs are not in Credence's format. They match only tokens that were signed elsewhere with an imported key."
+                )
+            }
+            // Members store revocations by ID. In any other order, almost every ID would make them rewrite a database
+            // page.
+            if ids.count > Self.batchCountMax { ids.sort() }
+            let now = try await Moment.now(for: expiresAt, at: options.connection)
+            let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in
+                try Moment.end(of: text, option: "--expires-at", .future, now: now)
+            }
+            let remote = try options.connection.remote()
+            let progress = Progress("revoking", of: ids.count)
+            var done = 0
+            var effect: Body<RevocationEffectFields>?
+            var stored: Int? = 0
+            while done < ids.count {
+                let batch = Self.batch(ids[done...])
+                var body = Body<RevocationRequestFields> { $0.tokenIDs = batch }
+                body.expiresAt = expiresAt
+                body.reason = options.reason
+                // Only the last batch needs to wait, because log entries take effect in order.
+                if done + batch.count == ids.count { body.wait = options.wait }
+                let watch = Task { [done] in await Self.watch(remote, progress, from: done, to: done + batch.count) }
+                defer { watch.cancel() }
+                let answer: Body<RevocationResultFields>
+                do throws(CommandFailure) {
+                    answer = try await remote.postLong("/1.0/revocations", body.object).decoded(
+                        as: RevocationResultFields.self)
+                } catch {
+                    guard batch.count < ids.count else { throw error }
+                    throw CommandFailure(
+                        status: error.status,
+                        message:
+                            "\(error.message) (the IDs are sent in batches that may not follow the file's order; run this command again with the whole file)"
+                    )
+                }
+                try RevocationCheck.require(answer, count: batch.count)
+                stored = stored.flatMap { sum in answer.stored.map { sum + Int($0) } }
+                effect = answer.effect
+                done += batch.count
+                progress.show(done)
+            }
+            progress.end()
+            if let effect { try options.checkEffect(effect) }
+            Terminal.error(RevocationCheck.summary(count: ids.count, stored: stored))
+        }
+
+        /// Shows the progress of a large request by polling the member's count of revoked tokens. The result is
+        /// approximate, because other callers may revoke tokens too.
+        private static func watch(_ remote: Remote, _ progress: Progress, from done: Int, to end: Int) async {
+            guard progress.isShown, let before = await revokedCount(remote) else { return }
+            while !Task.isCancelled {
+                try? await Task.sleep(for: .milliseconds(500))
+                guard let now = await revokedCount(remote), !Task.isCancelled else { return }
+                progress.show(min(done + max(0, now - before), end))
+            }
+        }
+
+        private static func revokedCount(_ remote: Remote) async -> Int? {
+            let name = #"credence_stored{kind="revoked_tokens"} "#
+            let answer = try? await remote.send(ClientRequest(method: .get, target: "/1.0/metrics"))
+            let lines = answer.map { String(decoding: $0.body, as: UTF8.self).split(separator: "\n") } ?? []
+            return lines.first { $0.hasPrefix(name) }.flatMap { Int($0.dropFirst(name.count)) }
+        }
+
+        private static func batch(_ ids: ArraySlice<String>) -> [String] {
+            var bytes = 0
+            // Each ID also needs two quotes and a comma.
+            return Array(
+                ids.prefix(batchCountMax).prefix { id in
+                    bytes += id.utf8.count + 3
+                    return bytes <= batchBytesMax
+                })
+        }
+    }
+}

@@ -1,0 +1,181 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import JOSE
+
+struct RoleCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "role", abstract: "Manage roles, which delegate a limited part of administration.",
+        discussion: "A token, an OAuth client or a signed-in user holds a role through the scope role:NAME.",
+        subcommands: [Create.self, List.self, Show.self, Edit.self, Remove.self])
+
+    static let path: String = "/1.0/roles"
+
+    static func target(_ name: String) -> String { "\(path)/\(PercentEncoding.encode(name))" }
+
+    /// Prints the warnings about a role that was created or changed.
+    fileprivate static func report(_ role: JSON, _ format: OutputFormat) throws(CommandFailure) {
+        for warning in try role.decoded(as: StoredRoleFields.self).warnings {
+            Terminal.error("WARNING: \(Table.printable(warning))")
+        }
+        if let text: String = format.text(of: role) { Terminal.out(text) }
+    }
+
+    /// A lifetime in the largest unit that divides it.
+    static func lifetimeText(_ seconds: Int64) -> String {
+        let units: [(seconds: Int64, suffix: String)] = [(86_400, "d"), (3_600, "h"), (60, "m")]
+        return units.first { seconds % $0.seconds == 0 }.map { "\(seconds / $0.seconds)\($0.suffix)" } ?? "\(seconds)s"
+    }
+}
+
+/// The options that set a role's limits.
+struct RoleLimitOptions: ParsableArguments {
+    @Option(
+        help: "Permissions: tokens, certificates, revoke, audit or backup. Separate with commas or repeat the option.")
+    var allow: [String] = []
+    @Option(
+        help:
+            "Pattern for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Can be repeated."
+    )
+    var subject: [String] = []
+    @Option(
+        name: [.customLong("scope"), .customLong("scopes")],
+        help: "Pattern for the scopes of tokens, such as 'shop:*'. Separate with commas or repeat the option.")
+    var scopes: [String] = []
+    @Option(help: "Pattern for the audiences of tokens. Can be repeated.") var audience: [String] = []
+    @Option(
+        name: [.customLong("project"), .customLong("projects")],
+        help: "Pattern for the projects of certificates. Separate with commas or repeat the option.")
+    var projects: [String] = []
+    @Option(
+        help: "Longest lifetime of a token or certificate, in seconds or with a unit (12h, 30d). Use 0 for no limit.")
+    var expiresInMax: String?
+
+    var permissions: [String]? { allow.isEmpty ? nil : ClientCommand.names(allow) }
+
+    /// Has only the options that were passed. An empty value gives an empty list.
+    func body() throws(CommandFailure) -> Body<RoleLimitFields> {
+        var body = Body<RoleLimitFields>()
+        if !subject.isEmpty { body.subjects = subject.filter { !$0.isEmpty } }
+        if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
+        if !audience.isEmpty { body.audiences = audience.filter { !$0.isEmpty } }
+        if !projects.isEmpty { body.projects = ClientCommand.names(projects) }
+        if let expiresInMax {
+            body.expiresInMax = expiresInMax == "0" ? 0 : try Lifetime.seconds(expiresInMax, option: "--expires-in-max")
+        }
+        return body
+    }
+}
+
+extension RoleCommand {
+    struct Create: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Create a role.",
+            discussion: """
+                Create the role before the tokens, clients and issuer rules that have its scope.
+
+                Examples:
+                  credence role create shop --allow tokens,revoke --subject 'shop/*' \\
+                    --scope 'shop:*' --audience shop.example --expires-in-max 30d
+                  credence role create collector --allow audit
+                """)
+        @Argument(help: "Name of the role.") var name: String
+        @OptionGroup var limits: RoleLimitOptions
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<NewRoleFields>()
+            body.limits = try limits.body()
+            guard let allow = limits.permissions else {
+                throw .usage("--allow is required; pass one or more of tokens, certificates, revoke, audit and backup")
+            }
+            (body.name, body.allow) = (name, allow)
+            let remote: Remote = try connection.remote()
+            let exists: Bool = try await existing.skips("a role named \(name)", connection.format) {
+                () async throws(CommandFailure) in
+                try await remote.list(RoleCommand.path, by: \RoleFields.name).first { $0.name == name }?.json
+            }
+            if exists { return }
+            do throws(CommandFailure) {
+                try RoleCommand.report(await remote.post(RoleCommand.path, body.object), connection.format)
+            } catch {
+                guard error.code == .unknownRoute else { throw error }
+                throw .refused("this member does not support roles; upgrade every member to version 0.3.0 or later")
+            }
+        }
+    }
+
+    struct List: Verb {
+        static let configuration = CommandConfiguration(abstract: "List roles.")
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            connection.format.show(
+                try await connection.remote().list(RoleCommand.path, by: \RoleFields.name),
+                columns: [
+                    .init("NAME", \.name), .init("ALLOW", \.allow), .init("SUBJECTS", \.subjects),
+                    .init("SCOPES", \.scopes), .init("AUDIENCES", \.audiences), .init("PROJECTS", \.projects),
+                    .init("MAX LIFETIME") { role in
+                        role.expiresInMax > 0 ? .string(RoleCommand.lifetimeText(role.expiresInMax)) : nil
+                    },
+                ])
+        }
+    }
+
+    struct Show: Verb {
+        static let configuration = CommandConfiguration(abstract: "Show a role.")
+        @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            connection.format.show(try await connection.remote().get(RoleCommand.target(name)))
+        }
+    }
+
+    struct Edit: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Change a role's permissions or limits.",
+            discussion: """
+                Each option replaces the current value. An empty value, such as --scope '', removes all patterns of \
+                that kind. Tokens that were issued through the role are rejected if they exceed the new limits.
+
+                Example:
+                  credence role edit shop --scope shop:read --expires-in-max 7d
+                """)
+        @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
+        @OptionGroup var limits: RoleLimitOptions
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<RoleChangeFields> { $0.allow = limits.permissions }
+            body.limits = try limits.body()
+            guard !body.object.isEmpty else {
+                throw .usage(
+                    "nothing to change; pass --allow, --subject, --scope, --audience, --project or --expires-in-max")
+            }
+            try RoleCommand.report(
+                await connection.remote().patch(RoleCommand.target(name), body.object), connection.format)
+        }
+    }
+
+    struct Remove: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Delete a role and invalidate all tokens issued through it.",
+            discussion: "Certificates that were issued through the role stay trusted. The command lists them.")
+        @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let result: JSON = try await connection.remote().delete(RoleCommand.target(name))
+            if let text: String = connection.format.text(of: result) { return Terminal.out(text) }
+            let certificates: [Body<RoleCertificateFields>] = try result.decoded(as: RemovedRoleFields.self)
+                .certificates
+            guard !certificates.isEmpty else { return }
+            Terminal.error(
+                "these certificates were issued through the role and stay trusted; see `credence revoke certificate`")
+            connection.format.show(
+                certificates, columns: [.init("NAME", \.name), .init("FINGERPRINT", \.fingerprint)])
+        }
+    }
+}

@@ -1,0 +1,186 @@
+import ArgumentParser
+import Bodies
+import HTTP
+import Intake
+import JOSE
+
+struct TokenCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "token", abstract: "Create, verify and revoke tokens.",
+        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, TokenRenewCommand.self])
+}
+
+extension TokenCommand {
+    struct Create: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Create a token (a signed JWT).",
+            discussion: """
+                Only the token is printed to standard output.
+
+                Example:
+                  credence token create --subject alice --scope orders:read \\
+                    --audience orders --expires-in 12h
+                """)
+
+        @Option(help: "Subject (sub) of the token: the user or service that it identifies.") var subject: String
+        @Option(
+            name: [.customLong("scope"), .customLong("scopes")],
+            help: "Scopes to grant: read, write, sign, admin, or custom scopes. Separate with commas or repeat the option.")
+        var scopes: [String] = []
+        @Option(help: "Audience (aud) of the token: the service that should accept it. Can be repeated.") var audience: [String] = []
+        @Option(name: [.long, .customLong("ttl")], help: "Token lifetime, in seconds or with a unit (30m, 12h, 7d).") var expiresIn: String?
+        @Option(help: "When the token becomes valid (nbf): a timestamp, a date, or a duration from now.") var notBefore: String?
+        @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512.") var algorithm: String?
+        @Option(help: "Value of the typ header: JWT (default), or at+jwt for applications that require it.") var type: String?
+        @Option(help: "Additional claims, as a JSON object.") var claims: String?
+        @Option(help: "Store the token's metadata under this name, so that you can list it and revoke it by name.") var name: String?
+        @Option(help: "Bind the token to the client certificate with this SHA-256 fingerprint. It is then valid only together with that certificate.") var certificateFingerprint: String?
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let now = try await Moment.now(for: notBefore, at: connection)
+            let (remote, body) = (try connection.remote(), try body(now: now))
+            let exists = try await existing.skips("a valid token named \(name ?? "")", connection.format) { () async throws(CommandFailure) in
+                guard let name else { throw .usage("--if-not-exists needs --name, which identifies the token") }
+                return try await ExistingResources(remote: remote).token(named: name)
+            }
+            if exists { return }
+            let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
+            let granted = body.scopes
+            if Terminal.isErrorTerminal, AudienceNotice.applies(scopes: granted, audience: audience),
+                (try? await remote.get(ConfigCommand.path))?["api_audience"] != "required"
+            {
+                Terminal.error(AudienceNotice.text)
+            }
+            if let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
+            if let text = connection.format.text(of: token.json) { return Terminal.out(text) }
+            Terminal.error(
+                "id \(Table.printable(token.id)), key \(Table.printable(token.keyID)), expires \(Table.cell(token[\.expiresAt]))")
+            if Terminal.isErrorTerminal, name == nil, !granted.contains("admin") {
+                Terminal.error("This token is not stored, so `credence token list` does not show it. Pass --name to store a token.")
+            }
+            Terminal.out(token.token)
+        }
+
+        func body(now: Int64) throws(CommandFailure) -> Body<NewTokenFields> {
+            var body = Body<NewTokenFields> { ($0.subject, $0.scopes) = (subject, ClientCommand.names(scopes)) }
+            if !audience.isEmpty { body.audience = audience }
+            if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
+            if let notBefore { body.notBefore = try Moment.start(of: notBefore, option: "--not-before", .future, now: now) }
+            body.algorithm = algorithm
+            body.type = type
+            body.name = name
+            body.certificateFingerprint = certificateFingerprint.map { FingerprintText.whole($0) ?? $0 }
+            if let claims {
+                guard let object = try? JSON(parsing: claims).objectValue else { throw .usage("--claims must be a JSON object") }
+                body.claims = object
+            }
+            return body
+        }
+    }
+
+    struct Verify: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Verify a token. Exits with code 4 if it is not valid.",
+            discussion: """
+                Example:
+                  credence token verify - --scope orders:read --audience orders
+                """)
+
+        @Argument(help: "The token, or - to read it from standard input.") var token: String
+        @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
+        @Option(help: "Audience (aud) that the token must have.") var audience: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<TokenCheckFields>()
+            body.token = try TokenArgument.read(token)
+            if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
+            body.audience = audience
+            let verdict = try await connection.remote().post("/1.0/tokens/verify", body.object).decoded(as: TokenVerificationFields.self)
+            connection.format.show(verdict.json)
+            try Verdict.requireDecided(verdict.reason)
+            if !verdict.valid {
+                throw .tokenInvalid(
+                    "the token was rejected: \(Table.cell(verdict[\.reason])); run `credence token explain` to see each check")
+            }
+        }
+    }
+
+    struct Explain: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Explain why a token is accepted or rejected.",
+            discussion: """
+                Shows the result of each check and the likely cause of a failure. Exits with code 4 if the token \
+                is rejected.
+
+                Example:
+                  credence token explain - --audience orders
+                """)
+
+        @Argument(help: "The token, or - to read it from standard input.") var token: String
+        @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
+        @Option(help: "Audience (aud) that the token must have.") var audience: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<TokenCheckFields>()
+            body.token = try TokenArgument.readAsGiven(token)
+            if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
+            body.audience = audience
+            let explanation = try await connection.remote().post("/1.0/tokens/explain", body.object).decoded(as: ExplanationFields.self)
+            ExplanationText.show(explanation, connection.format)
+            try Verdict.requireDecided(explanation.reason)
+            if !explanation.valid {
+                throw .tokenInvalid("the token was rejected: \(Table.cell(explanation[\.reason]))")
+            }
+        }
+    }
+
+    struct List: Verb {
+        static let configuration = CommandConfiguration(abstract: "List stored tokens. Only named tokens and tokens with the admin scope are stored.")
+        @Option(help: "List only tokens with this subject (sub).") var subject: String?
+        @Option(help: ListFilter.scopeHelp) var scope: String?
+        @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
+        @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor)
+            connection.format.show(
+                try await filter.list("/1.0/tokens", by: \TokenFields.id, at: connection),
+                columns: [
+                    .init("NAME", \.name), .init("ID", \.id), .init("SUBJECT", \.subject), .init("SCOPES", \.scopes),
+                    .init("EXPIRES", \.expiresAt), .init("REVOKED", \.revoked), .maker { ($0.createdByName, $0.createdBy) }, .lastUse(),
+                ])
+        }
+    }
+
+    struct Show: Verb {
+        static let configuration = CommandConfiguration(abstract: "Show a stored token.")
+        @Argument(help: "ID (jti) or name of the token.", completion: Completion.names("tokens")) var id: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            guard let token = try await TokenRevocation.known(id, connection.remote()) else {
+                throw .refused("no stored token has this name or ID; see `credence token list`")
+            }
+            connection.format.show(token.json)
+        }
+    }
+
+    struct Revoke: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Revoke a token. Alias for `credence revoke token`.",
+            discussion: """
+                Example:
+                  credence token revoke ci-deploy --reason leaked --wait everywhere
+                """)
+        @OptionGroup var revocation: TokenRevocation
+
+        func perform() async throws(CommandFailure) {
+            try await revocation.perform()
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import ArgumentParser
+import Bodies
+import Crypto
+import EventLoop
+import HTTP
+import Intake
+import JOSE
+import Notation
+
+extension TrustCommand {
+    struct Add: Verb {
+        static let configuration = CommandConfiguration(
+            abstract:
+                "Create an enrollment token that lets a client add its own certificate to the trust store.",
+            discussion:
+                """
+                Only the token is printed to standard output. It can be used once: with `credence remote \
+                add`, `incus remote add` or `lxc remote add`, or as trust_token in POST /1.0/certificates.
+
+                Example:
+                  credence trust add alice-laptop --restricted --project web
+                """
+        )
+        @Argument(help: "Name for the client's entry in the trust store.") var name: String
+        @OptionGroup var conditions: TrustConditions
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let exists = try await existing.skips("a certificate or enrollment token for \(name)", connection.format) {
+                () async throws(CommandFailure) in
+                let resources = try ExistingResources(remote: connection.remote())
+                if let certificate = try await resources.certificate(named: name) { return certificate }
+                return try await resources.unusedToken(for: name) { $0.request?.name }
+            }
+            if exists { return }
+            var body = Body<NewCertificateFields> { ($0.entry.name, $0.entry.type, $0.token) = (name, "client", true) }
+            (body.entry.restricted, body.entry.projects) = (conditions.restricted, conditions.projectNames)
+            conditions.warnIfUnrestricted()
+            let metadata = try await connection.remote().post("/1.0/certificates", body.object).decoded(
+                as: OperationFields.self
+            ).metadata
+            let text = AddTokens.text(of: metadata, for: name)
+            let answer: JSONObject = [
+                "name": .string(name), "token": .string(text), "expires_at": metadata[\.expiresAt] ?? .null,
+            ]
+            if let shown = connection.format.text(of: .object(answer)) { return Terminal.out(shown) }
+            Terminal.error(
+                metadata[\.expiresAt].map { "expires \(Table.cell($0))" }
+                    ?? "the token does not expire; revoke it with `credence trust revoke-token`")
+            Terminal.out(text)
+        }
+    }
+
+    struct ListTokens: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "List unused enrollment tokens, or print one of them again.")
+        @Argument(help: "Client name that the token was created for. If given, only that token is printed.")
+        var name: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let tokens = try await AddTokens.running(connection.remote())
+            if let name {
+                guard
+                    let metadata = tokens.last(where: { $0.metadata.request?.name == name })?.metadata
+                else {
+                    throw .refused("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
+                }
+                guard !metadata.secret.isEmpty else {
+                    throw .refused(
+                        "the token is still valid but cannot be shown again, because it was created before the cluster's encryption key was rotated or by an older version"
+                    )
+                }
+                let text = AddTokens.text(of: metadata, for: name)
+                let shown: JSON = [
+                    "name": .string(name), "token": .string(text), "expires_at": metadata[\.expiresAt] ?? .null,
+                ]
+                return Terminal.out(connection.format.text(of: shown) ?? text)
+            }
+            connection.format.show(
+                tokens,
+                columns: [
+                    .init("NAME") { $0.metadata.request?[\.name] }, .init("ID", \.id),
+                    .init("RESTRICTED") { $0.metadata.request?[\.restricted] },
+                    .init("EXPIRES") { $0.metadata[\.expiresAt] },
+                ])
+        }
+    }
+
+    struct RevokeToken: Verb {
+        static let configuration = CommandConfiguration(abstract: "Revoke an enrollment token.")
+        @Argument(help: "Name of the token, or its ID if several tokens have the same name.") var name: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            let found = try await AddTokens.running(remote).filter {
+                $0.id == name || $0.metadata.request?.name == name
+            }
+            guard let id = found.first?.id else {
+                throw .refused("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
+            }
+            guard found.count == 1 else {
+                throw .refused(
+                    "\(found.count) enrollment tokens are named \"\(name)\"; pass the ID shown by `credence trust list-tokens`"
+                )
+            }
+            _ = try await remote.delete("/1.0/operations/\(PercentEncoding.encode(id))")
+        }
+    }
+}
+
+private enum AddTokens {
+    /// As in Incus, the client assembles the token from the operation's metadata.
+    static func text(of metadata: Body<OperationMetadataFields>, for name: String) -> String {
+        var token: JSONObject = [
+            "client_name": .string(name), "fingerprint": .string(metadata.fingerprint),
+            "addresses": .strings(metadata.addresses),
+            "secret": .string(metadata.secret), "expires_at": metadata[\.expiresAt] ?? "0001-01-01T00:00:00Z",
+        ]
+        token["authority"] = metadata[\.authority]
+        return Base64.encode(JSON.object(token).encoded())
+    }
+
+    /// Join tokens are listed by `credence cluster list-tokens`.
+    static func running(_ remote: Remote) async throws(CommandFailure) -> [Body<OperationFields>] {
+        try await remote.operations().filter { $0.metadata.request != nil }
+    }
+}

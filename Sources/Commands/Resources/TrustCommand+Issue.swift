@@ -1,0 +1,109 @@
+import ArgumentParser
+import Bodies
+import Crypto
+import EventLoop
+import FoundationEssentials
+import HTTP
+import Intake
+import JOSE
+import Notation
+
+extension TrustCommand {
+    struct Issue: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Issue a client certificate from the cluster CA and add it to the trust store.",
+            discussion: """
+                Without --csr, the command generates a private key locally and writes OUT.key and OUT.crt. With \
+                --csr, it signs the request and prints the certificate in PEM format, or writes it to --out.
+
+                Example:
+                  credence trust issue --name ci --out ci --restricted
+                """)
+        @Option(help: "Common name of the certificate, also used as the name of its trust store entry.") var name:
+            String
+        @Option(help: "File with a PKCS #10 certificate signing request.", completion: .file()) var csr: String?
+        @Option(help: .hidden) var days: String?
+        @Option(
+            name: [.long, .customLong("ttl")],
+            help: "Lifetime of the certificate (12h, 7d), at least 30s. Default: 90d.") var expiresIn: String?
+        @Flag(help: "Let the client renew the certificate with `credence trust renew`, until it is revoked.")
+        var renewable = false
+        @Option(help: "Free-text description.") var description: String?
+        @Option(
+            help:
+                "Output path without the .key and .crt extensions. With --csr, the certificate file.",
+            completion: .file()) var out: String?
+        @OptionGroup var conditions: TrustConditions
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            let exists = try await existing.skips("a certificate named \(name)", connection.format) {
+                () async throws(CommandFailure) in
+                try await ExistingResources(remote: remote).certificate(named: name)
+            }
+            if exists { return }
+            guard let csr else { return try await issueWithKey(remote) }
+            let answer = try await issue(FileArgument.request(csr), remote)
+
+            if let out { try write(answer, to: out) }
+            if let text = connection.format.text(of: answer.json) { return Terminal.out(text) }
+            if out == nil { Terminal.out(answer.certificate) }
+        }
+
+        private func issueWithKey(_ remote: Remote) async throws(CommandFailure) {
+            guard let out else {
+                throw .usage(
+                    "pass --out BASE to generate a key and certificate (BASE.key, BASE.crt), or --csr FILE to use an existing key"
+                )
+            }
+            let new = try CertificateIssue(base: out)
+            let answer: Body<IssuedCertificateFields>
+            do throws(CommandFailure) {
+                answer = try await issue(new.request(for: name), remote)
+            } catch {
+                Terminal.remove(new.keyPath)
+                throw error
+            }
+
+            try write(answer, to: new.certificatePath)
+            if let text = connection.format.text(of: answer.json) { return Terminal.out(text) }
+            Terminal.error(
+                "wrote \(new.keyPath) and \(new.certificatePath); this client \(conditions.restricted == true ? "is restricted" : "is a cluster administrator"). To test the certificate, run:"
+            )
+            Terminal.error(
+                "    curl --cert \(ShellWord.quoted(new.certificatePath)) --key \(ShellWord.quoted(new.keyPath)) --cacert authority.crt https://MEMBER:8443/1.0    (authority.crt: credence cluster certificate --authority)"
+            )
+        }
+
+        private func issue(_ request: String, _ remote: Remote) async throws(CommandFailure) -> Body<
+            IssuedCertificateFields
+        > {
+            var body = Body<IssueRequestFields> { ($0.name, $0.request.certificateRequest) = (name, request) }
+            guard days == nil || expiresIn == nil else { throw .usage("pass only one of --days and --expires-in") }
+            if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
+            if renewable { body.renewable = true }
+            if let days {
+                if let number = Int64(days) {
+                    body.days = number
+                } else {
+                    body.days = try Lifetime.days(days, option: "--days")
+                }
+            }
+            body.description = description
+            (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
+            conditions.warnIfUnrestricted()
+            return try await remote.post("/1.0/certificates/issue", body.object).decoded(
+                as: IssuedCertificateFields.self)
+        }
+
+        private func write(_ answer: Body<IssuedCertificateFields>, to path: String) throws(CommandFailure) {
+            guard FileManager.default.createFile(atPath: path, contents: Data(answer.certificate.utf8)) else {
+                throw .refused(
+                    "the certificate was issued and is trusted, but \(path) cannot be written; retrieve the certificate with `credence trust show \(answer.fingerprint.prefix(12))`"
+                )
+            }
+        }
+    }
+}

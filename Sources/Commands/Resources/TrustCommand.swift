@@ -1,0 +1,230 @@
+import ArgumentParser
+import Bodies
+import Crypto
+import EventLoop
+import HTTP
+import Intake
+import JOSE
+import Notation
+
+struct TrustCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "trust", abstract: "Manage the trust store of client certificates (mTLS).",
+        subcommands: [
+            List.self, Add.self, AddCertificate.self, Show.self, Explain.self, Edit.self, Remove.self, Issue.self,
+            CertificateRenewCommand.self, ListTokens.self, RevokeToken.self,
+        ], aliases: ["cert"])
+
+    /// - Parameter certificate: A name, a fingerprint or a fingerprint prefix.
+    static func target(_ certificate: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        "/1.0/certificates/\(PercentEncoding.encode(try await TrustArgument.fingerprint(certificate, remote)))"
+    }
+}
+
+/// The access options of a trust store entry, shared by all commands that create or change one.
+struct TrustConditions: ParsableArguments {
+    @Flag(
+        inversion: .prefixedNo,
+        help:
+            "A restricted client has no administrative access and can use only the projects in --project. An unrestricted client is a cluster administrator."
+    )
+    var restricted: Bool?
+    @Option(
+        help:
+            "Project that a restricted client can use. Separate with commas or repeat the option. An empty value means none."
+    )
+    var project: [String] = []
+    /// Unlike `--project`, it keeps only its last value.
+    @Option(name: .customLong("projects"), help: .hidden) var projectList: String?
+
+    var projects: String? {
+        let all: [String] = project + [projectList].compactMap(\.self)
+        return all.isEmpty ? nil : all.joined(separator: ",")
+    }
+
+    var projectNames: [String]? { projects?.split(separator: ",").map(String.init) }
+
+    /// As in Incus, projects have no effect on an unrestricted client. A user who names projects probably expects a
+    /// restriction.
+    ///
+    /// - Parameter isRestricted: whether the existing entry is restricted.
+    func warnIfUnrestricted(isRestricted: Bool = false) {
+        guard projects?.isEmpty == false, restricted == nil, !isRestricted else { return }
+        Terminal.error(
+            "WARNING: --project has no effect without --restricted; an unrestricted client is a cluster administrator")
+    }
+}
+
+extension TrustCommand {
+    struct List: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "List trusted certificates, including those of members.",
+            discussion: "A filter omits the certificates of members.")
+        @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
+        @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            connection.format.show(
+                try await ListFilter(expiresBefore: expiresBefore, unusedFor: unusedFor).list(
+                    "/1.0/certificates?recursion=1", by: \CertificateFields.fingerprint, at: connection),
+                columns: [
+                    .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
+                    .init("TYPE", \.type), .init("NAME", \.name), .init("RESTRICTED", \.restricted),
+                    .init("PROJECTS", \.projects),
+                    .init("DESCRIPTION", \.description), .init("REVOKED", \.revoked), .lastUse(),
+                    .init("EXPIRES", Self.expiry),
+                ])
+        }
+
+        private static func expiry(of entry: Body<CertificateFields>) -> JSON? {
+            (try? PEM.decode(entry.certificate).first).flatMap {
+                CertificateEnd.seconds(ofDER: $0.bytes)
+            }.map { .string(RFC3339.text($0)) }
+        }
+    }
+
+    struct AddCertificate: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Add a client certificate to the trust store.",
+            discussion: """
+                Example:
+                  credence trust add-certificate client.crt --name ci --restricted
+                """)
+        @Argument(help: "Certificate file.", completion: .file()) var file: String
+        @Option(help: "Display name. Default: the certificate's common name.") var name: String?
+        @Option(help: "Access type: client, or metrics (can only read metrics).") var type = "client"
+        @Option(help: "Free-text description.") var description: String?
+        @OptionGroup var conditions: TrustConditions
+        @OptionGroup var existing: IfNotExists
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            var body = Body<NewCertificateFields>()
+            (body.entry.type, body.entry.certificate) = (type, try FileArgument.client(file))
+            (body.entry.name, body.entry.description) = (name, description)
+            (body.entry.restricted, body.entry.projects) = (conditions.restricted, conditions.projectNames)
+            conditions.warnIfUnrestricted()
+            let exists = try await existing.skips("an entry for this certificate", connection.format) {
+                () async throws(CommandFailure) in
+                try await ExistingResources(remote: remote).entry(
+                    in: "certificates", pem: body.entry.certificate)
+            }
+            if exists { return }
+            _ = try await remote.post("/1.0/certificates", body.object)
+        }
+    }
+
+    struct Show: Verb {
+        static let configuration = CommandConfiguration(abstract: "Show a trusted certificate.")
+        @Argument(
+            help: "Name, fingerprint or fingerprint prefix of the certificate.",
+            completion: Completion.names("certificates"))
+        var fingerprint: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            connection.format.show(try await remote.get(try await TrustCommand.target(fingerprint, remote)))
+        }
+    }
+
+    struct Explain: Verb {
+        static let configuration = CommandConfiguration(
+            abstract:
+                "Explain why a client certificate is accepted or rejected.",
+            discussion: """
+                Shows the result of each check and the likely cause of a failure. Exits with code 4 if the \
+                certificate is rejected.
+                """
+        )
+        @Argument(
+            help:
+                "Certificate file, including any intermediates that the client sends, or the name or fingerprint of a trusted certificate.",
+            completion: .file()) var certificate: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            let text =
+                PrivateFile.exists(certificate)
+                ? try FileArgument.chain(certificate) : try await whole(certificate, remote)
+            let explanation = try await remote.post(
+                "/1.0/certificates/explain", Body<CertificateExplainRequestFields> { $0.certificate = text }.object
+            ).decoded(as: ExplanationFields.self)
+            ExplanationText.show(explanation, connection.format)
+            try Verdict.requireDecided(explanation.reason)
+            if !explanation.valid {
+                throw .tokenInvalid("the certificate was rejected: \(Table.cell(explanation[\.reason]))")
+            }
+        }
+
+        private func whole(_ certificate: String, _ remote: Remote) async throws(CommandFailure) -> String {
+            try await remote.get(TrustCommand.target(certificate, remote), as: CertificateFields.self).certificate
+        }
+    }
+
+    struct Edit: Verb {
+        static let configuration = CommandConfiguration(
+            abstract:
+                "Change a trust store entry. Only the options that you pass are changed."
+        )
+        @Argument(
+            help: "Name, fingerprint or fingerprint prefix of the certificate.",
+            completion: Completion.names("certificates"))
+        var fingerprint: String
+        @Option(help: "New name.") var name: String?
+        @Option(help: "New description.") var description: String?
+        @Option(
+            help: "File with a replacement certificate. The old certificate is no longer trusted.", completion: .file())
+        var certificate: String?
+        @Flag(
+            inversion: .prefixedNo,
+            help: "Whether the client can renew this certificate. Only for certificates from the cluster CA.")
+        var renewable: Bool?
+        @OptionGroup var conditions: TrustConditions
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            var body = Body<CertificateChangeFields> {
+                ($0.entry.name, $0.entry.description, $0.renewable) = (name, description, renewable)
+            }
+            if let certificate { body.entry.certificate = try FileArgument.client(certificate) }
+            (body.entry.restricted, body.entry.projects) = (conditions.restricted, conditions.projectNames)
+            guard !body.object.isEmpty else {
+                throw .usage(
+                    "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --renewable, --no-renewable or --certificate"
+                )
+            }
+            let remote = try connection.remote()
+            let target = try await TrustCommand.target(fingerprint, remote)
+            if conditions.projects != nil {
+                conditions.warnIfUnrestricted(
+                    isRestricted: try await remote.get(target, as: CertificateFields.self).restricted)
+            }
+            _ = try await remote.patch(target, body.object)
+            // Members before 0.3.0 ignore the field.
+            if renewable == true, certificate == nil,
+                try await remote.get(target, as: CertificateFields.self).renewable == nil
+            {
+                throw .refused("this member is too old to make a certificate renewable; upgrade the cluster")
+            }
+        }
+    }
+
+    struct Remove: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Remove a certificate from the trust store. Tokens signed with its key are rejected too.")
+        @Argument(
+            help: "Name, fingerprint or fingerprint prefix of the certificate.",
+            completion: Completion.names("certificates"))
+        var fingerprint: String
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let remote = try connection.remote()
+            _ = try await remote.delete(try await TrustCommand.target(fingerprint, remote))
+        }
+    }
+}

@@ -1,0 +1,38 @@
+import Bodies
+
+/// Formats the plans that members return.
+enum PlanText {
+    /// A revocation can stop very many credentials. What still works needs action, so all of it is shown.
+    private static let stopsShownMax: Int = 20
+
+    static func stops(_ entries: [Body<PlanEntryFields>]?, count: Int64?) -> [String] {
+        section("Stops working:", entries, count: count, max: stopsShownMax)
+    }
+
+    /// What still works, followed by the warnings.
+    static func remainder(_ remainder: Body<StillWorksFields>, warnings: [String]?) -> [String] {
+        section("Still works:", remainder.stillWorks, count: remainder.stillWorksCount, max: .max)
+            + (warnings ?? []).map { "WARNING: \(Table.printable($0))" }
+    }
+
+    /// For example: `token "deploy" of ci (ID)`.
+    static func description(of match: Body<CredentialMatchFields>) -> String {
+        var words: [String] = [match.kind.replacing("add_", with: "enrollment ").replacing("_", with: " ")]
+        if !match.name.isEmpty { words.append("\"\(match.name)\"") }
+        if let subject = match.subject { words.append("of \(subject)") }
+        if match.id != match.name { words.append("(\(match.id))") }
+        return Table.printable(words.joined(separator: " "))
+    }
+
+    private static func section(_ title: String, _ all: [Body<PlanEntryFields>]?, count: Int64?, max: Int) -> [String] {
+        let entries: ArraySlice<Body<PlanEntryFields>> = (all ?? []).prefix(max)
+        guard !entries.isEmpty else { return [] }
+        var lines: [String] = [title]
+        for entry in entries {
+            lines.append("  " + Table.printable(entry.summary))
+            if let command = entry.command { lines.append("      " + Table.printable(command)) }
+        }
+        let more: Int64 = (count ?? 0) - Int64(entries.count)
+        return more > 0 ? lines + ["  and \(more) more"] : lines
+    }
+}

@@ -1,0 +1,64 @@
+import Bodies
+package import JOSE
+
+/// The result of one health check.
+package struct Finding: Equatable, Sendable {
+    package enum Outcome: String, Sendable {
+        case good = "ok"
+        /// The checked item works, but will fail if no action is taken.
+        case warning
+        case failure
+        /// The check could not run. `detail` has the reason.
+        case skipped
+    }
+
+    package let check: String
+    package let outcome: Outcome
+    package let detail: String
+    /// What the operator should do. Empty if no action is needed.
+    package var advice = ""
+    /// The anchor of the section in docs/operating/alarms.md that explains the problem.
+    package var alarm: String?
+
+    package init(check: String, outcome: Outcome, detail: String, advice: String = "", alarm: String? = nil) {
+        self.check = check
+        self.outcome = outcome
+        self.detail = detail
+        self.advice = advice
+        self.alarm = alarm
+    }
+
+    /// Reads the form that `json` writes.
+    package init?(json: JSON) {
+        guard let body = try? Body<FindingFields>(response: json), let outcome = Outcome(rawValue: body.outcome) else {
+            return nil
+        }
+        self.init(check: body.check, outcome: outcome, detail: body.detail, advice: body.advice, alarm: body.alarm)
+    }
+
+    package func explained(by alarm: String) -> Finding {
+        var copy = self
+        if outcome != .good { copy.alarm = outcome == .skipped ? "the-doctor-could-not-look" : alarm }
+        return copy
+    }
+
+    package var json: JSON {
+        Body<FindingFields> {
+            $0.check = check
+            $0.outcome = outcome.rawValue
+            $0.detail = detail
+            $0.advice = advice
+            $0.alarm = alarm
+        }.json
+    }
+}
+
+/// The checks that need the replicated state, so that only a member can run them.
+package enum StateCheck {
+    package static let issuerURL: String = "issuer URL"
+    package static let capacity: String = "capacity"
+    package static let issuerName: String = "issuer name"
+    package static let renewal: String = "client certificates"
+    package static let expiry: String = "expiring client certificates"
+    package static let all: [String] = [issuerURL, capacity, issuerName, renewal, expiry]
+}

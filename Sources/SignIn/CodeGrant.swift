@@ -1,0 +1,97 @@
+import Crypto
+package import HTTP
+package import JOSE
+import Notation
+
+/// One browser sign-in, using the OpenID Connect authorization code grant with PKCE (RFC 6749 §4.1, RFC 7636).
+package struct CodeGrant: Equatable, Sendable {
+    /// Returned in the authorization response, which ties the response to this sign-in.
+    package let state: String
+    /// Returned in the ID token.
+    package let nonce: String
+    /// The PKCE verifier, which is required to redeem the code.
+    package let verifier: String
+    /// The URL to which the browser delivers the authorization response.
+    package let redirect: String
+
+    package init(state: String, nonce: String, verifier: String, redirect: String) {
+        self.state = state
+        self.nonce = nonce
+        self.verifier = verifier
+        self.redirect = redirect
+    }
+
+    package static func begin(redirect: String) -> CodeGrant {
+        func secret() -> String { Base64URL.encode(SecureRandom.bytes(32)) }
+        return CodeGrant(state: secret(), nonce: secret(), verifier: secret(), redirect: redirect)
+    }
+
+    /// The PKCE parameters of an authorization request (RFC 7636 §4.3).
+    static func challenge(for verifier: String) -> [(name: String, value: String)] {
+        [("code_challenge", Base64URL.encode(SHA256.hash(Array(verifier.utf8)))), ("code_challenge_method", "S256")]
+    }
+
+    /// The authorization URL that the browser opens.
+    package func location(at document: ProviderDocument, for provider: SignInProvider) throws(SignInError) -> String {
+        guard let endpoint = try document.url(of: .authorization) else { throw .notOffered(.browser) }
+        let items: [(name: String, value: String)] =
+            [
+                ("response_type", "code"), ("client_id", provider.clientID), ("redirect_uri", redirect),
+                ("scope", document.scope(for: provider)),
+                ("state", state), ("nonce", nonce),
+            ] + Self.challenge(for: verifier)
+        return "\(endpoint)\(endpoint.target.contains("?") ? "&" : "?")\(PercentEncoding.form(items))"
+    }
+
+    /// Returns the code from an authorization response to this sign-in.
+    package func code(in answer: QueryItems, from provider: SignInProvider) throws(SignInError) -> String {
+        // Check `state` first, even for an error response, because another site may have sent the browser here.
+        guard answer.values("state") == [state] else { throw .notAsked }
+        guard answer["iss"].map({ $0.hasSameBytes(as: provider.issuer) }) ?? true else { throw .notAsked }
+        if let code = answer["error"] { throw .refused(code: code, words: answer["error_description"]) }
+        guard let code = answer["code"], !code.isEmpty else { throw .unusableAnswer(lacking: "code") }
+        return code
+    }
+
+    /// The form that exchanges the code for tokens.
+    package func form(code: String) -> [(name: String, value: String)] {
+        [("grant_type", "authorization_code"), ("code", code), ("redirect_uri", redirect), ("code_verifier", verifier)]
+    }
+
+    /// Checks the issuer, audience and nonce before the token is sent to the cluster, which verifies the rest. The
+    /// signature need not be checked here, because the token came directly from the provider over TLS.
+    package func check(_ idToken: String, from provider: SignInProvider) throws(SignInError) {
+        try IDToken.check(idToken, from: provider)
+        guard IDToken.claims(idToken)?["nonce"]?.stringValue == nonce else { throw .wrongToken(claim: "nonce") }
+    }
+}
+
+/// Reads an ID token, in which a provider describes the user who signed in.
+package enum IDToken {
+    package static func claims(_ text: String) -> JSON? {
+        let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+        return parts.count == 3 ? Base64URL.decode(String(parts[1])).flatMap { try? JSON(parsing: $0) } : nil
+    }
+
+    /// A readable name for the user. The subject is often only a number.
+    package static func person(_ claims: JSONObject) -> String? {
+        (claims["email"] ?? claims["preferred_username"])?.stringValue
+    }
+
+    package static func person(_ text: String) -> String? {
+        if case .object(let claims)? = claims(text) { person(claims) } else { nil }
+    }
+
+    /// Checks that the token has this provider as its issuer and this client as an audience.
+    package static func check(_ text: String, from provider: SignInProvider) throws(SignInError) {
+        guard text.utf8.count(where: { $0 == UInt8(ascii: ".") }) != 4 else { throw .encryptedToken }
+        guard let claims = claims(text) else { throw .unusableAnswer(lacking: "id_token") }
+        guard claims["iss"]?.stringValue?.hasSameBytes(as: provider.issuer) == true else {
+            throw .wrongToken(claim: "iss")
+        }
+        let audience = claims["aud"]?.arrayValue ?? [claims["aud"] ?? .null]
+        guard audience.contains(where: { $0.stringValue?.hasSameBytes(as: provider.clientID) == true }) else {
+            throw .wrongToken(claim: "aud")
+        }
+    }
+}

@@ -1,0 +1,92 @@
+import JOSE
+import Raft
+import TrustStore
+
+/// What a token says about its holder. The kind of signer decides which claims count.
+struct TokenIdentity {
+    let method: VerificationMethod
+    let keyID: String
+    let keyVersion: LogIndex
+    private(set) var issuer: String?
+    private(set) var subject: String = ""
+    private(set) var scopes = ScopeSet([])
+    private(set) var audiences: [String]?
+    private(set) var lineage = TokenLineage()
+    private(set) var foreign: ForeignOrigin?
+    private(set) var client: String?
+    private(set) var authorityClient: AuthorityClient?
+    private(set) var certificates: [String] = []
+    private(set) var unknownKeyID: String?
+    private(set) var certificateValidity: ClosedRange<Int64>?
+
+    init(_ claims: borrowing JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
+        audiences = claims.audiences
+        switch signer {
+        case .cluster(let id, let version):
+            (method, keyID, keyVersion) = (.cluster, id, version)
+            readClusterClaims(claims, id: tokenID, &faults)
+        case .certificate(let record, let validity, let unknownID):
+            (method, keyID, keyVersion) = (.certificate, record.fingerprint, record.version)
+            (subject, certificates) = (record.fingerprint, [record.fingerprint])
+            (unknownKeyID, certificateValidity) = (unknownID, validity)
+            scopes = CertificateToken.scopes(claims, record, &faults)
+        case .imported(let id, let version):
+            // Anyone who has a node's secret can write any subject, issuer and ID, so these claims are ignored.
+            (method, keyID, keyVersion) = (.imported, id, version)
+            subject = VerifiedToken.importedSubject(keyID: id)
+            if claims.allow == nil { faults.append(.missing(["Allow"])) }
+            scopes = VerifiedToken.scopes(of: claims, &faults)
+        case .issuer(let record, let key, let id):
+            (method, keyID, keyVersion) = (.issuer, id ?? key.text, record.version)
+            unknownKeyID = id
+            foreign = ForeignOrigin(copy claims, of: record, signedBy: key)
+            readIssuerClaims(claims, of: record, &faults)
+        }
+    }
+
+    private mutating func readClusterClaims(
+        _ claims: borrowing JWTClaims, id tokenID: String, _ faults: inout [TokenFault]
+    ) {
+        issuer = claims.issuer
+        subject = claims.subject ?? ""
+        // A token without a subject, an ID or an expiry could not be revoked reliably.
+        var missing: [String] = []
+        if subject.isEmpty { missing.append("sub") }
+        if tokenID.isEmpty { missing.append("jti") }
+        if claims.expiresAt == nil { missing.append("exp") }
+        if !missing.isEmpty { faults.append(.missing(missing)) }
+        scopes = VerifiedToken.scopes(of: claims, &faults)
+        if !VerifiedToken.canBeRevoked(tokenID) { faults.append(.idNotRevocable) }
+        lineage = TokenLineage(claims, faults: &faults)
+        client = claims.object["client_id"]?.stringValue
+        do { authorityClient = try AuthorityClient(claims, client: client) } catch {
+            faults.append(.unreadableClientCertificate)
+        }
+        if let client { noteCertificate(client) }
+        noteCertificate(subject)
+        // Tokens of early versions name a certificate that signed a parent only among the parents' keys.
+        for name in lineage.clients + lineage.keyIDs { noteCertificate(name) }
+    }
+
+    private mutating func noteCertificate(_ name: String) {
+        if Fingerprint.isValid(name), !certificates.contains(name) { certificates.append(name) }
+    }
+
+    /// Claims about clients and parent tokens refer to the external issuer's own objects, so they are ignored.
+    private mutating func readIssuerClaims(
+        _ claims: borrowing JWTClaims, of record: IssuerRecord, _ faults: inout [TokenFault]
+    ) {
+        issuer = claims.issuer
+        subject = ForeignOrigin.subject(claims, of: record)
+        var missing: [String] = []
+        if record.subject(of: copy claims) == nil { missing.append("sub") }
+        if claims.expiresAt == nil { missing.append("exp") }
+        if !missing.isEmpty { faults.append(.missing(missing)) }
+        if ForeignOrigin.isLogout(claims) { faults.append(.logoutToken) }
+        if !VerifiedToken.canBeRevoked(subject: subject) { faults.append(.subjectNotRevocable) }
+        if ForeignOrigin.outlivesItsSession(claims) { faults.append(.outlivesSession) }
+        scopes = ScopeSet(foreign?.grant?.scopes ?? [])
+        lineage = TokenLineage(ofSignIn: copy claims)
+        audiences = record.audiences(of: copy claims)
+    }
+}

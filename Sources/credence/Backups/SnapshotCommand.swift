@@ -1,0 +1,225 @@
+import ArgumentParser
+import Bodies
+import Cluster
+import Commands
+import Crypto
+import EventLoop
+import HTTP
+import HTTPTypes
+import Intake
+import JOSE
+import Notation
+
+struct SnapshotCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "snapshot", abstract: "Save, inspect and restore cluster backups.", subcommands: [Save.self, Inspect.self, Restore.self], aliases: ["backup"])
+}
+
+extension SnapshotCommand {
+    struct Save: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Save a consistent, verified backup of the cluster state to a file.",
+            discussion: """
+                The backup is taken from the member that you connect to. The keys in it are encrypted with the \
+                cluster's encryption key. That key is encrypted with the member's keystore passphrase, or with \
+                the passphrase in --snapshot-passphrase-file. You need the passphrase to restore, so store it separately \
+                from the backup.
+
+                Example:
+                  credence snapshot save credence.backup --snapshot-passphrase-file passphrase.txt
+                """)
+        @Argument(help: "Output file, a named pipe, or - for standard output. A file is created with mode 0600.", completion: .file()) var file: String
+        @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "File with a passphrase for this backup. Default: the member's keystore passphrase.", completion: .file())
+        var passphraseFile: String?
+        @Flag(help: "Store the encryption key in plaintext. Anyone who can read the file then has all of the cluster's keys.") var keyInClear = false
+        @Flag(help: "Overwrite the file if it exists.") var force = false
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            guard passphraseFile == nil || !keyInClear else { throw .usage("--snapshot-passphrase-file cannot be combined with --key-in-clear") }
+            let request = try request()
+            let isStream = StreamArgument.isOutput(file)
+            guard isStream || !StreamArgument.isSpecial(file) else { throw .refused("\(file) is not a regular file or a pipe; choose another name") }
+            guard isStream || force || !PrivateFile.exists(file) else { throw .refused("\(file) already exists; pass --force to overwrite it, or choose another name") }
+            let download = try BackupDownload(to: file)
+            let backup: Backup
+            do throws(CommandFailure) {
+                try await connection.remote().download(request, into: download)
+                backup = try download.finish(replacing: force)
+            } catch {
+                download.abandon()
+                throw error
+            }
+            report(backup)
+        }
+
+        private func request() throws(CommandFailure) -> ClientRequest {
+            if keyInClear { return ClientRequest(method: .get, target: "/1.0/snapshot?data_key=clear") }
+            guard let passphraseFile else { return ClientRequest(method: .get, target: "/1.0/snapshot") }
+            guard let text = try Passphrase.read(passphraseFile).withSpan({ span in
+                String(validating: span.indices.map { span[$0] }, as: UTF8.self)
+            }) else { throw .usage("the passphrase in \(passphraseFile) must be UTF-8 text") }
+            let body = Body<BackupRequestFields> { $0.passphrase = text }.json
+            return ClientRequest(
+                method: .post, target: "/1.0/snapshot", fields: [.contentType: "application/json"], body: .bytes(body.encoded()))
+        }
+
+        private func report(_ backup: Backup) {
+            let holdsBackup = StreamArgument.isStandardOutput(file)
+            if holdsBackup { Terminal.noteOutput() }
+            if let text = connection.format.text(of: backup.description) { return holdsBackup ? Terminal.error(text) : Terminal.out(text) }
+            let file = StreamArgument.name(ofOutput: file)
+            Terminal.error("saved and verified \(file): cluster \(Table.printable(backup.clusterName)) up to entry \(backup.index), \(backup.byteCount) bytes")
+            for warning in BackupText.warnings(backup, file: file) { Terminal.error(warning) }
+            guard !backup.holdsKeyInClear else { return }
+            let whose = passphraseFile == nil ? "that the keystore of \(Table.printable(backup.memberName)) currently uses" : "in \(passphraseFile ?? "")"
+            Terminal.error("to restore this backup, you need the passphrase \(whose)")
+        }
+    }
+
+    struct Inspect: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Verify a backup file and summarize its contents, without contacting a member.",
+            discussion: """
+                The whole file is read and compared with its checksums. With --full, the state is also extracted \
+                and checked, as it would be during a restore.
+                """)
+        @Argument(help: "Backup file, or - for standard input.", completion: .file()) var file: String
+        @Flag(help: "Also check the state in the backup, using a temporary copy in $TMPDIR.") var full = false
+        @Option(name: [.customLong("snapshot-passphrase-file"), .long], help: "Also check that the passphrase in this file decrypts the backup.", completion: .file()) var passphraseFile: String?
+        @Option(help: "Output format: table, json, yaml or csv.") var format: OutputFormat = .table
+
+        func perform() async throws(CommandFailure) {
+            try Passphrase.checkOneReadsStandardInput(file, passphraseFile)
+            try BackupSpool.reading(file, inspect)
+        }
+
+        private func inspect(_ file: String) throws(CommandFailure) {
+            let backup: Backup
+            let checked = full ? try Scratch.with { path throws(BackupFault) in try Backup.checkState(file, scratch: path) } : Self.check(file)
+            do throws(BackupFault) { backup = try checked.get() } catch { throw .refused(error.description) }
+            if let passphraseFile {
+                let passphrase = try Passphrase.read(passphraseFile, opens: Self.opens(file))
+                do throws(BackupFault) { try Backup.checkKey(file, passphrase: passphrase) } catch { throw .refused(error.description) }
+            }
+            var shown = backup.description.objectValue ?? [:]
+            shown["checked"] = .string(full ? "state" : "checksums")
+            if let text = format.text(of: .object(shown)) { return Terminal.out(text) }
+            Terminal.out(Table.lines(of: BackupText.summary(backup, now: WallClock.nowSeconds())))
+            Terminal.error(full ? "the checksums match, and the state can be restored" : "the checksums match")
+            if passphraseFile != nil { Terminal.error("the passphrase decrypts the backup") }
+            for warning in BackupText.warnings(backup, file: StreamArgument.name(ofInput: self.file)) { Terminal.error(warning) }
+        }
+
+        /// Whether a passphrase opens a backup.
+        static func opens(_ file: String) -> (SecretBytes) -> Bool {
+            { passphrase in
+                do throws(BackupFault) { try Backup.checkKey(file, passphrase: passphrase) } catch { return false }
+                return true
+            }
+        }
+
+        private static func check(_ file: String) -> Result<Backup, BackupFault> {
+            do throws(BackupFault) { return .success(try Backup.check(file)) } catch { return .failure(error) }
+        }
+    }
+
+    struct Restore: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Restore a backup into an empty data directory as a new single-member cluster.",
+            discussion: """
+                The new cluster has the CA, server certificate and keys from the backup, so existing tokens stay \
+                valid. The previous members are not part of it and must join as new members. All changes made \
+                after the backup are lost, including revocations.
+
+                Example:
+                  credence snapshot restore credence.backup --data /var/lib/credence
+                """)
+        @Argument(help: "Backup file, or - for standard input.", completion: .file()) var file: String
+        @Option(help: "Data directory of the new member. Default: the same as for `credence serve`.") var data: String?
+        @Option(help: "Name of the new member. Default: the host name.") var name: String?
+        @Option(help: "Address that the member will listen on, used to derive --advertise. Default: [::]:8443.") var listen = "[::]:8443"
+        @Option(help: "HOST:PORT at which other members and clients reach the member. Can be repeated.") var advertise: [String] = []
+        @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false.") var encryptKeystore: String?
+        @Option(help: "File with the passphrase for the new keystore.", completion: .file()) var keystorePassphraseFile: String?
+        @Option(help: "File with the passphrase of the backup. Default: the passphrase of the new keystore.", completion: .file())
+        var snapshotPassphraseFile: String?
+        @Option(help: "Also revoke all tokens issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.") var revokeIssuedBefore: String?
+        @Flag(help: "Do not prompt for confirmation.") var yes = false
+
+        func perform() async throws(CommandFailure) {
+            let before = try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
+            try Offline.checkOwner(of: DataDirectory.choose(data), "snapshot restore")
+            try Passphrase.checkOneReadsStandardInput(file, keystorePassphraseFile, snapshotPassphraseFile)
+            try BackupSpool.reading(file) { (path) throws(CommandFailure) in try restore(path, before: before) }
+        }
+
+        private func restore(_ file: String, before: Int64?) throws(CommandFailure) {
+            let backup: Backup
+            do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
+            if let failure = RevokeBefore.slowClock(for: revokeIssuedBefore, behind: backup.madeAt) { throw failure }
+            let encrypts = try encryptsKeystore()
+            let directory = DataDirectory.choose(data)
+            let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
+            for line in explanation(backup, directory: directory, name: name, before: before) { Terminal.error(line) }
+            try Terminal.requireConfirmable(yes: yes)
+            guard yes || Terminal.ask("Restore?") else { throw .refused("cancelled; nothing was changed") }
+            let passphrase = encrypts ? try Passphrase.find(file: keystorePassphraseFile) : nil
+            let restoring = Restoring(
+                path: file, dataDirectory: directory, name: name,
+                advertise: try ServeSettings.advertised(advertise, listen: listen), encryptsKeystore: encrypts, passphrase: passphrase,
+                backupPassphrase: try backupPassphrase(backup, in: file, keystore: passphrase), revokeBefore: before)
+            try Offline.run { () throws(StartError) in try restoring.run() }
+            Terminal.error("restore complete; start the member with: credence serve --data \(ShellWord.quoted(directory))")
+        }
+
+        private func encryptsKeystore() throws(CommandFailure) -> Bool {
+            switch encryptKeystore {
+            case nil, "true": return true
+            case "false": return false
+            default: throw .usage("--encrypt-keystore must be true or false")
+            }
+        }
+
+        private func backupPassphrase(_ backup: Backup, in file: String, keystore: SecretBytes?) throws(CommandFailure) -> SecretBytes? {
+            if backup.holdsKeyInClear { return nil }
+            let opens = Inspect.opens(file)
+            if let snapshotPassphraseFile { return try Passphrase.read(snapshotPassphraseFile, opens: opens) }
+            if keystore != nil, let keystorePassphraseFile, !StreamArgument.isInput(keystorePassphraseFile) { return try Passphrase.read(keystorePassphraseFile, opens: opens) }
+            if let keystore { return keystore }
+            return Terminal.isInteractive ? Terminal.readSecret(prompt: "Backup passphrase: ") : nil
+        }
+
+        private func explanation(_ backup: Backup, directory: String, name: String, before: Int64?) -> [String] {
+            let (now, file) = (WallClock.nowSeconds(), StreamArgument.name(ofInput: file))
+            return [
+                "\(file) was created by member \(Table.printable(backup.memberName)) of cluster \(Table.printable(backup.clusterName)) at \(RFC3339.text(backup.madeAt)) (\(BackupText.age(of: backup, now: now)) ago) and contains the entries up to \(backup.index).",
+                "A new cluster with the single member \(Table.printable(name)) will be created in \(directory). It has the same CA, server certificate and keys, so existing tokens stay valid.",
+                "The previous members are not part of the new cluster. Do not run them alongside it, or two independent clusters will share the same keys.",
+                "Changes after entry \(backup.index) will be LOST. Tokens, keys and certificates that were revoked or removed since then will be ACCEPTED AGAIN"
+                    + (before == nil ? ". To revoke all existing tokens, pass --revoke-issued-before now." : "."),
+            ] + (before.map { ["Tokens issued up to \(RFC3339.text($0)) will be revoked. Certificates will not, so review the trust store afterwards."] } ?? [])
+                + BackupText.warnings(backup, file: file)
+        }
+    }
+}
+
+/// `now`, a time, or Unix seconds.
+enum RevokeBefore {
+    static func seconds(_ text: String?, now: Int64) throws(CommandFailure) -> Int64? {
+        guard let text else { return nil }
+        let seconds = try Moment.passed(text, option: "--revoke-issued-before", now: now)
+        guard seconds <= now + 600 else { throw .usage("--revoke-issued-before must be at most 10 minutes in the future") }
+        return seconds
+    }
+
+    /// So far apart the clocks of a cluster may be.
+    private static let behindSecondsMax: Int64 = 60
+
+    /// No member can be asked for the time here, but the data tells of one that has passed.
+    static func slowClock(for text: String?, behind passed: Int64) -> CommandFailure? {
+        guard let text, Moment.needsClock(text), WallClock.nowSeconds() + behindSecondsMax < passed else { return nil }
+        return .refused(
+            "this machine's clock is earlier than the data's last timestamp (\(RFC3339.text(passed))), so the newest tokens would not be revoked; correct the clock, or pass a date and time to --revoke-issued-before")
+    }
+}
