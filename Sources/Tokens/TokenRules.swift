@@ -99,7 +99,9 @@ enum TokenRules {
     }
 
     private static func role(_ token: VerifiedToken, in view: TokenView) -> TokenFault? {
-        guard let id = token.roles?.issuedThrough else { return nil }
+        guard let id = token.roles?.issuedThrough else {
+            return view.exceededLimit(of: token).map { $0.isOfRole ? .roleChanged : .audienceNotMeant }
+        }
         return view.refusal(of: token, byRole: id) == nil ? nil : .roleChanged
     }
 

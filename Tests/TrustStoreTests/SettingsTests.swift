@@ -60,7 +60,7 @@ struct SettingsTests {
     func names(setting: ClusterSetting) throws {
         let usual = ClusterSettings()
         #expect(!setting.summary.isEmpty && !setting.summary.hasSuffix("."))
-        let chosen: [ClusterSetting: JSON] = [.stalenessPolicy: "serve", .tokenAlgorithm: "RS256", .votersMax: 5, .apiAudience: "required", .auditTokens: "all", .trackUse: false]
+        let chosen: [ClusterSetting: JSON] = [.stalenessPolicy: "serve", .tokenAlgorithm: "RS256", .votersMax: 5, .apiAudience: "required", .clientAudiences: "required", .auditTokens: "all", .trackUse: false]
         let other: JSON = chosen[setting] ?? .integer((usual[setting].integerValue ?? 0) + 10)
         var reader = try JSONObjectReader(.object([setting.rawValue: other]))
         let change = try SettingsChange(from: &reader)

@@ -171,7 +171,7 @@ extension Body {
 extension RefusalCode {
     fileprivate var status: HTTPResponse.Status {
         switch self {
-        case .invalid, .memberNameInvalid, .memberIsLast, .revocationListOlder, .signingKeyTooEarly, .requestTooOld: .badRequest
+        case .invalid, .memberNameInvalid, .memberIsLast, .revocationListOlder, .signingKeyTooEarly, .requestTooOld, .exchangeNeedsAudiences: .badRequest
         case .joinTokenUnknown, .joinTokenUsed, .joinTokenExpired, .joinTokenMismatch, .addTokenUnknown, .addTokenExpired, .roleForbids: .forbidden
         case .certificateChanged, .memberChanged, .settingsChanged, .versionChanged, .roleChanged: .preconditionFailed
         case .memberTooOld, .memberRole, .memberRemoved, .dataKeyChanged, .authorityOverlaps, .issuerChanged: .conflict

@@ -66,6 +66,7 @@ extension IssuerRule {
             return ClaimMatch(claim.name, patterns)
         }
         self.init(name: body.name.lowercased(), match: match, scopes: body.scopes, projects: body.projects)
+        audiences = body.audiences.unlessEmpty
     }
 
     /// The complete list of rules in an update, or nil if it keeps the current ones.

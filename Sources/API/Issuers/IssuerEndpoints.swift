@@ -200,6 +200,7 @@ enum IssuerEndpoints {
             $0.scopes = rule.scopes
             $0.projects = rule.projects
             $0.version = rule.version
+            $0.audiences = rule.audiences ?? []
         }
     }
 }

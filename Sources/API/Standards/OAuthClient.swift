@@ -17,6 +17,10 @@ struct OAuthClient {
     let certificate: String?
     /// The `AuthorityClient.claim` of a client that has no trust store entry.
     let certificatesClaim: JSON?
+    /// Patterns for the audiences of the tokens that the client may exchange for one of its own audiences.
+    private(set) var exchangeFrom: [String] = []
+    private var record: OAuthClientRecord?
+    private var entry: TrustedCertificateRecord?
 
     /// An unrestricted certificate is an administrator and may request any scope, but gets only `read` by default. A
     /// restricted certificate gets a token that identifies it and has no scopes.
@@ -28,6 +32,7 @@ struct OAuthClient {
         choosesAudience = !record.isRestricted
         certificate = record.fingerprint
         certificatesClaim = certificates
+        entry = record
     }
 
     init(_ record: OAuthClientRecord) {
@@ -39,6 +44,7 @@ struct OAuthClient {
         choosesAudience = permitted.permits("admin")
         certificate = nil
         certificatesClaim = nil
+        (self.record, exchangeFrom) = (record, record.exchangeFrom ?? [])
     }
 
     /// A caller whose only credential is a token from a trusted external issuer.
@@ -52,6 +58,12 @@ struct OAuthClient {
         certificatesClaim = nil
     }
 
+    /// Nil if the client itself may name any audience. The rules of an external token are checked separately.
+    func limit(in state: TrustState) -> AudienceLimit? {
+        if let entry { return AudienceLimit(of: entry, in: state) }
+        return record.flatMap { AudienceLimit(listed: $0.audiences, in: state) }
+    }
+
     /// Whether the client may exchange `token` for one with these audiences.
     ///
     /// A token without an audience is rejected by every service that checks for its own, so an exchange must not add one. The exception
@@ -63,7 +75,6 @@ struct OAuthClient {
 
     /// The scopes of a token that this client may have too.
     func share(of scopes: ScopeSet) -> [String] {
-        guard let own = scopesOfExchange else { return scopes.names }
-        return scopes.names.filter(own.permits) + own.names.filter { scopes.permits($0) && !scopes.names.contains($0) }
+        scopesOfExchange.map(scopes.common) ?? scopes.names
     }
 }

@@ -24,11 +24,11 @@ struct OAuthGrant {
             mint.lifetimeSeconds = min(seconds, mint.lifetimeSeconds ?? exchange.state.settings.tokenSecondsDefault)
         }
         if request.isBound {
-            guard let fingerprint = client.certificate else {
+            // RFC 8705 §3: the binding does not depend on how the client authenticated. TLS has proved that it holds the key.
+            guard let fingerprint = client.certificate ?? exchange.request.connection.clientCertificate?.fingerprint
+            else {
                 throw OAuthError(
-                    .invalidRequest,
-                    "certificate_bound requires a client certificate, but this client authenticated with a secret"
-                )
+                    .invalidRequest, "certificate_bound requires a client certificate on the TLS connection")
             }
             guard mint.certificateFingerprint == nil || mint.certificateFingerprint == fingerprint else {
                 throw OAuthError(
@@ -70,7 +70,10 @@ struct OAuthGrant {
                     : "the client may request only these scopes: \(permitted.text)")
         }
         var mint = MintRequest(subject: client.id, scopes: scopes)
-        mint.audiences = request.audiences
+        mint.audiences = try audiences(requested: request.audiences, by: client)
+        if let secondsMax = client.limit(in: exchange.state)?.secondsMax {
+            mint.lifetimeSeconds = min(secondsMax, exchange.state.settings.tokenSecondsDefault)
+        }
         mint.client = MintRequest.Client(id: client.id)
         mint.client?.certificates = client.certificatesClaim
         return mint
@@ -95,21 +98,19 @@ struct OAuthGrant {
             }
             throw OAuthError(.invalidRequest, "subject_token was rejected: \(verdict.reason?.disclosed ?? "")")
         }
-        let scopes = request.scopes ?? client.share(of: token.scopes)
-        guard scopes.allSatisfy(token.scopes.permits) else {
+        let audiences = try audiences(requested: request.audiences, by: client, exchanging: token)
+        let available = try scopes(of: token, for: audiences)
+        let scopes = request.scopes ?? client.share(of: available)
+        guard scopes.allSatisfy(available.permits) else {
             throw OAuthError(
                 .invalidScope,
-                "subject_token does not have these scopes: \(scopes.filter { !token.scopes.permits($0) }.joined(separator: " "))"
+                "subject_token does not have these scopes: \(scopes.filter { !available.permits($0) }.joined(separator: " "))"
             )
         }
         if let permitted = client.scopesOfExchange, !scopes.allSatisfy(permitted.permits) {
             throw OAuthError(.invalidScope, "the client may request only these scopes: \(permitted.text)")
         }
-        guard client.mayRequest(request.audiences, inExchangeFor: token, cluster: exchange.state.cluster) else {
-            throw OAuthError(
-                .invalidTarget,
-                "subject_token does not have this audience, and only a client with the admin scope can add one")
-        }
+
         // The new token would get the cluster's own audience by default.
         if exchange.state.settings.apiAudience == ClusterSettings.audienceRequired, token.audiences == nil,
             !client.choosesAudience
@@ -123,12 +124,11 @@ struct OAuthGrant {
             throw OAuthError(.invalidGrant, "the sign-in was revoked; sign in again")
         }
         var mint = MintRequest(subject: token.subject, scopes: scopes)
-        // By its own audience a trusted issuer means the cluster.
-        let inherited = token.foreign == nil ? token.audiences ?? [] : []
-        mint.audiences = request.audiences.isEmpty ? inherited : request.audiences
+        mint.audiences = audiences
         mint.claims = token.claimsKept
         let now = exchange.member.time.roughSeconds
-        let lifetime = min(exchange.state.settings.tokenSecondsDefault, (token.expiresAt ?? .max) - now)
+        let limit = exchange.view.tokens.limitingCertificate(of: token)?.limit.secondsMax ?? .max
+        let lifetime = min(exchange.state.settings.tokenSecondsDefault, limit, (token.expiresAt ?? .max) - now)
         guard lifetime > 0 else { throw OAuthError(.invalidRequest, "subject_token was rejected: expired") }
         mint.lifetimeSeconds = lifetime
         mint.expiresAtMax = token.expiresAt

@@ -25,6 +25,7 @@ extension FieldKind<String> {
 }
 
 extension FieldKind<[String]> {
+    static var patterns: Self { .strings(max: RoleLimits.patternsMax) }
     static var projects: Self { .strings(max: StateLimits.projectsMax) }
     static var audiences: Self { .strings(max: StateLimits.audiencesMax, each: StateLimits.textBytesMax) }
 

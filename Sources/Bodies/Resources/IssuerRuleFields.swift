@@ -9,6 +9,7 @@ package struct IssuerRuleFields: Fields {
     package let scopes = Field("scopes", .strings)
     package let projects = Field("projects", .strings)
     package let version = Field("version", .integer, absent: 1)
+    package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
 
     package init() {}
 }
@@ -25,6 +26,10 @@ package struct NewIssuerRuleFields: Fields {
     )
     package let scopes = Field("scopes", .scopeNames, "Scopes granted to matching tokens.")
     package let projects = Field("projects", .projects, "Projects to which matching tokens are restricted.", absent: [])
+    package let audiences = Field(
+        "audiences", .patterns,
+        "Patterns for the audiences for which a matching token can be exchanged. If empty, the setting client_audiences decides.",
+        absent: [])
 
     package init() {}
 }

@@ -13,6 +13,8 @@ package struct OAuthClientFields: Fields {
     package let formerSecretUntil = OptionalField(
         "former_secret_until", .time, "The time until which the previous secret is valid.")
     package let use = Included<ClientUseFields>()
+    package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
+    package let exchangeFrom = OptionalField("exchange_from", .strings)
 
     package init() {}
 }
@@ -21,7 +23,9 @@ package struct NewOAuthClientFields: Fields {
     package let name = Field("name", .text, "Display name.")
     package let scopes = Field(
         "scopes", .strings(max: StateLimits.scopesMax, each: StateLimits.scopeBytesMax).checked(flaw(inClientScopes:)),
-        "Scopes that the client's tokens may have. read allows introspection, and admin allows administration.")
+        "Scopes that the client's tokens may have. read allows introspection, and admin allows administration."
+    )
+    package let limits = Included<ClientAudienceFields>()
 
     package init() {}
 }
@@ -31,6 +35,20 @@ package struct OAuthClientChangeFields: Fields {
     package let scopes = OptionalField(
         "scopes", .strings(max: StateLimits.scopesMax).checked(flaw(inClientScopes:)),
         "Scopes that the client's tokens may have.")
+    package let limits = Included<ClientAudienceFields>()
+
+    package init() {}
+}
+
+/// In an update, an empty list removes the stored one.
+package struct ClientAudienceFields: Fields {
+    package let audiences = OptionalField(
+        "audiences", .patterns,
+        "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
+    )
+    package let exchangeFrom = OptionalField(
+        "exchange_from", .patterns,
+        "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences.")
 
     package init() {}
 }

@@ -82,8 +82,6 @@ package struct RoleCertificateFields: Fields {
 }
 
 extension FieldKind<[String]> {
-    fileprivate static var patterns: Self { .strings(max: RoleLimits.patternsMax) }
-
     fileprivate static var permissions: Self {
         strings.checked { names in
             names.allSatisfy { RolePermission(rawValue: $0) != nil }

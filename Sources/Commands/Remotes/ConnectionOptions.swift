@@ -56,10 +56,10 @@ extension ConnectionOptions {
     }
 
     /// For signing in and out: the member without any credential, and by what its cluster is recognised.
-    func anonymous() throws(CommandFailure) -> (remote: Remote, place: ClusterPlace) {
+    func anonymous(presentingCertificate: Bool = false) throws(CommandFailure) -> (remote: Remote, place: ClusterPlace) {
         if let name = try chosenRemote() {
             let entry = try RemoteStore().entry(named: name)
-            return (try remote(entry, as: nil, token: nil), entry.place)
+            return (try remote(entry, as: presentingCertificate ? identity() : nil, token: nil), entry.place)
         }
         let address = try destination().address
         return (try remote(at: address, token: nil), try place(of: address))

@@ -23,7 +23,7 @@ struct ExistingResources {
         try await remote.get(IssuerCommand.target(issuer), as: IssuerFields.self).rules.first { rule in
             if wanted[\.name] != nil { return rule.name == wanted.name }
             return Self.claims(rule.match) == Self.claims(wanted.match) && Set(rule.scopes) == Set(wanted.scopes)
-                && Set(rule.projects) == Set(wanted.projects)
+                && Set(rule.projects) == Set(wanted.projects) && Set(rule.audiences ?? []) == Set(wanted.audiences)
         }?.json
     }
 

@@ -103,7 +103,9 @@ struct TokenRenewCommand: Verb {
             form.append(("expires_in", String(try Lifetime.seconds(expiresIn, option: "--expires-in"))))
         }
         if certificateBound { form.append(("certificate_bound", "true")) }
-        let remote = client.secret == nil ? try connection.remote() : try connection.anonymous().remote
+        let remote =
+            client.secret == nil
+            ? try connection.remote() : try connection.anonymous(presentingCertificate: certificateBound).remote
         if case .unix = remote.endpoint {
             throw .usage(
                 "an OAuth client needs a TLS connection; pass --remote, or --address with --ca or --fingerprint")

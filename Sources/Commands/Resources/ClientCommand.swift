@@ -2,6 +2,7 @@ import ArgumentParser
 import Bodies
 import HTTP
 import JOSE
+import TrustStore
 
 struct ClientCommand: Noun {
     static let configuration = CommandConfiguration(
@@ -21,8 +22,41 @@ struct ClientCommand: Noun {
         Terminal.out("client_id=\(grant.clientID)\nclient_secret=\(grant.clientSecret)")
     }
 
+    fileprivate static func warnOfAnyAudience(if hasNoList: Bool, _ connection: ConnectionOptions) async {
+        guard hasNoList, Terminal.isErrorTerminal else { return }
+        let setting: JSON? = (try? await connection.remote().get(ConfigCommand.path))?[
+            ClusterSetting.clientAudiences.rawValue]
+        Terminal.error(
+            setting == .string(ClusterSettings.audienceRequired)
+                ? "This client gets tokens only for the cluster itself. Pass --audience to name the services that it calls."
+                : "This client can get a token for any audience, and a service that checks only the audience accepts it. Pass --audience to limit it."
+        )
+    }
+
     static func names(_ scopes: [String]) -> [String] {
         scopes.flatMap { $0.split(whereSeparator: { $0 == "," || $0 == " " }).map(String.init) }
+    }
+}
+
+/// The options that limit the audiences of a client.
+struct ClientAudienceOptions: ParsableArguments {
+    @Option(
+        help:
+            "Audience that this client's tokens may have, or a pattern as for roles. The first one is the default. Can be repeated."
+    )
+    var audience: [String] = []
+    @Option(
+        help:
+            "Audience of the tokens that this client receives, and may exchange for one of its own audiences. Can be repeated."
+    )
+    var exchangeFrom: [String] = []
+
+    /// Has only the options that were passed. An empty value gives an empty list.
+    var body: Body<ClientAudienceFields> {
+        Body {
+            if !audience.isEmpty { $0.audiences = audience.filter { !$0.isEmpty } }
+            if !exchangeFrom.isEmpty { $0.exchangeFrom = exchangeFrom.filter { !$0.isEmpty } }
+        }
     }
 }
 
@@ -34,7 +68,7 @@ extension ClientCommand {
                 The secret is shown only once.
 
                 Example:
-                  credence client create billing --scope invoices:read
+                  credence client create billing --scope invoices:read --audience invoices
                 """)
         @Argument(help: "Display name of the client.") var name: String
         @Option(
@@ -43,17 +77,24 @@ extension ClientCommand {
                 "Scopes that this client's tokens may have: read (also allows introspection), write, sign, admin, or custom scopes. Separate with commas or repeat the option."
         )
         var scopes: [String] = []
+        @OptionGroup var limits: ClientAudienceOptions
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            guard limits.body.audiences != [] else {
+                throw .usage("--audience is empty; name an audience, or omit the option to allow any")
+            }
             let exists = try await existing.skips("a client named \(name)", connection.format) {
                 () async throws(CommandFailure) in
                 try await ExistingResources(remote: connection.remote()).client(named: name)
             }
             if exists { return }
-            let body = Body<NewOAuthClientFields> { ($0.name, $0.scopes) = (name, ClientCommand.names(scopes)) }
+            let body = Body<NewOAuthClientFields> {
+                ($0.name, $0.scopes, $0.limits) = (name, ClientCommand.names(scopes), limits.body)
+            }
             try ClientCommand.show(await connection.remote().post(ClientCommand.path, body.object), connection)
+            await ClientCommand.warnOfAnyAudience(if: limits.audience.isEmpty, connection)
         }
     }
 
@@ -71,7 +112,7 @@ extension ClientCommand {
                     .init("ID", \.clientID), .init("NAME", \.name), .init("SCOPES", \.scopes),
                     .init("SECRET SINCE", \.secretSince, heading: "SECRET CREATED"),
                     .init("FORMER SECRET UNTIL", \.formerSecretUntil, heading: "OLD SECRET EXPIRES"),
-                    .lastUse(),
+                    .lastUse(), .init("AUDIENCES", \.audiences),
                 ])
         }
     }
@@ -89,23 +130,29 @@ extension ClientCommand {
 
     struct Edit: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Change a client's name or scopes.",
-            discussion: "Existing tokens with a scope that the client no longer has are rejected.")
+            abstract: "Change a client's name, scopes or audiences.",
+            discussion:
+                "Each option replaces the current value, and --audience '' removes the list. Existing tokens with a scope or an audience that the client no longer has are rejected."
+        )
         @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @Option(help: "New name.") var name: String?
         @Option(
             name: [.customLong("scope"), .customLong("scopes")],
             help: "Replace the scopes that this client's tokens may have.")
         var scopes: [String] = []
+        @OptionGroup var limits: ClientAudienceOptions
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
             var body = Body<OAuthClientChangeFields>()
-            body.name = name
+            (body.name, body.limits) = (name, limits.body)
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
-            guard !body.object.isEmpty else { throw .usage("nothing to change; pass --name or --scope") }
+            guard !body.object.isEmpty else {
+                throw .usage("nothing to change; pass --name, --scope, --audience or --exchange-from")
+            }
             let remote: Remote = try connection.remote()
             _ = try await remote.patch(ClientArgument.target(id, remote), body.object)
+            await ClientCommand.warnOfAnyAudience(if: body.limits.audiences == [], connection)
         }
     }
 

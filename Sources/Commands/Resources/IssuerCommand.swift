@@ -211,6 +211,10 @@ extension IssuerCommand {
             @Option(
                 name: [.customLong("project"), .customLong("projects")],
                 help: "Restrict matching tokens to this project. Can be repeated.") var projects: [String] = []
+            @Option(
+                help: "Audience for which matching tokens can be exchanged, or a pattern as for roles. Can be repeated."
+            )
+            var audience: [String] = []
             @Option(help: "Name of the rule, used to remove it. Default: a generated number.") var name: String?
             @OptionGroup var existing: IfNotExists
             @OptionGroup var connection: ConnectionOptions
@@ -219,6 +223,7 @@ extension IssuerCommand {
                 var body = Body<NewIssuerRuleFields>()
                 (body.match, body.scopes) = (try Self.claims(matches), ClientCommand.names(scopes))
                 if let name { body.name = name }
+                if !audience.isEmpty { body.audiences = audience }
                 if !projects.isEmpty { body.projects = ClientCommand.names(projects) }
                 guard projects.isEmpty || !body.projects.isEmpty else {
                     throw .usage(

@@ -145,6 +145,11 @@ struct RuleWords: CheckListener {
         switch reason {
         case .unknownClient:
             ("has been deleted", "create a new client with `credence client create`, and request a new token")
+        case .audienceMismatch:
+            (
+                "is not allowed the token's audience",
+                "request a token for one of the audiences in `credence client show`"
+            )
         case .insufficientScope: ("is no longer allowed all of the token's scopes", "request a new token")
         case .unknownCertificate:
             ("is no longer trusted", "trust the client's certificate again, and request a new token")

@@ -65,6 +65,8 @@ package struct MintRequest: Sendable, Equatable {
         var parentRoleID: String?
         /// The only roles that the new token can hold. Nil if its scopes alone decide.
         var parentHeldRoleIDs: [String]?
+        /// `VerifiedToken.audiencesByClient` of the token that this one narrows.
+        var parentAudiences = JSONObject()
 
         /// Exchanges in one line.
         package static let parentsMax = 8
@@ -82,6 +84,7 @@ package struct MintRequest: Sendable, Equatable {
             parentKeyIDs = token.lineage.keyIDs + [token.foreign?.key.text ?? token.keyID]
             parentClients = token.lineage.clients
             parentTrace = token.trace
+            parentAudiences = token.audiencesByClient
             parentRoleID = token.roles?.issuedThrough
             parentHeldRoleIDs = token.holdableRoleIDs
             let own = token.method == .certificate ? token.keyID : token.client
@@ -101,7 +104,7 @@ package struct MintRequest: Sendable, Equatable {
 
 extension MintRequest {
     /// The claims that only the minter writes.
-    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim]
+    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim, VerifiedToken.parentAudiencesClaim]
 
     /// The rules that hold whoever made the request.
     func check(lifetimeSecondsMax: Int64) throws(JSONFieldError) {

@@ -106,6 +106,8 @@ package enum TokenMinter {
                 claims["parent_kid"] = .strings(client.parentKeyIDs)
                 if !client.parentClients.isEmpty { claims["parent_client"] = .strings(client.parentClients) }
                 if let issuedAt = client.parentIssuedAt { claims["parent_iat"] = .integer(issuedAt) }
+                let changed = client.parentAudiences.members.filter { $0.value != .strings(audiences) }
+                if !changed.isEmpty { claims[VerifiedToken.parentAudiencesClaim] = .object(JSONObject(uniqueMembers: changed)) }
             }
         }
         if isAccessToken, request.client == nil { claims["client_id"] = .string(request.subject) }

@@ -21,6 +21,13 @@ enum RoleExplanation {
                     ? "request a new token; a new role with the same name does not restore this one"
                     : "request a new token within the role's current limits")
         }
+        if let limit: AudienceLimit = view.exceededLimit(of: token) {
+            let lifetime: String = limit.secondsMax.map { ", and a lifetime of at most \($0) s" } ?? ""
+            return walk.fail(
+                .role, limit.isOfRole ? .roleChanged : .audienceMismatch,
+                "\(limit.isOfRole ? "the role that issued the token's certificate" : "client_audiences=required") allows only these audiences: \(limit.text)\(lifetime)",
+                hint: "request a new token within these limits")
+        }
         let names: [String] = token.scopes.names.compactMap(RoleScope.name(in:))
         guard !names.isEmpty else { return walk.pass(.role, "not issued through a role, and holds no role") }
         let held: [RoleRecord] = view.roles(heldBy: token)

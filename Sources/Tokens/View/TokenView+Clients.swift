@@ -14,16 +14,18 @@ extension TokenView {
             if let reason = admitted.refusal(of: token.scopes, in: self, at: now) { return (client, reason) }
         }
         for id in token.secretClients {
-            if let reason = refusal(ofClient: id, scopes: token.scopes) { return (id, reason) }
+            if let reason = refusal(ofClient: id, of: token) { return (id, reason) }
         }
         return nil
     }
 
-    /// A token must stay within its client's current scopes. It is rejected if the client loses one that the token has.
-    private func refusal(ofClient id: String, scopes: ScopeSet) -> RejectionReason? {
+    /// A token must stay within its client's current scopes and audiences.
+    private func refusal(ofClient id: String, of token: VerifiedToken) -> RejectionReason? {
         guard let client = state.oauthClients[id] else { return .unknownClient }
         let permitted = ScopeSet(client.scopes)
-        return scopes.names.allSatisfy(permitted.permits) ? nil : .insufficientScope
+        guard token.scopes.names.allSatisfy(permitted.permits) else { return .insufficientScope }
+        guard let limit = AudienceLimit(listed: client.audiences, in: state) else { return nil }
+        return limit.allows(token.audiences(obtainedBy: id), in: self) ? nil : .audienceMismatch
     }
 
     /// Whether a client through which a token was obtained is still a client of the cluster.

@@ -16,6 +16,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case forgetAfterSeconds = "forget_after_seconds"
     case tokenAlgorithm = "token_algorithm"
     case apiAudience = "api_audience"
+    case clientAudiences = "client_audiences"
     case auditTokens = "audit_tokens"
     case trackUse = "track_use"
     case useReportSeconds = "use_report_seconds"
@@ -75,6 +76,11 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
                 .words([ClusterSettings.automatic] + SigningKeyAlgorithm.allCases.map(\.rawValue)),
                 "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256"
             )
+        case .clientAudiences:
+            (
+                .words([ClusterSettings.audienceOptional, ClusterSettings.audienceRequired]),
+                "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself"
+            )
         case .apiAudience:
             (
                 .words([ClusterSettings.audienceOptional, ClusterSettings.audienceRequired]),
@@ -106,6 +112,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     /// The feature level that introduced the setting.
     fileprivate var featureLevel: Int64 {
         switch self {
+        case .clientAudiences: ClientAudiences.featureLevel
         case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
         case .forgetAfterSeconds, .tokenAlgorithm, .issuer: 2
         default: 1
@@ -175,6 +182,7 @@ extension ClusterSettings {
         case .issuer: ""
         case .tokenAlgorithm: .string(tokenAlgorithm)
         case .apiAudience: .string(apiAudience)
+        case .clientAudiences: .string(clientAudiences)
         case .auditTokens: .string(auditTokens)
         case .trackUse: .bool(trackUse)
         case .useReportSeconds: .integer(useReportSeconds)

@@ -14,6 +14,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var forgetAfterSeconds: Int64 = 0
     package var tokenAlgorithm = automatic
     package var apiAudience = audienceOptional
+    package var clientAudiences: String = audienceOptional
     package var auditTokens = auditStored
     package var trackUse: Bool = true
     package var useReportSeconds: Int64 = 600
@@ -57,6 +58,7 @@ extension ClusterSettings: Record {
         visit("audit_tokens", &auditTokens, absent: Self.auditStored)
         visit("track_use", &trackUse, absent: true)
         visit("use_report_seconds", &useReportSeconds, absent: 600)
+        visit("client_audiences", &clientAudiences, absent: Self.audienceOptional)
     }
 
     func checkWhole() throws(CommandRefusal) {

@@ -64,6 +64,8 @@ package struct IssuerRule: Sendable, Equatable {
     ///
     /// Version 2 also finds claim names that contain slashes, and compares `scope` and `scp` word by word.
     package var version: Int64 = 1
+    /// Patterns for the audiences for which a token can be exchanged through this rule. Nil allows any audience.
+    package var audiences: [String]?
 
     package static let newestVersion: Int64 = 2
 
@@ -95,6 +97,7 @@ extension IssuerRule: Record {
         visit("scopes", &scopes, .scopes, shown: true)
         visit("projects", &projects, .projects, shown: true)
         visit("version", &version, .range(1...Self.newestVersion), absent: 1, since: IssuerFeatures.level)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
     }
 }
 

@@ -57,12 +57,14 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case revocationListUnknown = "revocation_list_unknown"
     case revocationListOlder = "revocation_list_older"
     case secretRevoked = "secret_revoked"
+    case exchangeNeedsAudiences = "exchange_needs_audiences"
 }
 
 extension RefusalCode {
     /// The text of a refusal that stores only its code and arguments. It is not replicated, so it can change.
     func wording(_ arguments: [String]) -> String {
         switch self {
+        case .exchangeNeedsAudiences: "a client with exchange_from needs audiences, which limit what it can exchange a token for"
         case .secretRevoked: "this secret was revoked; generate a new secret and import that"
         default: arguments.joined(separator: " ")
         }

@@ -27,6 +27,10 @@ package struct NewOAuthClient: AppliedChange {
     /// The SHA-256 of the secret. The secret is 256 random bits, so it cannot be recovered from the hash. Only the
     /// client has the secret.
     package var secretHash: [UInt8] = []
+    /// Patterns for the audiences of its tokens. Nil allows any audience.
+    package var audiences: [String]?
+    /// Patterns for the audiences of the tokens that it may exchange for one of its own audiences.
+    package var exchangeFrom: [String]?
 
     init() {}
 
@@ -42,6 +46,12 @@ package struct NewOAuthClient: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret_hash", &secretHash, .hash)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        try ClientAudiences.check(audiences: audiences, exchangeFrom: exchangeFrom)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
@@ -89,6 +99,8 @@ package struct OAuthClientRecord: Sendable, Equatable {
     package var name: String { client.name }
     package var scopes: [String] { client.scopes }
     package var secretHash: [UInt8] { client.secretHash }
+    package var audiences: [String]? { client.audiences }
+    package var exchangeFrom: [String]? { client.exchangeFrom }
 
     /// The hashes of the secrets that are valid at `now`.
     package func secretHashes(at now: Int64) -> [[UInt8]] {
@@ -141,6 +153,9 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     package var name: String?
     package var scopes: [String]?
     package var secret: NewSecret?
+    /// An empty list removes the stored one.
+    package var audiences: [String]?
+    package var exchangeFrom: [String]?
     package var expectedVersion: LogIndex?
 
     init() {}
@@ -158,6 +173,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret", &secret)
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
@@ -173,6 +190,9 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
             record.previousNames, renaming: record.name, to: name ?? record.name, in: step.state)
         record.client.name = name ?? record.name
         record.client.scopes = scopes ?? record.scopes
+        if let audiences { record.client.audiences = audiences.isEmpty ? nil : audiences }
+        if let exchangeFrom { record.client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
+        try record.client.checkWhole()
         if let secret {
             record.formerSecret =
                 secret.formerSeconds == 0

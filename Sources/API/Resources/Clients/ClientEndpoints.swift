@@ -48,10 +48,13 @@ enum ClientEndpoints {
         },
         .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws(Problem) in
             let requestID = try exchange.requestID
+            var client = NewOAuthClient(name: body.name, scopes: body.scopes)
+            (client.audiences, client.exchangeFrom) = (
+                body.limits.audiences?.unlessEmpty, body.limits.exchangeFrom?.unlessEmpty
+            )
             let grant: ClientGrant
             do throws(ProposeError) {
-                grant = try await exchange.member.createClient(
-                    NewOAuthClient(name: body.name, scopes: body.scopes), by: exchange.actor, requestID: requestID)
+                grant = try await exchange.member.createClient(client, by: exchange.actor, requestID: requestID)
             } catch {
                 throw Problem(error)
             }
@@ -61,9 +64,13 @@ enum ClientEndpoints {
             (exchange, body) async throws(Problem) in
             let client = try named(exchange)
             let condition = try VersionCondition(exchange, version: client.version)
-            if body.name != nil || body.scopes != nil {
-                _ = try await exchange.propose(
-                    condition.applied(to: ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)))
+            var change = ChangeOAuthClient(id: client.id, name: body.name, scopes: body.scopes)
+            // Below that level no client has a list, so there is none to remove.
+            let hasLists = exchange.state.featureLevel >= ClientAudiences.featureLevel
+            change.audiences = hasLists ? body.limits.audiences : body.limits.audiences?.unlessEmpty
+            change.exchangeFrom = hasLists ? body.limits.exchangeFrom : body.limits.exchangeFrom?.unlessEmpty
+            if change != ChangeOAuthClient(id: client.id) {
+                _ = try await exchange.propose(condition.applied(to: change))
             }
             let state = exchange.member.view.state
             return .sync(state.oauthClients[client.id].map { json($0, in: state) } ?? .object([:]))
@@ -105,7 +112,8 @@ enum ClientEndpoints {
 
     private static let change = EndpointDocument(
         id: "updateClient", tag: .clients, access: .admin, result: OAuthClientFields.schema,
-        summary: "Update an OAuth client. Existing tokens with scopes that the client no longer has are rejected",
+        summary:
+            "Update an OAuth client. Existing tokens with a scope or an audience that the client no longer has are rejected",
         statuses: [200, 412])
 
     private static let rotation = EndpointDocument(
@@ -133,6 +141,7 @@ enum ClientEndpoints {
             $0.createdBy = client.createdBy
             $0.formerSecretUntil = client.formerSecret?.goodUntil
             $0.use = Body(ofClient: UseTracking(state)?.lastUse(of: client))
+            ($0.audiences, $0.exchangeFrom) = (client.audiences ?? [], client.exchangeFrom ?? [])
         }.json
     }
 }

@@ -1,0 +1,67 @@
+import Cluster
+import Tokens
+import TrustStore
+
+/// Decides for which audiences the token endpoint issues a token. An empty list means the cluster itself.
+extension OAuthGrant {
+    private var view: TokenView { exchange.view.tokens }
+
+    /// For the client credentials grant.
+    func audiences(requested: [String], by client: OAuthClient) throws(OAuthError) -> [String] {
+        guard let limit = client.limit(in: view.state) else { return requested }
+        let audiences: [String] = requested.isEmpty ? limit.defaults(in: view.state) : requested
+        try require(audiences, within: limit, of: "the client")
+        return audiences
+    }
+
+    func audiences(requested: [String], by client: OAuthClient, exchanging token: VerifiedToken) throws(OAuthError)
+        -> [String]
+    {
+        // A certificate that passes on another principal's token gains no audience, so its own limit does not apply.
+        let limit: AudienceLimit? = client.certificate == nil ? client.limit(in: view.state) : nil
+        let isReceiver: Bool = (token.audiences ?? []).contains { RolePattern.matches($0, anyOf: client.exchangeFrom) }
+        guard isReceiver || client.mayRequest(requested, inExchangeFor: token, cluster: view.state.cluster) else {
+            throw OAuthError(
+                .invalidTarget,
+                "subject_token does not have this audience; to change it, a client needs the token's audience in exchange_from, or the admin scope"
+            )
+        }
+        var audiences: [String] = requested
+        if audiences.isEmpty {
+            // By its own audience, an external issuer means the cluster.
+            audiences = token.foreign == nil ? token.audiences ?? [] : view.defaultAudiences(ofExternal: token)
+            if let limit, isReceiver || client.choosesAudience && !limit.allows(audiences, in: view) {
+                audiences = limit.defaults(in: view.state)
+            }
+        }
+        if let limit { try require(audiences, within: limit, of: "the client") }
+        if let origin = view.limitingCertificate(of: token)?.limit, origin.isOfRole {
+            try require(audiences, within: origin, of: "the role behind subject_token")
+        }
+        return audiences
+    }
+
+    /// The scopes of `token` that an exchange for these audiences can keep.
+    func scopes(of token: VerifiedToken, for audiences: [String]) throws(OAuthError) -> ScopeSet {
+        guard token.foreign != nil else { return token.scopes }
+        guard let scopes = view.scopes(ofExternal: token, for: audiences) else {
+            throw OAuthError(
+                .invalidTarget,
+                "no issuer rule that matches subject_token allows this audience; name an audience of such a rule")
+        }
+        return scopes
+    }
+
+    private func require(_ audiences: [String], within limit: AudienceLimit, of owner: String) throws(OAuthError) {
+        guard !limit.allows(audiences, in: view) else { return }
+        // RFC 6749 §5.2 allows only printable ASCII without quotes and backslashes in a description.
+        let listed = String(
+            decoding: limit.text.utf8.map { (0x20..<0x7F).contains($0) && $0 != 0x22 && $0 != 0x5C ? $0 : 0x3F },
+            as: UTF8.self)
+        throw OAuthError(.invalidTarget, "\(owner) allows only these audiences: \(listed)")
+    }
+}
+
+extension AudienceLimit {
+    fileprivate func defaults(in state: TrustState) -> [String] { defaultAudience(in: state).map { [$0] } ?? [] }
+}

@@ -1,0 +1,49 @@
+import HashTreeCollections
+import JOSE
+package import TrustStore
+
+/// The audiences for which a client, a certificate or an issuer rule may obtain tokens.
+///
+/// The initializers return nil where any audience is allowed.
+package struct AudienceLimit: Sendable {
+    /// They have the syntax of a role's patterns.
+    private let patterns: [String]
+    /// Whether the cluster itself is allowed, although no pattern matches it.
+    private let includesCluster: Bool
+    /// The longest lifetime of a token. Only a role sets it.
+    package private(set) var secondsMax: Int64?
+    /// A role's limit also applies after an exchange has changed the audience.
+    package private(set) var isOfRole: Bool = false
+
+    /// - Parameter list: the audiences of an OAuth client or of an issuer rule.
+    package init?(listed list: [String]?, in state: TrustState) {
+        guard list != nil || state.requiresClientAudiences else { return nil }
+        (patterns, includesCluster) = (list ?? [], list == nil)
+    }
+
+    /// A certificate can always get a token for the cluster, because that token grants nothing that the certificate lacks.
+    package init?(of certificate: TrustedCertificateRecord, in state: TrustState) {
+        guard certificate.isRestricted, certificate.roleID != nil || state.requiresClientAudiences else { return nil }
+        // After the role has been removed, only the cluster is left.
+        let limits: RoleLimits? = certificate.roleID.flatMap { state.roles[$0]?.limits }
+        (patterns, includesCluster, isOfRole) = (limits?.audiences ?? [], true, certificate.roleID != nil)
+        if let seconds = limits?.secondsMax, seconds > 0 { secondsMax = seconds }
+    }
+
+    /// The audience for a request that names none. It is nil if the list has only patterns.
+    package func defaultAudience(in state: TrustState) -> String? {
+        patterns.first { !$0.utf8.contains(UInt8(ascii: "*")) } ?? (includesCluster ? state.cluster?.issuer : nil)
+    }
+
+    /// A token without an audience counts as a token for the cluster, because the API accepts it.
+    package func allows(_ audiences: [String], in view: TokenView) -> Bool {
+        (audiences.isEmpty ? [view.state.cluster?.issuer ?? ""] : audiences).allSatisfy { audience in
+            RolePattern.matches(audience, anyOf: patterns)
+                || includesCluster
+                    && (TokenRules.isIssued(by: view.state.cluster, audience) || view.isOwnAddress(audience))
+        }
+    }
+
+    /// For error messages.
+    package var text: String { (patterns + (includesCluster ? ["the cluster itself"] : [])).joined(separator: ", ") }
+}

@@ -1,0 +1,21 @@
+import Testing
+
+@testable import TrustStore
+
+@Suite("Stored audiences of clients and issuer rules")
+struct ClientAudiencesTests {
+    /// `Fixtures.allBodies` includes them, so the golden file records their format.
+    static var changes: [any Change] {
+        var (client, edit, rule) = (Fixtures.client(1), ChangeOAuthClient(id: Fixtures.client(1).id), Fixtures.rule)
+        (client.audiences, client.exchangeFrom) = (["reports", "*.shop"], ["gateway"])
+        (edit.audiences, edit.exchangeFrom) = ([], [])
+        rule.audiences = ["docs"]
+        return [client, edit, AddIssuerRule(rule, to: "github")]
+    }
+
+    @Test("a list needs feature level 4, because older members would ignore the limit")
+    func featureLevel() {
+        #expect(Self.changes.map(\.featureLevel) == [4, 4, 4])
+        #expect(Fixtures.client(1).featureLevel < 4)
+    }
+}
