@@ -149,6 +149,58 @@ struct LastUseAPITests {
         }
     }
 
+    @Test("a certificate is in use when a token that is bound to it is accepted")
+    func boundCertificates() async throws {
+        try await withMember { served in
+            for name in ["direct", "proxied", "rejected"] {
+                let certificate: Certificate = try TestClient(name).certificate
+                _ = try await served.operate(
+                    "POST", "/1.0/certificates",
+                    ["type": "client", "name": .string(name), "certificate": .string(certificate.pem)])
+                let token: String = try await served.mint(
+                    "device", ["read"], ["certificate_fingerprint": .string(certificate.fingerprint)])
+                let answer: Reception =
+                    switch name {
+                    case "direct": try await served.send("GET", "/1.0/keys", token: token, over: .tlsWith(certificate))
+                    case "proxied":
+                        try await served.send(
+                            "GET", "/auth/bound/client-cert", token: token,
+                            fields: ["Client-Cert: :\(Base64.encode(certificate.der)):"])
+                    default: try await served.send("GET", "/auth/verify", token: token)
+                    }
+                #expect(answer.status == (name == "rejected" ? 401 : 200), "\(name)")
+            }
+            try await waitUntilRecorded(served)
+            #expect(
+                try await names(served, "/1.0/certificates?recursion=1", having: "last_used_on") == [
+                    "direct", "proxied",
+                ])
+        }
+    }
+
+    @Test("a client is in use while its token is, and the token does not count for the wrong one of two secrets")
+    func tokensOfClients() async throws {
+        try await withMember { served in
+            for (name, overlap) in [("replaced", 0), ("overlapping", 600)] as [(String, Int64)] {
+                let client: JSON = try await served.operate(
+                    "POST", "/1.0/clients", ["name": .string(name), "scopes": ["read"]])
+                let id: String = try #require(client["client_id"]?.stringValue)
+                let secret: String = try #require(client["client_secret"]?.stringValue)
+                let grant: Reception = try await served.send(
+                    "POST", "/oauth2/token",
+                    body: "grant_type=client_credentials&client_id=\(id)&client_secret=\(secret)",
+                    fields: ["Content-Type: application/x-www-form-urlencoded"])
+                let token: String = try #require(grant.json["access_token"]?.stringValue)
+                _ = try await served.operate(
+                    "POST", "/1.0/clients/\(id)/secret", ["overlap_seconds": .integer(overlap)])
+                #expect(try await served.send("GET", "/auth/verify", token: token).status == 200)
+            }
+            try await waitUntilRecorded(served)
+            #expect(try await names(served, "/1.0/clients", having: "last_used_on") == ["replaced"])
+            #expect(try await names(served, "/1.0/clients", having: "previous_secret_last_used_on") == ["overlapping"])
+        }
+    }
+
     @Test("lists are filtered by subject, name, scope, expiry and use, before they are paged")
     func filters() async throws {
         try await withMember { served in

@@ -160,6 +160,40 @@ struct UseReportingTests {
         #expect(other.reportedAt == times)
     }
 
+    @Test("a leaving member reports immediately, and its removal waits until the log has its uses")
+    func leaving() {
+        var world = World()
+        var (leader, verifier) = (
+            UseReporting(own: Self.leader, now: world.now), UseReporting(own: Self.verifier, now: world.now)
+        )
+        _ = (world.step(&leader), world.step(&verifier))
+        verifier.add([Self.token(0): world.today])
+        world.apply(ChangeMember(Self.verifier, isLeaving: true))
+        #expect(leader.awaitedMembers(in: world.state, now: world.now) == [Self.verifier])
+        #expect(world.step(&verifier, after: 1) == [.send(.report(world.note(0)), to: Self.leader)])
+        leader.receive(.report(world.note(0)), from: Self.verifier, in: world.state, time: world.time)
+        #expect(proposals(world.step(&leader)) == [world.note(0)])
+        #expect(leader.awaitedMembers(in: world.state, now: world.now) == [Self.verifier])
+        world.apply(world.note(0))
+        #expect(world.step(&verifier) == [.send(.report(world.note()), to: Self.leader)])
+        leader.receive(.report(world.note()), from: Self.verifier, in: world.state, time: world.time)
+        #expect(leader.awaitedMembers(in: world.state, now: world.now).isEmpty)
+    }
+
+    @Test("neither a silent member nor one that keeps reporting prevents its removal", arguments: [false, true])
+    func removalIsBounded(keepsReporting: Bool) {
+        var world = World()
+        var leader = UseReporting(own: Self.leader, now: world.now)
+        world.apply(ChangeMember(Self.verifier, isLeaving: true))
+        while world.elapsed < 60, !leader.awaitedMembers(in: world.state, now: world.now).isEmpty {
+            world.elapsed += 1
+            if keepsReporting {
+                leader.receive(.report(world.note(0)), from: Self.verifier, in: world.state, time: world.time)
+            }
+        }
+        #expect(Duration.seconds(world.elapsed) == (keepsReporting ? Departures.waitMax : Departures.silenceMax))
+    }
+
     private func body(_ message: UseMessage) -> [UInt8] {
         var bytes: [UInt8] = []
         PeerFrame.use(message).encode(into: &bytes)

@@ -86,6 +86,24 @@ struct ScriptedClusterTests {
         #expect(cluster.violation == nil)
     }
 
+    @Test("a member's uses are in the log when it is removed", arguments: 0..<5)
+    func usesOfRemovedMember(slot: Int) throws {
+        var profile = ClusterProfile(voters: 3, replicas: 1, verifiers: 1)
+        profile.reportsUses = true
+        let cluster = SimulatedCluster(profile, seed: 7)
+        cluster.run(for: .seconds(10))
+        cluster.calls.propose(
+            ChangeSettings(SettingsChange([.useReportSeconds: 600])), on: try #require(cluster.leader))
+        cluster.run(for: .seconds(2))
+        let machine: Machine = cluster.machines[slot]
+        let token = UsedCredential(.token, SimulatedTokens.probe)
+        try #require(machine.process).deliver(.credentialsUsed([token: UTCDay(containing: SimulatedTokens.issuedAt)]))
+        cluster.calls.propose(ChangeMember(machine.id, isLeaving: true), on: try #require(cluster.leader))
+        #expect(cluster.run(for: .seconds(20), until: { cluster.leader?.view.state.removedMembers[machine.id] != nil }))
+        #expect(cluster.leader?.view.state.namedTokens[token.id]?.lastUsedOn != nil)
+        #expect(cluster.violation == nil)
+    }
+
     @Test("a change fails with no_leader on a partitioned voter, and has no effect after the partition")
     func noLeader() {
         let cluster = SimulatedCluster(voters: 3, seed: 7)

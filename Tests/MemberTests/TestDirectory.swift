@@ -42,7 +42,7 @@ final class TestDirectory: Sendable {
     }
 
     deinit {
-        let files = ["lock", "member.json", "keystore.json", "keystore.key", "lineage.json", "lineage.json.spare", "log.db.mark", "log.db.journal", "reserve", "reserve.2", "reserve.3", "reserve.4"]
+        let files = ["lock", "member.json", "keystore.json", "keystore.key", "lineage.json", "lineage.json.spare", "uses.json", "log.db.mark", "log.db.journal", "reserve", "reserve.2", "reserve.3", "reserve.4"]
             + ["log.db", "state.db", "audit.db"].flatMap { [$0, $0 + "-wal", $0 + "-shm"] }
         for file in files { try? PrivateFile.remove(path + "/" + file) }
         _ = unsafe rmdir(path + "/snapshots")

@@ -71,6 +71,24 @@ struct UseRecorderTests {
         #expect(recorder.take(in: try view(after: record), upToDateAt: World.now + 1) == [stored: today])
     }
 
+    @Test("the use of a derived token is a use of its stored parent")
+    func parent() throws {
+        let view: TokenView = try view(after: record)
+        recorder.record(try verified(["jti": "child", "parent_jti": [.string(stored.id)]]), in: view, now: World.now)
+        #expect(recorder.take(in: view, upToDateAt: 0) == [stored: today])
+    }
+
+    @Test("a use whose record has not arrived is kept through a stop, until the next run has caught up")
+    func stopBeforeRecordArrives() throws {
+        let behind: TokenView = try view()
+        recorder.record(try verified(), in: behind, now: World.now)
+        let next = UseRecorder()
+        next.restore(recorder.remaining)
+        #expect(next.take(in: behind, upToDateAt: .min).isEmpty && next.remaining == [stored: today])
+        #expect(next.take(in: try view(after: record), upToDateAt: World.now) == [stored: today])
+        #expect(next.remaining.isEmpty)
+    }
+
     @Test("a token that finds the queue of unconfirmed uses full is collected at its next request")
     func queueLimit() throws {
         let (behind, current): (TokenView, TokenView) = (try view(), try view(after: record))

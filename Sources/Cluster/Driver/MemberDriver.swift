@@ -130,7 +130,7 @@ actor MemberDriver {
 
     /// See `MemberCore.handOverUses`.
     func handOverUses() -> [NoteUse] {
-        handle(.credentialsUsed(shared.uses.take(in: shared.view.tokens, upToDateAt: .max)))
+        handle(.credentialsUsed(shared.uses.remaining))
         return query { core, clocks in core.handOverUses(at: clocks) }
     }
 

@@ -42,6 +42,7 @@ package final class Member: Sendable {
             throw .internalFailure("cannot use the server certificate: \(error)")
         }
         shared.listeners.serverIdentity.set { [weak self] identity in self?.replaceTLS(identity) }
+        restoreUses()
         await driver.start()
     }
 
@@ -253,6 +254,7 @@ package final class Member: Sendable {
 
     package func stop() async {
         await driver.stop()
+        await saveUses()
         await storage.close()
         loop.shutdown()
         directory.release()

@@ -13,6 +13,8 @@ final class DataDirectory: Sendable {
     var keyFilePath: String { path + "/keystore.key" }
     var lineagePath: String { path + "/lineage.json" }
     private var lineageSparePath: String { PrivateFile.spare(of: lineagePath) }
+    var usesPath: String { path + "/uses.json" }
+    private var useFiles: [String] { [usesPath, PrivateFile.temporary(of: usesPath)] }
     var logPath: String { path + "/log.db" }
     var statePath: String { path + "/state.db" }
     /// What the log no longer holds of the audit record.
@@ -73,7 +75,7 @@ final class DataDirectory: Sendable {
 
     /// Removes what an unfinished founding left, member.json last, so that a kill half-way repeats this.
     func clear() throws(StartError) {
-        try remove(databaseFiles + [keystorePath, keyFilePath, lineagePath, lineageSparePath])
+        try remove(databaseFiles + useFiles + [keystorePath, keyFilePath, lineagePath, lineageSparePath])
         try removeTemporaries()
         try remove([memberFilePath])
     }
@@ -102,7 +104,7 @@ final class DataDirectory: Sendable {
     func removeMember() throws(StartError) {
         try remove([keystorePath, keyFilePath])
         try removeTemporaries()
-        try remove(databaseFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
+        try remove(databaseFiles + useFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
         do throws(StorageError) {
             try SnapshotFiles.removeAll(directory: snapshotPath)
         } catch {

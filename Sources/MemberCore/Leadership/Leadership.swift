@@ -125,13 +125,18 @@ struct Leadership {
     }
 
     /// Returns at most one step per second, and only steps that Raft would accept.
+    ///
+    /// - Parameter kept: Leaving members that must not be removed yet.
     mutating func nextMembershipStep(
-        _ status: RaftStatus, _ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects
+        _ status: RaftStatus, _ reports: ReportTable, keeping kept: Set<MemberID>, _ context: MemberContext,
+        _ effects: inout Effects
     ) -> MembershipStep? {
         // A new leader does not know which members are reachable until all have had time to respond.
         guard let current = tenure, status.transferTarget == nil, context.now - current.since >= electionTimeout,
-            let step = Self.plan(current, status, reports, context).next(), tenure?.steps.admits(context.now) == true
+            let step = Self.plan(current, status, reports, context).next()
         else { return nil }
+        if case .remove(let member) = step, kept.contains(member) { return nil }
+        guard tenure?.steps.admits(context.now) == true else { return nil }
         let voters = context.raft.configuration.voters
         switch step {
         case .promote(let member):

@@ -52,7 +52,8 @@ extension MemberCore {
     private func performDuties() {
         guard leadership.isRoundDue(appliedTerm: machine.applied.position.term, context, &effects) else { return }
         var memberToRemove: MemberID?
-        switch leadership.nextMembershipStep(raft.status, reports.table, context, &effects) {
+        let awaited: Set<MemberID> = uses.awaitedMembers(in: context.state, now: context.now)
+        switch leadership.nextMembershipStep(raft.status, reports.table, keeping: awaited, context, &effects) {
         case .setVoters(let voters): step(proposals.proposeVoters(voters))
         case .transferLeadership(let target): step(.transferLeadership(id: 0, to: target))
         case .remove(let member): memberToRemove = member

@@ -19,6 +19,9 @@ extension MemberCore {
         return []
     }
 
+    /// The uses that would be lost if this member stopped without saving them.
+    package var unrecordedUses: [UsedCredential: UTCDay] { uses.unrecorded(in: context.state) }
+
     func reportUses() {
         guard useSteps.admits(context.now), let time: Int64 = secondsForUses else { return }
         for output in uses.step(leader: leaderForUses, in: context.state, now: context.now, time: time) {

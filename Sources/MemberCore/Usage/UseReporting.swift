@@ -8,6 +8,8 @@ package import TrustStore
 /// Once in each interval, a follower sends its pending uses to the leader, and the leader proposes its own together with those
 /// that it received. A use stays pending on every member that knows of it until that member's state has the day. A lost
 /// message, a failed proposal or a change of leader therefore only delays it.
+///
+/// A member that is leaving the cluster does not wait for the interval, and the leader does not delay its reports.
 package struct UseReporting {
     package enum Output: Equatable {
         case send(UseMessage, to: MemberID)
@@ -21,6 +23,9 @@ package struct UseReporting {
     /// The leader rounds older days up to this age, because each distinct day costs a log entry.
     package static let reportedDaysMax: Int64 = 7
 
+    /// The leader's interval while it has uses from a leaving member.
+    package static let urgentInterval: Duration = .seconds(1)
+
     private let own: MemberID
     /// At most one entry for each credential that was stored when it was added.
     private var pending: [UsedCredential: UTCDay] = [:]
@@ -31,6 +36,9 @@ package struct UseReporting {
     private var lastReportAt: MonotonicInstant?
     private var lastProposalAt: MonotonicInstant
     private var lastTimesAt: MonotonicInstant?
+    /// True if a leaving member has reported uses since the last round began.
+    private var hasUrgentUses: Bool = false
+    private var departures = Departures()
     /// Members that should receive `reportedAt`.
     private var awaitingTimes: Set<MemberID> = []
     /// When each member last reported to a leader, in Unix seconds.
@@ -45,16 +53,28 @@ package struct UseReporting {
 
     package mutating func add(_ uses: [UsedCredential: UTCDay]) { pending.merge(uses, uniquingKeysWith: max) }
 
+    /// The uses that this member knows of and that the state does not have.
+    package func unrecorded(in state: TrustState) -> [UsedCredential: UTCDay] {
+        pending.filter { $0.key.isNews(on: $0.value, in: state) }
+    }
+
+    /// On the leader, returns the leaving members whose removal must wait for their last uses.
+    package mutating func awaitedMembers(in state: TrustState, now: MonotonicInstant) -> Set<MemberID> {
+        state.tracksUse ? departures.awaited(in: state, now: now) : []
+    }
+
     /// - Parameter time: the cluster's time in Unix seconds.
     package mutating func receive(_ message: UseMessage, from member: MemberID, in state: TrustState, time: Int64) {
         guard state.tracksUse, let sender: MemberRecord = state.members[member] else { return }
         switch message {
         case .report(let note):
             noteReport(of: sender, in: state, time: time)
+            if sender.isLeaving { departures.noteReport(of: member, isEmpty: note.credentials.isEmpty) }
             guard note.day <= UTCDay(containing: time) else { return }
             let day: UTCDay = max(note.day, UTCDay(containing: time - Self.reportedDaysMax * UTCDay.seconds))
             for credential in note.credentials where credential.isNews(on: note.day, in: state) {
                 pending[credential] = max(day, pending[credential] ?? day)
+                if sender.isLeaving { hasUrgentUses = true }
             }
         case .reportTimes(let times):
             guard !sender.isVerifier else { return }
@@ -66,27 +86,31 @@ package struct UseReporting {
     /// - Parameter leader: nil if there is none, or if this member cannot send to it now.
     package mutating func step(leader: MemberID?, in state: TrustState, now: MonotonicInstant, time: Int64) -> [Output]
     {
-        if leader != self.leader { (self.leader, round, lastReportAt) = (leader, [], nil) }
+        if leader != self.leader { (self.leader, round, lastReportAt, departures) = (leader, [], nil, Departures()) }
         guard state.tracksUse, let leader else { return [] }
         let interval: Duration = .seconds(state.settings.useReportSeconds)
         guard leader != own else {
             reportedAt[own] = time
-            if round.isEmpty, now - lastProposalAt >= interval { round = Self.ordered(pending.keys) }
+            if round.isEmpty, now - lastProposalAt >= (hasUrgentUses ? Self.urgentInterval : interval) {
+                (round, hasUrgentUses) = (Self.ordered(pending.keys), false)
+            }
             let notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
             if !notes.isEmpty { lastProposalAt = now }
             return notes.map(Output.propose) + sendTimes(in: state, now: now)
         }
-        let isDue: Bool = round.isEmpty && lastReportAt.map { now - $0 >= interval } ?? true
+        let isLeaving: Bool = state.members[own]?.isLeaving == true
+        let isDue: Bool = round.isEmpty && (isLeaving || lastReportAt.map { now - $0 >= interval } ?? true)
         if isDue { (round, lastReportAt) = (Self.ordered(pending.keys), now) }
         var notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
-        if isDue, notes.isEmpty { notes = [NoteUse([], on: UTCDay(containing: time))] }
+        // An empty report from a leaving member tells the leader that it has nothing left.
+        if isDue, notes.isEmpty, !isLeaving || pending.isEmpty { notes = [NoteUse([], on: UTCDay(containing: time))] }
         return notes.map { .send(.report($0), to: leader) }
     }
 
     /// The uses that a stopping member sends to the leader, or proposes if it leads.
     package mutating func finalNotes(in state: TrustState, time: Int64) -> [NoteUse] {
         guard state.tracksUse else { return [] }
-        round = Self.ordered(pending.filter { $0.key.isNews(on: $0.value, in: state) }.keys)
+        round = Self.ordered(unrecorded(in: state).keys)
         return takeNotes(Self.credentialsAtStopMax, in: state, time: time)
     }
 

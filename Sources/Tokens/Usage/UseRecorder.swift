@@ -12,6 +12,8 @@ package final class UseRecorder: Sendable {
         var used: [UsedCredential: UTCDay] = [:]
         /// Tokens whose record may be committed but not applied here yet, in order of use.
         var unconfirmed: [(id: String, usedAt: Int64)] = []
+        /// Uses from this member's previous run. Their records may not be applied here yet either.
+        var restored: [UsedCredential: UTCDay] = [:]
     }
 
     package static let unconfirmedMax: Int = 4_096
@@ -20,16 +22,14 @@ package final class UseRecorder: Sendable {
 
     package init() {}
 
+    /// Records the token, and every stored credential whose revocation or removal would invalidate it.
     package func record(_ token: VerifiedToken, in view: TokenView, now: Int64) {
         let today = UTCDay(containing: now)
         guard view.tracksUse, token.recordedDay.load(ordering: .relaxed) != today.daysSince1970 else { return }
+        recordSources(of: token, in: view, now: now)
         switch token.method {
-        case .issuer:
+        case .issuer, .certificate:
             break
-        case .certificate:
-            if let entry: TrustedCertificateRecord = view.state.certificateEntry(everNamed: token.keyID) {
-                record(entry, in: view, now: now)
-            }
         case .cluster, .imported:
             if view.state.namedTokens.keys.contains(token.tokenID) {
                 record(UsedCredential(.token, token.tokenID), in: view, on: today)
@@ -51,20 +51,58 @@ package final class UseRecorder: Sendable {
         record(UsedCredential(client: client, secretHash: secretHash), in: view, on: UTCDay(containing: now))
     }
 
+    /// Adds the uses that this member saved when it last stopped.
+    package func restore(_ uses: [UsedCredential: UTCDay]) {
+        notes.withLock { $0.restored.merge(uses, uniquingKeysWith: max) }
+    }
+
+    /// Every use that has not been taken yet, including those whose records this member does not have.
+    package var remaining: [UsedCredential: UTCDay] {
+        let all: Notes = notes.withLock { $0 }
+        return all.used.merging(all.restored, uniquingKeysWith: max).merging(
+            all.unconfirmed.map { (UsedCredential(.token, $0.id), UTCDay(containing: $0.usedAt)) },
+            uniquingKeysWith: max)
+    }
+
     /// Removes and returns the collected uses.
     ///
     /// - Parameter upToDateAt: Unix seconds. The view contains every change that was committed before this second.
+    ///   It is `Int64.min` while the view has not been confirmed in this run.
     package func take(in view: TokenView, upToDateAt: Int64) -> [UsedCredential: UTCDay] {
         var taken: Notes = notes.withLock { notes in
             let settled: Int = notes.unconfirmed.prefix { $0.usedAt < upToDateAt }.count
             defer { notes.unconfirmed.removeFirst(settled) }
-            return Notes(used: exchange(&notes.used, with: [:]), unconfirmed: Array(notes.unconfirmed[..<settled]))
+            return Notes(
+                used: exchange(&notes.used, with: [:]), unconfirmed: Array(notes.unconfirmed[..<settled]),
+                restored: upToDateAt == .min ? [:] : exchange(&notes.restored, with: [:]))
+        }
+        for (credential, day) in taken.restored where credential.isNews(on: day, in: view.state) {
+            taken.used[credential] = max(day, taken.used[credential] ?? day)
         }
         for (id, usedAt) in taken.unconfirmed {
             let (token, day): (UsedCredential, UTCDay) = (UsedCredential(.token, id), UTCDay(containing: usedAt))
             if token.isNews(on: day, in: view.state) { taken.used[token] = max(day, taken.used[token] ?? day) }
         }
         return taken.used
+    }
+
+    /// The certificates, parent tokens and clients that `TokenRules` checks at each verification of the token.
+    private func recordSources(of token: VerifiedToken, in view: TokenView, now: Int64) {
+        let today = UTCDay(containing: now)
+        for fingerprint in token.allCertificates {
+            if let entry: TrustedCertificateRecord = view.state.certificateEntry(everNamed: fingerprint) {
+                record(entry, in: view, now: now)
+            }
+        }
+        for id in token.lineage.tokenIDs { record(UsedCredential(.token, id), in: view, on: today) }
+        for id in token.secretClients {
+            guard let client: OAuthClientRecord = view.state.oauthClients[id] else { continue }
+            // A token does not name the secret that obtained it, so it counts for the current one. If it was issued
+            // today and there are two secrets, the grant has already recorded the right one.
+            let isIssuedToday: Bool = token.issuedAt.map { UTCDay(containing: $0) } == today
+            if client.formerSecret != nil, isIssuedToday, id == token.client { continue }
+            record(UsedCredential(client: id, secretHash: client.secretHash), in: view, on: today)
+        }
     }
 
     private func record(_ credential: UsedCredential, in view: TokenView, on day: UTCDay) {

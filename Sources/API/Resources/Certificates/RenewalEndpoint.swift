@@ -46,6 +46,7 @@ struct RenewalEndpoint {
             throw member.freshness(of: exchange.view).isFresh ? Self.unknown : .memberStale
         }
         let record = try await renewWithRetry(presented)
+        member.recordUse(of: record)
         let accepted = exchange.request.head.values(of: .accept).flatMap { $0.split(separator: ",") }
         guard accepted.contains(where: { Self.mediaType($0) == Self.chainType }) else {
             return .sync(IssuingResponses(exchange: exchange).describe(issued: record))
