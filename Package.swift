@@ -136,7 +136,7 @@ let package = Package(
         tests("MemberCoreTests", ["MemberCore", "Notation", "Raft", "TrustStore", "JOSE", "Instants", collections]),
         tests("MemberTests", ["Cluster", "Intake", "MemberCore", "Storage", "Raft", "TrustStore", "Tokens", "JOSE", crypto, "EventLoop", "Notation", collections, logging]),
         tests("APITests", ["API", "Bodies", "Health", "SignIn", "Console", "Cluster", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
-        tests("CommandTests", ["credence", "Commands", "Bodies", "Health", "SignIn", "Intake", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", logging, arguments]),
+        tests("CommandTests", ["credence", "Commands", "Bodies", "Health", "SignIn", "Intake", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", "YAMLSyntax", httpTypes, subprocess]),
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", dependencies: ["Notation"], path: "Tests/HistoryChecker", swiftSettings: strict + optimised),

@@ -8,6 +8,8 @@ package enum ExitStatus: Int32 {
     case unreachable = 3
     /// `token verify`, `token explain` and `trust explain` only.
     case tokenInvalid = 4
+    /// `apply --dry-run --exit-code` only.
+    case drift = 5
 }
 
 /// A command that did not do what was asked: one line with the reason and what to do.

@@ -88,6 +88,13 @@ package struct TrustState: Sendable, Equatable {
         return state
     }
 
+    /// A copy to which changes can be applied as a trial. It remembers no requests, so it must never be stored or published.
+    package var forRehearsal: TrustState {
+        var state = self
+        state.requests = RequestWindow()
+        return state
+    }
+
     /// The members that have the data key, by id.
     package var keyHolders: [MemberRecord] { members.values.filter { !$0.isVerifier }.sorted { $0.id < $1.id } }
 

@@ -58,7 +58,7 @@ package struct YAML: Equatable, Sendable {
 
     /// Parses a string with a single document. Returns nil if it has no document.
     package static func document(_ text: String) throws(Mistake) -> YAML? {
-        var composer = Composer(parser: try YAMLParser(text))
+        var composer = Composer(parser: try YAMLParser(SurrogatePairs.rewritten(in: text)))
         return try composer.onlyDocument()
     }
 }

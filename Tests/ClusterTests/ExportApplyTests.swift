@@ -55,15 +55,22 @@ extension ClusterTests {
                         "7 changes would be applied"))
                 #expect(try await Self.run(target, "export").output == empty)
 
-                // Nothing listens at this issuer's address, so the run stops after the settings, the role and the first issuer.
+                // Nothing listens at this issuer's address, so the run changes nothing.
                 let unreachable: String =
                     "  - {name: gone, issuer: 'https://127.0.0.1:\(try await FreePorts.take())', audiences: [a]}\n"
                 try Files.write(
                     exported.replacing("\ncertificates:", with: unreachable + "\ncertificates:"), to: file + ".bad")
                 let stopped: Command = try await target.operate("apply", "-f", file + ".bad")
                 #expect(
-                    stopped.exitCode == 1 && stopped.errorOutput.contains("Applied 3 of 8 changes"),
+                    stopped.exitCode == 1 && stopped.errorOutput.contains("cannot create issuer \"gone\""),
                     "\(stopped.transcript)")
+                #expect(try await Self.run(target, "export").output == empty)
+
+                // This is the state after a run that stopped after the settings, the role and the issuer.
+                try Files.write(String(exported.split(separator: "\ncertificates:")[0]) + "\n", to: file + ".half")
+                #expect(try await Self.run(target, "apply", "-f", file + ".half").output.contains("Applied 3 changes"))
+                #expect(try await target.operate("apply", "-f", file, "--dry-run", "--exit-code").exitCode == 5)
+                #expect(try await target.operate("apply", "-f", file, "--exit-code").exitCode == 2)
 
                 let result = try JSON(
                     parsing: try await Self.run(target, "apply", "-f", file, "--format", "json").output)
@@ -78,6 +85,7 @@ extension ClusterTests {
                     Self.withoutClientIDs(try await Self.run(target, "export").output)
                         == Self.withoutClientIDs(exported))
                 #expect(try await Self.run(target, "apply", "-f", file, "--prune").output == "No changes are needed.\n")
+                try await Self.run(target, "apply", "-f", file, "--prune", "--dry-run", "--exit-code")
             }
         }
 

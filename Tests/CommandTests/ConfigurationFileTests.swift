@@ -83,6 +83,66 @@ struct ConfigurationFileTests {
         #expect(Self.problems(twice).map(\.line) == [3])
     }
 
+    @Test(
+        "a field without a value is an error if its default can grant more",
+        arguments: [
+            "certificates: [{restricted: VALUE}]", "certificates: [{type: VALUE}]",
+            "authorities: [{restricted: VALUE}]",
+            "authorities: [{crl_url: VALUE}]", "authorities: [{crl_refresh_seconds: VALUE}]",
+            "roles: [{expires_in_max: VALUE}]", "clients: [{audiences: VALUE}]", "issuers: [{keys: VALUE}]",
+            "issuers: [{ca: VALUE}]", "issuers: [{keys_url: VALUE}]", "issuers: [{discovery_url: VALUE}]",
+            "issuers: [{rules: [{projects: VALUE}]}]", "issuers: [{rules: [{audiences: VALUE}]}]",
+            "issuers: [{rules: [{version: VALUE}]}]", "settings: {issuer: VALUE}",
+        ])
+    func blankValues(template: String) {
+        for blank in ["", "~", "null", "''"] {
+            let found: [ConfigurationProblem] = Self.problems(template.replacing("VALUE", with: blank))
+            #expect(found.contains { $0.message.contains("has no value") }, "\(blank): \(found)")
+        }
+    }
+
+    @Test("a field without a value gets its default if that grants nothing")
+    func harmlessBlanks() {
+        #expect(Self.problems("clients:\n- name: c\n  scopes: [a]\n  client_id:\n  exchange_from:\n").isEmpty)
+    }
+
+    @Test("a merge key adds the fields that the mapping and earlier merges do not set")
+    func mergeKeys() throws {
+        let text: String = """
+            roles:
+              - &a {name: a, allow: [audit], expires_in_max: 60}
+              - &b {<<: *a, name: b, allow: [backup]}
+              - {name: c, <<: [*b, *a]}
+            """
+        let roles: [ConfigurationEntry] = try ConfigurationReader.read(text)[.roles]
+        #expect(roles.map(\.name) == ["a", "b", "c"] && roles.allSatisfy { $0.values["expires_in_max"] == 60 })
+        #expect(roles.map { $0.texts("allow") } == [["audit"], ["backup"], ["backup"]])
+        for (merge, message) in [("<<: 3", "NAME: VALUE"), ("<<: {nme: x}", "unknown field"), ("'<<': *a", "unknown")] {
+            #expect(
+                Self.problems(text + "\n  - {name: d, allow: audit, \(merge)}").first?.message.contains(message) == true
+            )
+        }
+    }
+
+    @Test("merge keys cannot expand a file beyond the limit")
+    func mergeLimit() {
+        var text: String = "roles:\n- &r0 {name: a}\n"
+        for level in 1...14 { text += "- &r\(level) {<<: [*r\(level - 1), *r\(level - 1), *r\(level - 1)]}\n" }
+        let error: ConfigurationProblems? = #expect(throws: ConfigurationProblems.self) {
+            try ConfigurationReader.read(text, valuesMax: 1_000)
+        }
+        #expect(error?.all.first?.message.contains("more than 1000 values") == true)
+    }
+
+    @Test("the value of a setting may have another letter case, except for the issuer URL")
+    func letterCase() throws {
+        let text: String = "settings: {staleness_policy: Serve, token_algorithm: eddsa, issuer: 'https://A.example'}"
+        #expect(
+            try ConfigurationReader.read(text).settings == [
+                "staleness_policy": "serve", "token_algorithm": "EdDSA", "issuer": "https://A.example",
+            ])
+    }
+
     @Test("aliases cannot expand a file beyond the limit")
     func aliases() {
         var text: String = "issuers:\n- name: a\n  issuer: b\n  keys:\n    k0: &k0 [x, x]\n"

@@ -1,5 +1,6 @@
 import Crypto
 import JOSE
+import Notation
 import Testing
 
 @testable import Commands
@@ -111,6 +112,88 @@ struct ConfigurationPlanTests {
         #expect(
             Self.problem { try Self.plan(Self.issuer(), on: cluster, prunes: true, caller: signedIn) }.contains(
                 "more access"))
+    }
+
+    @Test("the plan marks each change that can make a principal an administrator")
+    func adminMarks() throws {
+        func marks(_ file: String, on cluster: String = "version: 1") throws -> [Bool] {
+            let changes: [PlannedChange] = try Self.plan(file, on: cluster, prunes: true).changes
+            #expect(changes.allSatisfy { $0.text.contains("(grants admin)") == ($0.json["grants_admin"] == true) })
+            return changes.map(\.grantsAdmin)
+        }
+        let pem: String = JSON.string(try ApplyBench.Holder("c", isAuthority: true).certificate.pem).encodedString
+        for section in ["certificates", "authorities"] {
+            func entry(_ more: String) -> String { "\(section): [{name: c, certificate: \(pem), \(more)}]" }
+            #expect(try marks(entry("")) == [true] && marks(entry(""), on: entry("restricted: true")) == [true])
+            #expect(try marks(entry("restricted: true")) == [false] && marks(entry("type: metrics")) == [false])
+            #expect(try marks(entry("description: d"), on: entry("")) == [false])
+        }
+        let client: String = "clients: [{name: c, scopes: [admin]}]"
+        #expect(try marks(client, on: client.replacing("admin", with: "read")) == [true])
+        #expect(try marks(client, on: client.replacing("}", with: ", audiences: [a]}")) == [true])
+        #expect(try marks(client.replacing("admin", with: "read")) == [false])
+
+        let admin: String = Self.issuer("me=admin")
+        let limited: String = admin.replacing(
+            "rules: [", with: "rules: [{name: limit, match: {groups: g}, scopes: [read], projects: [p]}, ")
+        #expect(try marks(admin, on: Self.issuer("me")) == [true] && marks(admin, on: limited) == [true])
+        #expect(try marks(Self.issuer("me=admin", more: "keys_url: 'https://k',"), on: admin) == [true])
+        #expect(try marks(Self.issuer("you", "me=admin"), on: admin) == [false] && marks(limited, on: admin) == [false])
+    }
+
+    @Test("the plan shows the fingerprints of keys, and an unchecked plan keeps the keys of the caller's issuer")
+    func issuerKeys() throws {
+        let holders: [ApplyBench.Holder] = [try ApplyBench.Holder("old"), try ApplyBench.Holder("new")]
+        func file(_ holders: [ApplyBench.Holder]) -> String {
+            let pem: JSON = .string(holders.map(\.certificate.pem).joined(separator: "\n"))
+            return Self.issuer("me=admin", more: "keys: \(pem.encodedString),")
+        }
+        func unchecked(_ text: String) throws -> ConfigurationPlan {
+            let signedIn: JSON = ["issuers": ["corp"], "issuer_claims": ["sub": "me", "aud": "a"]]
+            var plan: ConfigurationPlan = try Self.plan(text, on: file([holders[0]]), caller: signedIn)
+            try plan.adopt(.unavailable(reason: "the member is old"))
+            return plan
+        }
+        let text: String = try unchecked(file(holders)).changes[0].text
+        for holder in holders { #expect(text.contains(Hex.encode(SHA256.hash(holder.key.publicKey.spki)))) }
+        for replaced in [file([holders[1]]), Self.issuer("me=admin")] {
+            #expect(Self.problem { try unchecked(replaced) }.contains("your own access"))
+        }
+    }
+
+    @Test("audiences keep their order, and an empty list is sent only to remove one")
+    func audiences() throws {
+        func bodies(_ file: String, on cluster: String = "version: 1") throws -> [JSONObject] {
+            try Self.plan(file, on: cluster).changes.flatMap(ChangeRequest.all).compactMap(\.body)
+        }
+        let open: String = "clients: [{name: c, client_id: \(Self.firstID), scopes: [a]}]"
+        let limited: String = open.replacing("}", with: ", audiences: [z, b], exchange_from: [g]}")
+        #expect(try bodies(open) == [["name": "c", "scopes": ["a"]]])
+        #expect(
+            try bodies(limited) == [["name": "c", "scopes": ["a"], "audiences": ["z", "b"], "exchange_from": ["g"]]])
+        #expect(try bodies(limited.replacing("z, b", with: "b, z"), on: limited) == [["audiences": ["b", "z"]]])
+        #expect(try bodies(open, on: limited) == [["audiences": [], "exchange_from": []]])
+        #expect(!ConfigurationText.yaml(try ConfigurationReader.read(open)).contains("audiences"))
+        #expect(ConfigurationText.yaml(try ConfigurationReader.read(limited)).contains("audiences: [z, b]"))
+
+        let rules: String = Self.issuer("x", "y").replacing("name: y,", with: "name: y, audiences: [d],")
+        let sent: [JSON]? = try bodies(rules).last?["rules"]?.arrayValue
+        #expect(sent?.map { $0["audiences"] } == [nil, ["d"]])
+    }
+
+    @Test("the certificates of a removed role are not pruned, and an older member does not remove their role")
+    func certificatesOfRoles() throws {
+        let pem: JSON = .string(try ApplyBench.Holder("c").certificate.pem)
+        var cluster = ClusterConfiguration()
+        cluster.configuration = try ConfigurationReader.read("roles: [{name: shop, allow: audit}]")
+        cluster.configuration.entries[.certificates] = [
+            ClusterConfiguration.entry(.certificates, ["name": "c", "certificate": pem, "role_id": "1"], now: 0)
+        ]
+        let file: TrustConfiguration = try ConfigurationReader.read("roles: []\ncertificates: []")
+        let plan = try ConfigurationPlan(file, for: cluster, prunes: true, now: 0)
+        #expect(plan.changes.map(\.title) == [#"remove role "shop""#] && plan.notices.count == 1)
+        cluster.rolesWithUnmarkedCertificates = ["shop"]
+        #expect(Self.problem { try ConfigurationPlan(file, for: cluster, prunes: true, now: 0) }.contains("0.4.0"))
     }
 
     @Test("what the cluster would reject is reported before the first change")

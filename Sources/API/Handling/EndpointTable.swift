@@ -34,6 +34,7 @@ struct EndpointTable: Sendable {
             ClusterTimeEndpoint.all,
             ClusterAuthorityEndpoints.all,
             SettingEndpoints.all,
+            RehearsalEndpoint.all,
             OperationEndpoints.all,
             CertificateEndpoints.all,
             CertificateExplainEndpoint.all,

@@ -12,6 +12,9 @@ package struct CertificateFields: Fields {
     package let description = Field("description", .string)
     package let role = OptionalField(
         "role", .string, "The role through which the certificate was issued, while that role exists.")
+    package let roleID = OptionalField(
+        "role_id", .string,
+        "The ID of the role through which the certificate was issued, even if that role was removed.")
     package let renewable = OptionalField(
         "renewable", .boolean, "Whether the holder can renew it. Absent for the certificate of a member.")
     package let renewsForSeconds = NullableField(

@@ -205,6 +205,7 @@ package final class Member: Sendable {
     ) async throws(ProposeError) -> Committed {
         let start = MonotonicInstant.now()
         let actor = actor.recorded(for: body, atFeatureLevel: view.tokens.state.featureLevel)
+        if let rehearsal = Rehearsal.current { return try rehearsal.apply(body, by: actor, at: time.roughSeconds) }
         let committed = try await driver.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)
         shared.commits.add(.now() - start)
         return committed

@@ -7,7 +7,8 @@ struct ApplyCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "apply", abstract: "Make the cluster's configuration match a file.",
         discussion: """
-            The command checks the whole file, prints the changes, and then makes them. A second run changes nothing, and you can repeat an \
+            The command checks the whole file, rehearses the changes on a copy of the cluster's state, prints them, and then \
+            makes them. A second run changes nothing, and you can repeat an \
             interrupted run. The secret of a new client is printed only once.
 
             Examples:
@@ -23,6 +24,9 @@ struct ApplyCommand: Verb {
     @Flag(help: "Print the changes without making them.")
     var dryRun: Bool = false
 
+    @Flag(help: "With --dry-run, exit with code 5 if there are changes to make.")
+    var exitCode: Bool = false
+
     @Flag(help: "Also remove what a section of the file does not list. Your own access is never removed.")
     var prune: Bool = false
 
@@ -32,6 +36,7 @@ struct ApplyCommand: Verb {
         guard connection.format != .csv else {
             throw .usage("apply cannot write CSV; use --format table, json or yaml")
         }
+        guard dryRun || !exitCode else { throw .usage("--exit-code requires --dry-run") }
         let text: String = PlainText.of(try FileArgument.read(file, bytesMax: ConfigurationReader.bytesMax))
         let path: String = file == "-" ? "standard input" : file
         let wanted: TrustConfiguration
@@ -41,19 +46,16 @@ struct ApplyCommand: Verb {
 
         let remote: Remote = try connection.remote()
         let now: Int64 = WallClock.nowSeconds()
-        let cluster = try await ClusterConfiguration(reading: remote, now: now)
-        let plan: ConfigurationPlan
-        do throws(ConfigurationProblems) {
-            plan = try ConfigurationPlan(wanted, for: cluster, prunes: prune, now: now)
-        } catch {
-            throw error.failure(in: path, status: .refused)
-        }
+        let plan: ConfigurationPlan = try await .rehearsed(wanted, named: path, at: remote, prunes: prune, now: now)
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }
         for change in plan.changes { say(change.text) }
         try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
+        if exitCode, !plan.changes.isEmpty {
+            throw CommandFailure(status: .drift, message: "the cluster differs from \(path)")
+        }
     }
 
-    private func carryOut(_ plan: ConfigurationPlan, through sender: ChangeSender) async throws(CommandFailure) {
+    func carryOut(_ plan: ConfigurationPlan, through sender: ChangeSender) async throws(CommandFailure) {
         var results: [JSONObject] = plan.changes.map(\.json)
         for index in results.indices { results[index]["applied"] = false }
         // The result is also printed after a failure, because it may contain the only copy of a secret.

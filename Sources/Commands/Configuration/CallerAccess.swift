@@ -47,6 +47,28 @@ struct CallerAccess: Sendable {
         }
     }
 
+    /// Whether the change might lock the caller out in a way that only a member can decide.
+    func isAtRisk(from change: PlannedChange) -> Bool {
+        guard case .update(let old, let new) = change, depends(on: old) else { return false }
+        func differs(_ field: String) -> Bool { old.values[field] != new.values[field] }
+        switch old.kind {
+        case .roles, .certificates, .authorities: return false
+        case .clients: return differs("audiences") || !Set(old.texts("scopes")).isSubset(of: new.texts("scopes"))
+        case .issuers:
+            // A token that was exchanged for one of the issuer is rejected as soon as a rule changes.
+            if claims == nil, !new.rules.starts(with: old.rules) { return true }
+            guard let before = old.values["keys"]?["keys"]?.arrayValue,
+                let after = new.values["keys"]?["keys"]?.arrayValue
+            else { return ["keys", "keys_url", "discovery_url"].contains(where: differs) }
+            return !before.allSatisfy(after.contains)
+        }
+    }
+
+    /// - Parameter later: The sources after some changes.
+    func stopsDependingOnAuthority(with later: JSON) -> Bool {
+        !Set(sources["authorities"]?.texts ?? []).isSubset(of: later["authorities"]?.texts ?? [])
+    }
+
     /// The claims of the caller's token, if an external issuer signed it.
     private var claims: JSONObject? { sources["issuer_claims"]?.objectValue }
 

@@ -11,6 +11,8 @@ struct ClusterConfiguration: Sendable {
     var memberURLs: Set<String> = []
     /// The names of the trusted CAs whose CRL was imported by hand.
     var authoritiesWithImportedCRL: [String] = []
+    /// The roles whose certificates could not be recognized after the role's removal, because the member is older than 0.4.0.
+    var rolesWithUnmarkedCertificates: Set<String> = []
 
     /// An issuer URL that is a member's address belongs to the identity of this cluster, and must not be applied to another.
     var exported: TrustConfiguration {
@@ -25,6 +27,7 @@ struct ClusterConfiguration: Sendable {
         if kind == .issuers { object["keys"] = resource["static_keys"] }
         var entry = ConfigurationEntry(kind, .object(object))
         entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
+        entry.storedRules = resource["rules"]?.arrayValue ?? []
         if resource["type"] == "server" {
             entry.unmanagedReason = .ofMember
         } else if resource["revoked"] == true {
@@ -33,6 +36,8 @@ struct ClusterConfiguration: Sendable {
             entry.unmanagedReason = .renewable
         } else if kind == .certificates, resource["role"]?.stringValue != nil {
             entry.unmanagedReason = .ofRole
+        } else if kind == .certificates, resource["role_id"]?.stringValue != nil {
+            entry.unmanagedReason = .ofRemovedRole
         } else if let validity = entry.validity, validity.until < now {
             entry.unmanagedReason = .expired
         }
@@ -52,6 +57,10 @@ extension ClusterConfiguration {
         for kind in ResourceKind.allCases {
             let resources: [JSON] = try await Self.list(kind, from: remote).arrayValue ?? []
             configuration.entries[kind] = resources.map { Self.entry(kind, $0, now: now) }
+            if kind == .certificates {
+                rolesWithUnmarkedCertificates = Set(
+                    resources.filter { $0["role_id"] == nil }.compactMap { $0["role"]?.stringValue })
+            }
             guard kind == .authorities else { continue }
             authoritiesWithImportedCRL = resources.filter { $0["crl"] != .null && $0["crl_url"] == .null }.compactMap {
                 $0["name"]?.stringValue

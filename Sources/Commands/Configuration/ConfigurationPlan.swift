@@ -11,6 +11,7 @@ struct ConfigurationPlan {
     private let cluster: ClusterConfiguration
     private let prunes: Bool
     private let now: Int64
+    private let firstSettingLine: Int
 
     init(_ file: TrustConfiguration, for cluster: ClusterConfiguration, prunes: Bool, now: Int64)
         throws(ConfigurationProblems)
@@ -18,19 +19,60 @@ struct ConfigurationPlan {
         self.cluster = cluster
         self.prunes = prunes
         self.now = now
+        firstSettingLine = file.settingLines.values.min() ?? 1
         planSettings(file)
         for kind in ResourceKind.allCases {
             if let wanted = file.entries[kind] { plan(wanted, existing: cluster.configuration[kind]) }
         }
         guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
         // A replacement exists before the resource that it replaces is removed.
-        changes += removals.reversed()
+        changes += ResourceKind.removalOrder.flatMap { kind in removals.reversed().filter { $0.entry?.kind == kind } }
+    }
+
+    /// Takes a member's prediction into account, and throws if the changes cannot all be made.
+    mutating func adopt(_ rehearsal: PlanRehearsal) throws(ConfigurationProblems) {
+        switch rehearsal {
+        case .needsAdministrator:
+            notices.append("the member has not checked the changes, because that requires the admin scope")
+        case .unavailable(let reason):
+            notices.append("the member has not checked the changes, because \(reason)")
+            for change in changes where cluster.caller.isAtRisk(from: change) {
+                report(line(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
+            }
+        case .done(let outcomes, _):
+            for (position, change) in changes.enumerated() {
+                switch outcomes[position] {
+                case nil: break
+                case .fails(let reason): report(line(of: change), "cannot \(change.title): \(reason)")
+                case .locksCallerOut:
+                    report(line(of: change), "cannot \(change.title), because that would remove \(Self.ownAccess)")
+                case .trustsRevokedCertificate:
+                    notices.append("\(change.entry?.label ?? "") is skipped, because it is revoked")
+                }
+            }
+            changes = changes.enumerated().filter { outcomes[$0.offset] == nil }.map(\.element)
+        }
+        guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
+    }
+
+    private static let ownAccess: String =
+        "your own access; apply it with another credential, or through the Unix socket"
+
+    private func line(of change: PlannedChange) -> Int {
+        switch change {
+        case .settings: firstSettingLine
+        case .create(let new), .update(_, let new): new.line
+        case .remove: 1
+        }
     }
 
     private mutating func planSettings(_ file: TrustConfiguration) {
         var merged: JSONObject = cluster.configuration.settings
         var (old, new): (JSONObject, JSONObject) = (JSONObject(), JSONObject())
         for setting in file.settings.members where merged[setting.name] != setting.value {
+            // A member that does not know a setting behaves as its default says.
+            let usual: JSON? = ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] }
+            if merged[setting.name] == nil, setting.value == usual { continue }
             old[setting.name] = merged[setting.name]
             new[setting.name] = setting.value
             merged[setting.name] = setting.value
@@ -79,9 +121,20 @@ struct ConfigurationPlan {
         where prunes && !matched.contains(position) && entry.unmanagedReason == nil {
             if cluster.caller.depends(on: entry) {
                 notices.append("\(entry.label) is not removed, because your own access depends on it")
+            } else if entry.kind == .roles, cluster.rolesWithUnmarkedCertificates.contains(entry.name) {
+                report(
+                    1,
+                    "cannot remove \(entry.label) through a member before 0.4.0, because the next run would remove the role's certificates; select an upgraded member with --address"
+                )
             } else {
                 removals.append(.remove(entry))
             }
+        }
+        let orphans: Int = existing.count { $0.unmanagedReason == .ofRemovedRole }
+        if prunes, orphans > 0 {
+            notices.append(
+                "the certificates that removed roles issued are still trusted (\(orphans) in total); remove them with `credence trust remove`"
+            )
         }
     }
 
@@ -95,14 +148,14 @@ struct ConfigurationPlan {
         var free: [String: [Int]] = Dictionary(grouping: existing.indices.filter { !taken.contains($0) }) {
             existing[$0].name
         }
-        for index in wanted.indices where matches[index] == nil {
-            let entry: ConfigurationEntry = wanted[index]
-            guard
-                let twin = free[entry.name]?.firstIndex(where: {
-                    existing[$0].values["scopes"] == entry.values["scopes"]
-                })
-            else { continue }
-            matches[index] = free[entry.name]?.remove(at: twin)
+        for fields in [["scopes", "audiences", "exchange_from"], ["scopes"]] {
+            for index in wanted.indices where matches[index] == nil {
+                let entry: ConfigurationEntry = wanted[index]
+                let twin: Int? = free[entry.name]?.firstIndex { position in
+                    fields.allSatisfy { existing[position].values[$0] == entry.values[$0] }
+                }
+                if let twin { matches[index] = free[entry.name]?.remove(at: twin) }
+            }
         }
         let unmatched: [Int] = wanted.indices.filter { matches[$0] == nil }
         let counts: [String: Int] = Dictionary(unmatched.map { (wanted[$0].name, 1) }, uniquingKeysWith: +)
@@ -158,7 +211,7 @@ struct ConfigurationPlan {
         if cluster.caller.isLost(changing: old, to: new) {
             report(
                 new.line,
-                "this change to \(old.label) would remove your own access; apply it with another credential, or through the Unix socket"
+                "this change to \(old.label) would remove \(Self.ownAccess)"
             )
         }
         changes.append(.update(old: old, new: new))
@@ -219,8 +272,9 @@ struct ConfigurationPlan {
 extension ConfigurationEntry {
     /// The cluster assigns the ID of a new client.
     fileprivate var withoutClientID: ConfigurationEntry {
-        var copy = ConfigurationEntry(
-            kind, ["name": .string(name), "scopes": .strings(texts("scopes"))])
+        var fields: JSONObject = values
+        fields["client_id"] = nil
+        var copy = ConfigurationEntry(kind, .object(fields))
         copy.line = line
         return copy
     }

@@ -56,10 +56,17 @@ struct ConfigurationReader {
     private mutating func readSettings(_ section: YAML, into result: inout TrustConfiguration) {
         guard !section.isNull else { return }
         for (name, node) in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
-            let bounds: SettingBounds? = ClusterSetting(rawValue: name)?.bounds
             let type: ResourceField.ValueType =
-                bounds == .boolean
-                ? .boolean : bounds?.areWords == true ? .text : name.contains("_seconds") ? .seconds : .integer
+                switch ClusterSetting(rawValue: name)?.bounds {
+                case .boolean: .boolean
+                case .words(let words): .choice(words)
+                case .issuer: .text
+                default: name.contains("_seconds") ? .seconds : .integer
+                }
+            guard !node.isBlank else {
+                report(node, "\(name) has no value; set it, or remove the line to keep the current value")
+                continue
+            }
             result.settings[name] = value(node, name, type)
             result.settingLines[name] = node.place.line
         }
@@ -78,8 +85,13 @@ struct ConfigurationReader {
         let problemsBefore: Int = problems.count
         var object = JSONObject()
         var lines: [String: Int] = [:]
-        for (name, child) in pairs(node, what, names: fields.map(\.name)) where !child.isNull {
+        for (name, child) in pairs(node, what, names: fields.map(\.name)) {
             guard let field = fields.first(where: { $0.name == name }) else { continue }
+            if child.isBlank, field.defaultGrantsMore {
+                report(child, "\(name) has no value, and its default can grant more access; set it, or remove the line")
+                continue
+            }
+            guard !child.isNull else { continue }
             object[name] = value(child, name, field.type)
             lines[name] = child.place.line
         }
@@ -92,7 +104,7 @@ struct ConfigurationReader {
 
     private mutating func value(_ node: YAML, _ name: String, _ type: ResourceField.ValueType) -> JSON? {
         switch type {
-        case .texts: return texts(node, name)
+        case .texts, .orderedTexts: return texts(node, name)
         case .claims:
             return .object(JSONObject(pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name)) }))
         case .rules: return rules(node)
@@ -121,13 +133,15 @@ struct ConfigurationReader {
         case .seconds:
             if let number = Int64(text) { return .integer(number) }
             return .integer(try Lifetime.seconds(text, option: name))
-        case .choice(let choices) where !choices.contains(text):
-            throw .usage("\(name) must be \(choices.joined(separator: " or "))")
+        case .choice(let choices):
+            guard let choice = choices.first(where: { $0.lowercased() == text.lowercased() }) else {
+                throw .usage("\(name) must be \(choices.joined(separator: " or "))")
+            }
+            return .string(choice)
         case .certificate, .certificateBundle:
             guard !text.contains("PRIVATE KEY-----") else {
                 throw .usage("\(name) contains a private key; remove it, because this file must not contain secrets")
             }
-            if type == .certificateBundle, text.isEmpty { return "" }
             let certificates: [Certificate]
             do throws(CertificateFile.Flaw) {
                 certificates = try CertificateFile(sent: text).certificates
@@ -220,17 +234,28 @@ struct ConfigurationReader {
         valuesLeft -= pairs.count
         guard valuesLeft >= 0 else { return [] }
         var seen: Set<String> = []
-        return pairs.compactMap { pair in
+        var merged: [(name: String, value: YAML)] = []
+        let own: [(name: String, value: YAML)] = pairs.compactMap { pair in
             guard let name = text(pair.key, "a field name") else { return nil }
-            if let names, !names.contains(name) {
+            if let names, !names.contains(name), !pair.key.isMergeKey {
                 report(pair.key, Self.explanation(ofUnknown: name, among: names))
             } else if !seen.insert(name).inserted {
                 report(pair.key, "\"\(Table.printable(name))\" is set twice")
+            } else if pair.key.isMergeKey {
+                merged = mergedPairs(pair.value, names: names)
             } else {
                 return (name, pair.value)
             }
             return nil
         }
+        // A mapping's own keys take precedence over merged ones, and an earlier merged mapping over a later one.
+        return own + merged.filter { seen.insert($0.name).inserted }
+    }
+
+    /// - Parameter node: The value of a merge key, which is a mapping or a list of mappings.
+    private mutating func mergedPairs(_ node: YAML, names: [String]?) -> [(name: String, value: YAML)] {
+        let sources: [YAML] = if case .sequence = node.content { elements(node, "<<") } else { [node] }
+        return sources.flatMap { pairs($0, "the value of <<", names: names) }
     }
 
     private static func explanation(ofUnknown name: String, among names: [String]) -> String {
@@ -250,6 +275,11 @@ struct ConfigurationReader {
 }
 
 extension YAML {
+    fileprivate var isMergeKey: Bool { content == .scalar("<<", .plain) }
+
+    /// What a template leaves of an unset variable, with or without quotes around it.
+    fileprivate var isBlank: Bool { isNull || text?.allSatisfy(\.isWhitespace) == true }
+
     fileprivate var isNull: Bool {
         if case .scalar(let text, .plain) = content { ["", "~", "null", "Null", "NULL"].contains(text) } else { false }
     }

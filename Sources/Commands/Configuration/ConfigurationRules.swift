@@ -35,6 +35,7 @@ enum ConfigurationRules {
         do throws(Flaw) {
             try require(IssuerName.isValid(rule.name), "name", IssuerName.rule)
             try checkScopes(rule.scopes, "scopes")
+            try checkPatterns(json["audiences"]?.texts ?? [], "audiences")
             try check(AddIssuerRule(rule, to: "issuer"))
             return nil
         } catch {
@@ -76,6 +77,7 @@ enum ConfigurationRules {
                 entry.id.isEmpty || OAuthClientID.isValid(entry.id), "client_id",
                 "must be omitted, or be an ID that a cluster assigned")
             try checkScopes(entry.texts("scopes"), "scopes")
+            for field in ["audiences", "exchange_from"] { try checkPatterns(entry.texts(field), field) }
             try check(ChangeOAuthClient(id: anyID, name: entry.name, scopes: entry.texts("scopes")))
         }
     }
@@ -142,6 +144,13 @@ enum ConfigurationRules {
         try require(
             scopes.allSatisfy(ScopeToken.isValid), field,
             "must contain only scope names of printable ASCII characters, without spaces, quotes or backslashes")
+    }
+
+    private static func checkPatterns(_ patterns: [String], _ field: String) throws(Flaw) {
+        try require(
+            patterns.count <= RoleLimits.patternsMax
+                && patterns.allSatisfy { (1...ClaimPattern.bytesMax).contains($0.utf8.count) },
+            field, "must contain at most \(RoleLimits.patternsMax) patterns of 1 to \(ClaimPattern.bytesMax) bytes")
     }
 
     private static func require(_ condition: Bool, _ field: String, _ rule: String) throws(Flaw) {

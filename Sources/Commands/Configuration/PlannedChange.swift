@@ -1,4 +1,7 @@
+import Crypto
+import Intake
 import JOSE
+import Notation
 
 /// One step of `apply`.
 enum PlannedChange: Sendable {
@@ -33,6 +36,15 @@ enum PlannedChange: Sendable {
     /// The step in a message, such as `create client "portal"`.
     var title: String { "\(action) \(entry?.label ?? "settings")" }
 
+    /// Whether the step can make a principal an administrator.
+    var grantsAdmin: Bool {
+        switch self {
+        case .create(let new): AdminGrant.isMade(changing: nil, to: new)
+        case .update(let old, let new): AdminGrant.isMade(changing: old, to: new)
+        case .settings, .remove: false
+        }
+    }
+
     var differences: [Difference] {
         switch self {
         case .settings(let old, let new):
@@ -49,9 +61,11 @@ enum PlannedChange: Sendable {
     var text: String {
         func shown(_ value: JSON, _ field: String) -> String {
             if field == "certificate", let entry { return "SHA-256 \(entry.id)" }
-            if field == "ca", value != "" { return "(certificates)" }
-            if field == "keys", let keys = value["keys"]?.arrayValue {
-                return "(\(keys.count) public \(keys.count == 1 ? "key" : "keys"))"
+            if field == "ca", let file = try? CertificateFile(sent: value.stringValue ?? "") {
+                return "[" + file.certificates.map { "SHA-256 \($0.fingerprint)" }.joined(separator: ", ") + "]"
+            }
+            if field == "keys", let file = try? PublicKeyFile(value) {
+                return "[" + file.keys.map(Self.describe).joined(separator: ", ") + "]"
             }
             return value == .null ? "(none)" : ConfigurationText.inline(value)
         }
@@ -59,15 +73,24 @@ enum PlannedChange: Sendable {
             let old: String = difference.old == .null ? "" : shown(difference.old, difference.field) + " -> "
             return "    \(difference.field): \(old)\(shown(difference.new, difference.field))"
         }
-        return ([title] + details).joined(separator: "\n")
+        return ([title + (grantsAdmin ? " (grants admin)" : "")] + details).joined(separator: "\n")
     }
 
     var json: JSONObject {
         var object: JSONObject = ["action": .string(action), "section": .string(entry?.kind.rawValue ?? "settings")]
         object["name"] = entry.map { .string($0.name) }
         object["id"] = entry.flatMap { $0.id.isEmpty ? nil : .string($0.id) }
+        object["grants_admin"] = .bool(grantsAdmin)
         object["fields"] = .array(differences.map { ["field": .string($0.field), "old": $0.old, "new": $0.new] })
         return object
+    }
+
+    /// The fingerprint is the hash of the public key in DER, as `openssl pkey -pubin -outform der | sha256sum` prints it.
+    private static func describe(_ key: PublicKeyFile.Key) -> String {
+        let details: [String] = [key.keyID.map { "kid \(Table.printable($0))" }, key.algorithm?.rawValue]
+            .compactMap(\.self)
+        return "SHA-256 \(Hex.encode(SHA256.hash(key.publicKey.spki)))"
+            + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
     }
 
     private static func differences(_ old: ConfigurationEntry, _ new: ConfigurationEntry) -> [Difference] {

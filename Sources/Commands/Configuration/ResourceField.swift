@@ -7,6 +7,8 @@ struct ResourceField: Sendable {
         case text, boolean, integer
         /// A list of strings whose order has no meaning.
         case texts
+        /// A list of strings whose order matters.
+        case orderedTexts
         /// A number of seconds, or a duration such as `30d`.
         case seconds
         case choice([String])
@@ -26,6 +28,9 @@ struct ResourceField: Sendable {
     /// The value of a field that the file omits. It is nil for a required field.
     let defaultValue: JSON?
     private(set) var isImmutable: Bool = false
+    /// Whether the default can grant more access than another value. A file must then not leave the value empty, as a template does for
+    /// an unset variable.
+    private(set) var defaultGrantsMore: Bool = false
 
     static func required(_ name: String, _ type: ValueType) -> ResourceField {
         ResourceField(name: name, type: type, defaultValue: nil)
@@ -41,6 +46,12 @@ struct ResourceField: Sendable {
         return copy
     }
 
+    var permissiveByDefault: ResourceField {
+        var copy: ResourceField = self
+        copy.defaultGrantsMore = true
+        return copy
+    }
+
     /// The canonical form of a value from the file or from the API. Two values mean the same if their canonical forms are equal.
     func canonical(_ value: JSON?) -> JSON {
         guard let value, value != .null else { return defaultValue ?? type.emptyValue }
@@ -48,6 +59,9 @@ struct ResourceField: Sendable {
         case .text, .boolean, .integer, .choice, .certificate, .certificateBundle: return value
         case .seconds: return value == 0 ? defaultValue ?? value : value
         case .texts: return Self.sorted(value)
+        case .orderedTexts:
+            var seen: Set<[UInt8]> = []
+            return .strings(value.texts.filter { seen.insert(Array($0.utf8)).inserted })
         case .publicKeys: return (try? PublicKeyFile(value))?.json ?? value
         case .claims:
             let claims: [JSONObject.Member] = (value.objectValue?.members ?? []).sorted { $0.name < $1.name }
@@ -69,7 +83,7 @@ extension ResourceField.ValueType {
         case .text, .choice, .certificate, .certificateBundle: ""
         case .boolean: false
         case .integer, .seconds: 0
-        case .texts, .rules: .array([])
+        case .texts, .orderedTexts, .rules: .array([])
         case .publicKeys, .claims: .null
         }
     }

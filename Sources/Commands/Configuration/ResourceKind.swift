@@ -6,6 +6,9 @@ import TrustStore
 enum ResourceKind: String, CaseIterable, Sendable {
     case roles, issuers, certificates, authorities, clients
 
+    /// Certificates are removed before CAs, because the removal of a CA revokes the entries that its CRL lists.
+    static let removalOrder: [ResourceKind] = [.clients, .certificates, .authorities, .issuers, .roles]
+
     var noun: String {
         switch self {
         case .roles: "role"
@@ -25,38 +28,48 @@ enum ResourceKind: String, CaseIterable, Sendable {
             [
                 .required("name", .text), .required("allow", .texts), .optional("subjects", .texts),
                 .optional("scopes", .texts), .optional("audiences", .texts), .optional("projects", .texts),
-                .optional("expires_in_max", .seconds),
+                .optional("expires_in_max", .seconds).permissiveByDefault,
             ]
         case .issuers:
             [
                 .required("name", .text), .required("issuer", .text).immutable, .optional("audiences", .texts),
                 .optional("client_id", .text), .optional("login_scopes", .texts), .optional("audience_claim", .text),
-                .optional("subject_claim", .text), .optional("discovery_url", .text), .optional("keys_url", .text),
-                .optional("refresh_seconds", .seconds, default: .integer(IssuerRecord.refreshSecondsDefault)),
-                .optional("ca", .certificateBundle), .optional("keys", .publicKeys), .optional("rules", .rules),
+                .optional("subject_claim", .text), .optional("discovery_url", .text).permissiveByDefault,
+                .optional("keys_url", .text).permissiveByDefault,
+                .optional("refresh_seconds", .seconds, default: .integer(IssuerRecord.refreshSecondsDefault))
+                    .permissiveByDefault,
+                .optional("ca", .certificateBundle).permissiveByDefault,
+                .optional("keys", .publicKeys).permissiveByDefault, .optional("rules", .rules),
             ]
         case .authorities:
             Self.accessFields + [
                 .optional("crl_overdue", .choice(OverduePolicy.allCases.map(\.rawValue)), default: "refuse"),
-                .optional("crl_url", .text),
+                .optional("crl_url", .text).permissiveByDefault,
                 .optional(
-                    "crl_refresh_seconds", .seconds, default: .integer(AuthorityRecord.listRefreshSecondsDefault)),
+                    "crl_refresh_seconds", .seconds, default: .integer(AuthorityRecord.listRefreshSecondsDefault)
+                ).permissiveByDefault,
                 .required("certificate", .certificate),
             ]
         case .certificates: Self.accessFields + [.required("certificate", .certificate)]
-        case .clients: [.required("name", .text), .optional("client_id", .text), .required("scopes", .texts)]
+        case .clients:
+            [
+                .required("name", .text), .optional("client_id", .text), .required("scopes", .texts),
+                // The first audience is the default of a token request.
+                .optional("audiences", .orderedTexts).permissiveByDefault, .optional("exchange_from", .texts),
+            ]
         }
     }
 
     private static let accessFields: [ResourceField] = [
         .required("name", .text), .optional("description", .text),
-        .optional("type", .choice(["client", "metrics"]), default: "client").immutable,
-        .optional("restricted", .boolean), .optional("projects", .texts),
+        .optional("type", .choice(["client", "metrics"]), default: "client").immutable.permissiveByDefault,
+        .optional("restricted", .boolean).permissiveByDefault, .optional("projects", .texts),
     ]
 
     /// The fields of an issuer rule.
     static let ruleFields: [ResourceField] = [
         .required("name", .text), .required("match", .claims), .required("scopes", .texts),
-        .optional("projects", .texts), .optional("version", .integer, default: .integer(IssuerRule.newestVersion)),
+        .optional("audiences", .orderedTexts).permissiveByDefault, .optional("projects", .texts).permissiveByDefault,
+        .optional("version", .integer, default: .integer(IssuerRule.newestVersion)).permissiveByDefault,
     ]
 }

@@ -30,6 +30,8 @@ struct ConfigurationEntry: Sendable {
     var unmanagedReason: UnmanagedReason?
     /// The certificates that the holder of this entry of the cluster had before its current one.
     var formerFingerprints: [String] = []
+    /// The rules of this issuer of the cluster, before they were put in canonical form.
+    var storedRules: [JSON] = []
 
     init(_ kind: ResourceKind, _ object: JSON) {
         self.kind = kind
@@ -62,6 +64,7 @@ enum UnmanagedReason: String, Sendable {
     case revoked = "is revoked"
     case renewable = "renews itself"
     case ofRole = "was issued through a role"
+    case ofRemovedRole = "was issued through a role that has been removed"
     case expired = "has expired"
 }
 

@@ -90,6 +90,7 @@ enum Surroundings {
     static let statuses: [(String, String)] = [
         ("0", "Success."), ("1", "The request was rejected or failed."), ("2", "Invalid usage."), ("3", "No member was reachable."),
         ("4", "The token or certificate is not valid (token verify, token explain, trust explain)."),
+        ("5", "The cluster differs from the file (apply --dry-run --exit-code)."),
     ]
 
     static let files: [(String, String)] = [

@@ -73,6 +73,7 @@ struct CertificateDescription: Sendable {
             body.formerFingerprints = (record.renewal?.former ?? []) + (record.history?.fingerprints ?? [])
             body.previous = record.history.map { history in Body { ($0.fingerprint, $0.trustedUntil) = (history.previousFingerprint, history.previousTrustedUntil) } }
             body.role = roleName
+            body.roleID = record.roleID
         case .member(let member):
             body.certificate = PEM.encode(label: "CERTIFICATE", member.certificate)
             (body.restricted, body.projects, body.description) = (false, [], "")

@@ -51,7 +51,7 @@ enum RoleEndpoints {
     {
         do throws(CommandRefusal) { try change.check() } catch { throw Problem(error) }
         _ = try await exchange.propose(change)
-        let (view, now): (TokenView, Int64) = (exchange.member.view.tokens, exchange.member.time.roughSeconds)
+        let (view, now): (TokenView, Int64) = (exchange.newestView.tokens, exchange.member.time.roughSeconds)
         guard let role: RoleRecord = view.state.role(named: change.name) else {
             throw .conflict("the role was stored, but it has since been removed")
         }

@@ -1,0 +1,138 @@
+import Bodies
+import Cluster
+import Crypto
+import HTTP
+import HTTPTypes
+import JOSE
+import Tokens
+import TrustStore
+
+/// Predicts the result of configuration changes, by running their real endpoints on a copy of the state.
+enum RehearsalEndpoint {
+    static let all: [Endpoint] = [
+        Endpoint.post("/1.0/rehearsals", document, reading: RehearsalRequestFields.self) {
+            (exchange, request) async throws(Problem) in
+            .sync(try await rehearse(try steps(of: request), exchange).json)
+        }.acceptingLongBodies(RehearsalRequestFields.bytesMax)
+    ]
+
+    private static let document = EndpointDocument(
+        id: "rehearseChanges", tag: .cluster, access: .admin, result: RehearsalFields.schema,
+        summary:
+            "Check a sequence of configuration changes without making them. The member fetches the keys of issuers, as it does for the real requests"
+    )
+
+    /// These operations have no effect other than through `Member.propose`.
+    private static let operations: Set<String> = [
+        "updateSettings", "createRole", "updateRole", "deleteRole", "createIssuer", "updateIssuer", "deleteIssuer",
+        "createCertificate", "updateCertificate", "deleteCertificate", "createAuthority", "updateAuthority",
+        "deleteAuthority", "createClient", "updateClient", "deleteClient",
+    ]
+
+    private static func steps(of request: Body<RehearsalRequestFields>) throws(Problem) -> [Body<RehearsalStepFields>] {
+        try request.steps.enumerated().map { (position, json) throws(Problem) in
+            do throws(JSONFieldError) { return try Body(request: json, path: "steps[\(position)]") } catch {
+                throw Problem(error)
+            }
+        }
+    }
+
+    private static func rehearse(_ steps: [Body<RehearsalStepFields>], _ exchange: Exchange) async throws(Problem)
+        -> Body<RehearsalFields>
+    {
+        let routes: [EndpointTable.Route] = try steps.map(route)
+        do throws(ProposeError) {
+            try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
+        } catch {
+            throw Problem(error)
+        }
+        let rehearsal = Rehearsal(startingFrom: exchange.member.view)
+        var result = Body<RehearsalFields>()
+        var failures: [Body<RehearsalFailureFields>] = []
+        for (position, step) in steps.enumerated() {
+            let problem: Problem? = await Rehearsal.$current.withValue(rehearsal) {
+                await run(routes[position], body: step.body, on: rehearsal.view, as: exchange)
+            }
+            let refusal: RefusalCode? = rehearsal.takeRefusal()
+            if let problem {
+                var failure = Body<RehearsalFailureFields>()
+                (failure.step, failure.error) = (Int64(position), problem.message)
+                failure.certificateRevoked = refusal == .certificateRevoked
+                failures.append(failure)
+            } else if let caller = caller(of: exchange, in: rehearsal.view.tokens), caller.holds(.admin) {
+                result.authSources = CallerSources.describe(caller, in: rehearsal.view.state)
+            } else {
+                result.lockoutStep = Int64(position)
+                break
+            }
+            await Task.yield()
+        }
+        result.failures = failures
+        return result
+    }
+
+    private static func route(of step: Body<RehearsalStepFields>) throws(Problem) -> EndpointTable.Route {
+        guard let method = HTTPRequest.Method(step.method),
+            let route = try? EndpointTable.all.route(
+                method, path: step.target.split(separator: "/").map(String.init), inClear: false),
+            operations.contains(route.endpoint.document.id)
+        else {
+            throw step.problem(
+                \.target,
+                "must create, update or delete a role, issuer, certificate, CA or client, or update the settings")
+        }
+        return route
+    }
+
+    /// Returns nil if the step succeeds. Its response is dropped, so that no secret of a rehearsed client leaves the member.
+    private static func run(_ route: EndpointTable.Route, body: JSONObject?, on view: MemberView, as outer: Exchange)
+        async -> Problem?
+    {
+        guard case .waiting(let work) = route.endpoint.work else { return .unknownRoute }
+        var request: IncomingRequest = outer.request
+        request.body = body.map { JSON.object($0).encoded() } ?? []
+        let exchange = Exchange(
+            member: outer.member, view: view, caller: outer.caller, access: route.endpoint.access, request: request,
+            parameters: route.parameters, query: .none, conditions: outer.conditions, workspace: outer.workspace,
+            settings: outer.settings)
+        do throws(Problem) {
+            _ = try await work(exchange)
+            return nil
+        } catch {
+            return error
+        }
+    }
+
+    /// Authenticates the caller's credential against a rehearsed state, without caches. Returns nil if it is rejected.
+    private static func caller(of exchange: Exchange, in view: TokenView) -> Caller? {
+        let connection: ConnectionInfo = exchange.request.connection
+        let now: Int64 = exchange.member.time.roughSeconds
+        switch exchange.caller {
+        case .operatingSystemUser: return exchange.caller
+        case .certificate(_, nil):
+            guard let certificate = connection.clientCertificate else { return nil }
+            let record: TrustedCertificateRecord? =
+                view.state.certificateEntry(presented: certificate.fingerprint) == nil
+                ? try? CertificateVerifier.vouched(
+                    certificate, sent: connection.intermediates, in: view, now: now, paths: nil)
+                : try? CertificateVerifier.entry(of: certificate, in: view, now: now)
+            return record.flatMap { $0.type == .client ? .certificate($0, token: nil) : nil }
+        case .token, .certificate:
+            guard let endpoint = all.first, let issuer = view.state.cluster?.issuer,
+                let token = try? BearerToken.bytes(exchange.request.head, exchange.query, endpoint.tokenPlacement)
+            else { return nil }
+            var expectation = Expectation(clientCertificateThumbprint: connection.clientCertificate?.fingerprint)
+            expectation.audience = .namedIfAny(issuer)
+            let verdict: Verdict = TokenVerifier.verify(
+                token.span, in: view, now: now, expecting: expectation, cache: nil)
+            guard case .accepted(let accepted) = verdict else { return nil }
+            return .token(accepted)
+        case .untrusted, .client, .metrics, .roleHolder: return nil
+        }
+    }
+}
+
+extension Exchange {
+    /// The view that contains the changes which this request has made so far.
+    var newestView: MemberView { Rehearsal.current?.view ?? member.view }
+}

@@ -1,0 +1,47 @@
+import JOSE
+
+/// Decides whether a change can make a principal an administrator that was not one before.
+enum AdminGrant {
+    /// The fields of an issuer that decide which tokens reach its rules.
+    private static let issuerTrustFields: [String] = [
+        "keys", "keys_url", "discovery_url", "ca", "audience_claim", "subject_claim",
+    ]
+
+    /// - Parameter old: Nil if the resource is created.
+    static func isMade(changing old: ConfigurationEntry?, to new: ConfigurationEntry) -> Bool {
+        guard isAdministrative(new) else { return false }
+        guard let old, isAdministrative(old) else { return true }
+        switch new.kind {
+        case .roles, .certificates: return false
+        case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
+        case .clients:
+            let (before, after): ([String], [String]) = (old.texts("audiences"), new.texts("audiences"))
+            return !before.isEmpty && (after.isEmpty || !Set(after).isSubset(of: before))
+        case .issuers:
+            return issuerTrustFields.contains { old.values[$0] != new.values[$0] }
+                || !Set(new.texts("audiences")).isSubset(of: old.texts("audiences"))
+                || new.rules.contains { isAdministrative(rule: $0) && appliesToMore($0, old.rules, new.rules) }
+        }
+    }
+
+    private static func isAdministrative(_ entry: ConfigurationEntry) -> Bool {
+        switch entry.kind {
+        case .roles: false
+        case .clients: entry.texts("scopes").contains("admin")
+        case .certificates, .authorities: entry.values["type"] == "client" && entry.values["restricted"] == false
+        case .issuers: entry.rules.contains(where: isAdministrative(rule:))
+        }
+    }
+
+    private static func isAdministrative(rule: JSON) -> Bool {
+        rule["scopes"]?.texts.contains("admin") == true && !limitsProjects(rule)
+    }
+
+    private static func limitsProjects(_ rule: JSON) -> Bool { rule["projects"]?.texts.isEmpty == false }
+
+    /// A token whose first matching rule has projects is not an administrator, so the rules up to the last such one also matter.
+    private static func appliesToMore(_ rule: JSON, _ old: [JSON], _ new: [JSON]) -> Bool {
+        guard let position = old.firstIndex(of: rule) else { return true }
+        return old[..<position].lastIndex(where: limitsProjects).map { !new.starts(with: old[...$0]) } ?? false
+    }
+}

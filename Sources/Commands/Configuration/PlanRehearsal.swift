@@ -1,0 +1,70 @@
+import Bodies
+import HTTP
+import HTTPTypes
+import JOSE
+
+/// A member's prediction of what the changes of a plan would do.
+enum PlanRehearsal {
+    /// - Parameters:
+    ///   - outcomes: The changes that would not simply succeed, by their position in the plan.
+    ///   - sources: The resources on which the caller's access would depend afterwards.
+    case done(outcomes: [Int: Outcome], sources: JSON?)
+    case needsAdministrator
+    /// The reason completes the sentence "the changes were not checked, because".
+    case unavailable(reason: String)
+
+    enum Outcome: Equatable {
+        case fails(String)
+        case trustsRevokedCertificate
+        case locksCallerOut
+    }
+
+    static let path: String = "/1.0/rehearsals"
+
+    init(of changes: [PlannedChange], at remote: Remote) async throws(CommandFailure) {
+        let steps: [(change: Int, request: ChangeRequest)] = changes.enumerated().flatMap { position, change in
+            ChangeRequest.all(for: change).map { (change: position, request: $0) }
+        }
+        // A member closes the connection on a long body that it does not expect, so an empty rehearsal comes first.
+        let probe: ClientResponse = try await Self.send(Self.body([]), to: remote)
+        let body: [UInt8] = Self.body(steps.map(\.request))
+        if probe.status == .forbidden {
+            self = .needsAdministrator
+        } else if probe.status == .notFound {
+            self = .unavailable(reason: "the member runs a version before 0.4.0")
+        } else if steps.count > RehearsalRequestFields.stepsMax || body.count > RehearsalRequestFields.bytesMax {
+            self = .unavailable(reason: "there are too many of them")
+        } else {
+            let result: Body<RehearsalFields> = try remote.metadata(of: try await Self.send(body, to: remote))
+                .decoded(as: RehearsalFields.self)
+            var found: [(step: Int64, outcome: Outcome)] = result.failures.map {
+                ($0.step, $0.certificateRevoked ? .trustsRevokedCertificate : .fails(Table.printable($0.error)))
+            }
+            if let step = result.lockoutStep { found.append((step, .locksCallerOut)) }
+            var outcomes: [Int: Outcome] = [:]
+            for (step, outcome) in found.reversed() {
+                guard steps.indices.contains(Int(step)) else { throw .refused("the member reported an unknown step") }
+                outcomes[steps[Int(step)].change] = outcome
+            }
+            self = .done(outcomes: outcomes, sources: result.authSources?.json)
+        }
+    }
+
+    private static func body(_ requests: [ChangeRequest]) -> [UInt8] {
+        let steps: [JSON] = requests.map { request in
+            var step = Body<RehearsalStepFields>()
+            (step.method, step.target) = (request.method.rawValue, request.path)
+            step.body = request.body
+            return step.json
+        }
+        return JSON.object(["steps": .array(steps)]).encoded()
+    }
+
+    private static func send(_ body: [UInt8], to remote: Remote) async throws(CommandFailure) -> ClientResponse {
+        let fields: HTTPFields = [.userAgent: "credence", .contentType: "application/json"]
+        // The member may have to fetch the keys of many issuers.
+        return try await remote.send(
+            ClientRequest(method: .post, target: path, fields: fields, body: .bytes(body)),
+            timeout: Remote.uploadTimeout)
+    }
+}
