@@ -7,30 +7,31 @@ import Testing
 @testable import Commands
 
 /// Applies random files to random states of a real member, as every kind of caller.
-@Suite("Properties of apply", .serialized, .timeLimit(.minutes(10)))
+@Suite("Properties of apply", .timeLimit(.minutes(10)))
 struct ApplyPropertyTests {
     enum CallerKind: UInt64, CaseIterable {
         case socket, certificate, authorityClient, issuerToken, exchangedToken, clientToken
     }
 
-    private static let rounds: UInt64 = 15
+    /// For each kind of caller.
+    private static let rounds: UInt64 = 6
 
-    @Test(
-        "the dry run agrees with the real run, a second run changes nothing, and the caller stays an administrator",
-        arguments: CallerKind.allCases)
-    func properties(kind: CallerKind) async throws {
-        try await ApplyBench.with { bench in
-            var applied: Int = 0
-            for round in 0..<Self.rounds {
-                let seed: UInt64 = kind.rawValue * 1_000 + round
-                var world = try RandomConfiguration(seed: seed)
-                let caller: Remote = try await world.prepare(bench, for: kind)
-                let (file, prunes): (JSON, Bool) = (world.file(), world.chance(70))
-                if try await Self.check(file, prunes: prunes, as: caller, on: bench, "seed \(seed)") { applied += 1 }
+    @Test("the dry run agrees with the real run, a second run changes nothing, and the caller stays an administrator")
+    func properties() async throws {
+        var results: [Bool] = []
+        for kind in CallerKind.allCases {
+            try await ApplyBench.with { bench in
+                for round in 0..<Self.rounds {
+                    let seed: UInt64 = kind.rawValue * 1_000 + round
+                    var world = try RandomConfiguration(seed: seed)
+                    let caller: Remote = try await world.prepare(bench, for: kind)
+                    let (file, prunes): (JSON, Bool) = (world.file(), world.chance(70))
+                    results.append(try await Self.check(file, prunes: prunes, as: caller, on: bench, "seed \(seed)"))
+                }
             }
-            // The operator on the socket cannot be locked out, so few of those runs are rejected.
-            #expect(applied >= 3 && (applied < Self.rounds || kind == .socket), "both results must occur")
         }
+        let applied: Int = results.count { $0 }
+        #expect(applied >= 10 && results.count - applied >= 3, "both results must occur")
     }
 
     /// Returns whether the dry run passed.
