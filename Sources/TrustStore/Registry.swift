@@ -36,7 +36,7 @@ enum Registry {
             TrustedCertificateRecord.self, changes: NewCertificate.self, ChangeCertificate.self, RemoveCertificate.self),
         Thing(AddTokenRecord.self, changes: NewAddToken.self, RemoveAddToken.self, RedeemAddToken.self),
         Thing(OAuthClientRecord.self, changes: NewOAuthClient.self, ChangeOAuthClient.self, RemoveOAuthClient.self),
-        Thing(RoleRecord.self, changes: PutRole.self, RemoveRole.self),
+        Thing(RoleRecord.self, RoleRevocationRecord.self, changes: PutRole.self, RemoveRole.self),
         Thing(ImportedKeyRecord.self, RemovedSecretRecord.self, changes: ImportKey.self, RemoveImportedKey.self),
         Thing(
             IssuerRecord.self, changes: NewIssuer.self, ChangeIssuer.self, RemoveIssuer.self, SetIssuerKeys.self,

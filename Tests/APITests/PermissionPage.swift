@@ -58,7 +58,9 @@ enum PermissionPage {
 
     private static var roleOperations: String {
         let rows: [String] = RolePermission.allCases.map { permission in
-            let operations = EndpointTable.all.endpoints.filter { $0.document.role == permission }
+            let operations = EndpointTable.all.endpoints.filter {
+                $0.document.role?.permissions.contains(permission) == true
+            }
             return
                 "| `\(permission.rawValue)` | \(operations.map { "`\($0.method.rawValue) \($0.path.template)`" }.joined(separator: ", ")) |\n"
         }

@@ -21,8 +21,8 @@ struct PermissionTests {
         let path: String
         /// The alternatives in `x-credence-needs`, or else in `x-credence-scope`.
         let needs: [String]
-        /// `x-credence-role`.
-        var role: String?
+        /// The alternatives in `x-credence-role`.
+        var roles: [String] = []
 
         /// The path with a nonexistent name for each parameter, so that an authorized request finds nothing.
         let target: String
@@ -66,7 +66,8 @@ struct PermissionTests {
                 ).map(String.init) ?? []
             var found = Operation(
                 method: operation.name.uppercased(), path: path.name, needs: needs.filter { $0 != "or" })
-            found.role = operation.value["x-credence-role"]?.stringValue
+            found.roles =
+                operation.value["x-credence-role"]?.stringValue?.split(separator: " or ").map(String.init) ?? []
             return found
         }
     }.filter { !$0.path.hasPrefix("/auth/") && !$0.path.hasPrefix("/rpc/") }
@@ -138,7 +139,7 @@ struct PermissionTests {
         }
         let holds = kind.secret == nil || operation.path.hasPrefix("/oauth2/") ? kind.holds : []
         if operation.needs == ["none"] || !holds.isDisjoint(with: operation.needs)
-            || holds.contains("role:\(operation.role ?? "")")
+            || operation.roles.contains(where: { holds.contains("role:\($0)") })
         {
             #expect(![401, 403].contains(answer.status), "\(what)")
             return true
@@ -244,22 +245,31 @@ struct PermissionTests {
 
     @Test("roles grant only the operations listed here")
     func roles() {
-        let opened = Dictionary(grouping: Self.operations.filter { $0.role != nil }) { $0.role ?? "" }
-            .mapValues { Set($0.map { "\($0.method) \($0.path)" }) }
-        #expect(
-            opened == [
-                "tokens": ["POST /1.0/tokens", "GET /1.0/tokens", "GET /1.0/tokens/{id}"],
-                "certificates": [
-                    "POST /1.0/certificates/issue", "POST /1.0/certificates", "GET /1.0/certificates",
-                    "GET /1.0/certificates/{fingerprint}", "DELETE /1.0/certificates/{fingerprint}",
-                    "GET /1.0/operations", "GET /1.0/operations/{id}", "DELETE /1.0/operations/{id}",
-                ],
-                "revoke": [
-                    "POST /1.0/revoke", "POST /1.0/revocations", "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke",
-                ],
-                "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
-                "backup": ["GET /1.0/snapshot"],
-            ])
+        var opened: [String: Set<String>] = [:]
+        for operation in Self.operations {
+            for role in operation.roles { opened[role, default: []].insert("\(operation.method) \(operation.path)") }
+        }
+        let common: Set<String> = [
+            "GET /1.0/roles", "GET /1.0/roles/{name}", "GET /1.0/cluster/time", "POST /ui/sign-in",
+        ]
+        let revocations: Set<String> = ["GET /1.0/revocations", "GET /1.0/revocations/{id}"]
+        let expected: [String: Set<String>] = [
+            "tokens": revocations.union([
+                "POST /1.0/tokens", "GET /1.0/tokens", "GET /1.0/tokens/{id}", "POST /1.0/tokens/explain",
+            ]),
+            "certificates": revocations.union([
+                "POST /1.0/certificates/issue", "POST /1.0/certificates", "GET /1.0/certificates",
+                "GET /1.0/certificates/{fingerprint}", "DELETE /1.0/certificates/{fingerprint}",
+                "GET /1.0/operations", "GET /1.0/operations/{id}", "DELETE /1.0/operations/{id}", "GET /1.0/expiries",
+            ]),
+            "revoke": revocations.union([
+                "POST /1.0/revoke", "POST /1.0/revocations", "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke",
+                "POST /1.0/tokens/explain",
+            ]),
+            "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
+            "backup": ["GET /1.0/snapshot"],
+        ]
+        #expect(opened == expected.mapValues(common.union))
     }
 
     @Test("a join token's secret cannot add a certificate, and an add token's secret cannot add a member")

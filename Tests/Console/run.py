@@ -16,7 +16,7 @@ from flow import FLOWS
 from members import Cluster
 
 # Flows run in this order. The last ones stop members and add thousands of certificates.
-for topic in ("sign_in", "credentials", "revocation", "display", "network", "cluster"):
+for topic in ("sign_in", "credentials", "roles", "revocation", "display", "network", "cluster"):
     importlib.import_module(f"flows_{topic}")
 
 

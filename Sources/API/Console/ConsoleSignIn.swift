@@ -36,7 +36,8 @@ enum ConsoleSignIn {
         .post(
             path,
             EndpointDocument(
-                id: "createConsoleSession", tag: .console, access: .read, availability: .whenStale,
+                id: "createConsoleSession", tag: .console, access: .read, role: .anyPermission,
+                availability: .whenStale,
                 result: ConsoleSessionFields.schema,
                 summary: "Sign in to the console with a token or a client certificate", body: []),
             reading: NoFields.self
@@ -84,6 +85,12 @@ enum ConsoleSession {
 
     /// The caller's highest standard scope, which includes all lower ones.
     fileprivate static func highestScope(of caller: Caller) -> String? { scopes.first(where: caller.holds)?.rawValue }
+
+    /// Only roles that the caller holds are passed on, and not every scope that names one. An administrator needs none.
+    fileprivate static func scopes(of caller: Caller, in view: TokenView) -> [String] {
+        let roles: [RoleRecord] = caller.holds(.admin) ? [] : caller.roles(in: view)
+        return [highestScope(of: caller)].compactMap(\.self) + roles.map(\.scope)
+    }
 }
 
 /// Starts, resumes and ends the console session of one request.
@@ -109,9 +116,9 @@ struct ConsoleSessions {
                 throw Problem(error)
             }
         } else {
-            // Without a quorum, the session is read-only: no change can be committed, and an admin token could not be
-            // stored.
-            mint.scopes = [StandardScope.read.rawValue]
+            // Without a quorum, a standard scope is reduced to read: no change can be committed, and an admin token could
+            // not be stored.
+            mint.scopes = mint.scopes.map { RoleScope.isRole($0) ? $0 : StandardScope.read.rawValue }
             text = try mintAsLastKnown(mint).token
         }
         guard text.utf8.count <= ConsoleSession.cookieBytesMax else {
@@ -132,12 +139,13 @@ struct ConsoleSessions {
 
     /// The session never has more scopes or a longer lifetime than the caller's credential, and is revoked with it.
     private func sessionRequest() throws(Problem) -> MintRequest {
-        guard let scope = ConsoleSession.highestScope(of: exchange.caller) else { throw .notAuthorized(.missing) }
+        let scopes: [String] = ConsoleSession.scopes(of: exchange.caller, in: exchange.view.tokens)
+        guard !scopes.isEmpty else { throw .notAuthorized(.missing) }
         let now = exchange.member.time.roughSeconds
         var mint: MintRequest
         switch exchange.caller {
         case .token(let token), .certificate(_, let token?):
-            mint = MintRequest(subject: token.subject, scopes: [scope])
+            mint = MintRequest(subject: token.subject, scopes: scopes)
             guard let line = MintRequest.Client(id: ConsoleSession.client, narrowing: token, at: now),
                 line.parentClients.allSatisfy({
                     OAuthClientID.isValid($0) || exchange.state.certificateEntry(presented: $0) != nil
@@ -159,7 +167,7 @@ struct ConsoleSessions {
                     "this certificate is trusted through a CA and has no trust store entry of its own; sign in with a token"
                 )
             }
-            mint = MintRequest(subject: record.fingerprint, scopes: [scope])
+            mint = MintRequest(subject: record.fingerprint, scopes: scopes)
             mint.client = MintRequest.Client(id: record.fingerprint)
             mint.expiresAtMax = certificate.notAfterAt
         case .operatingSystemUser, .client, .metrics, .untrusted, .roleHolder:
@@ -201,9 +209,14 @@ struct ConsoleSessions {
         let expectation = Expectation(
             audience: ConsoleSession.audience,
             clientCertificateThumbprint: exchange.request.connection.clientCertificate?.fingerprint)
-        return exchange.member.authenticate(
+        let verdict: Verdict = exchange.member.authenticate(
             Array(text.utf8).span, in: view, expecting: expectation, cache: exchange.workspace.value.signatures,
             asLastKnown: true)
+        guard case .accepted(let session) = verdict else { return verdict }
+        // A session ends when its role is removed, or when the client that it came from loses a scope.
+        let hasAccess: Bool = !ConsoleSession.scopes(of: .token(session), in: view.tokens).isEmpty
+        return hasAccess && view.tokens.parentClientsGrantScopes(of: session)
+            ? verdict : .rejected(.insufficientScope, session)
     }
 
     /// Returns the short-lived access token and the session details that the page uses.
@@ -230,6 +243,7 @@ struct ConsoleSessions {
             view.state.certificateEntry(presented: session.subject)?.name ?? IDToken.person(session.claimsKept)
             ?? session.subject
         answer.scopes = session.scopes.names
+        answer.roles = view.tokens.roles(heldBy: session).map(RoleEndpoints.describe)
         answer.cluster = view.state.cluster?.name ?? ""
         (answer.renewable, answer.page) = (more.renewable, more.page)
         return exchange.markingAge(Answer.json(answer.json).with(.cacheControl, "no-store"))

@@ -45,6 +45,7 @@ extension APIHandler {
         case .accepted(let accepted):
             guard accepted.method == .certificate else {
                 let caller = Caller.token(accepted)
+                if caller.isConsole, !view.tokens.parentClientsGrantScopes(of: accepted) { return .untrusted(refused: .insufficientScope) }
                 guard caller.lacksAudience, view.tokens.state.settings.apiAudience == ClusterSettings.audienceRequired else { return caller }
                 return (isUnderAPI ? certificateCaller(call, view) : nil) ?? .untrusted(refused: .audienceMismatch)
             }
@@ -92,7 +93,7 @@ extension APIHandler {
         }
     }
 
-    private func require(_ access: Access, orRole permission: RolePermission?, of exchange: Exchange) throws(Problem) {
+    private func require(_ access: Access, orRole permission: RoleRequirement?, of exchange: Exchange) throws(Problem) {
         do throws(Problem) {
             try require(access, of: exchange)
         } catch {

@@ -8,7 +8,7 @@ struct EndpointDocument: Sendable {
     var tag: OperationTag
     var access: Access
     /// The permission with which a role opens the route too. The handler must apply the role's limits through `RoleAccess`.
-    var role: RolePermission?
+    var role: RoleRequirement?
     var availability: Availability = []
     /// The JSON of a successful response: the envelope's `metadata` under `/1.0`, and the whole body elsewhere.
     var result: Schema

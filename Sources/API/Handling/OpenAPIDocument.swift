@@ -72,7 +72,7 @@ package enum OpenAPIDocument {
             "security": security(endpoint.access),
         ]
         if endpoint.access.documented != endpoint.access.documentedScope { operation["x-credence-needs"] = .string(endpoint.access.documented) }
-        operation["x-credence-role"] = endpoint.document.role.map { .string($0.rawValue) }
+        operation["x-credence-role"] = endpoint.document.role.map { .string($0.documented) }
         let parameters = self.parameters(endpoint)
         if !parameters.isEmpty { operation["parameters"] = .array(parameters) }
         if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }

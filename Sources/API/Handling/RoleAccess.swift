@@ -20,7 +20,7 @@ struct RoleAccess {
         let (now, author): (Int64, String) = (exchange.member.time.roughSeconds, exchange.caller.id)
         return try await acting(permission) { (role, state) throws(CommandRefusal) in
             for change in changes { try role.check(change, in: state, at: now, by: author) }
-            for change in changes { try RoleQuota.check(change, in: state, at: now) }
+            for change in changes { try RoleQuota.check(change, of: role.id, in: state, at: now) }
         }
     }
 
@@ -30,7 +30,7 @@ struct RoleAccess {
         _ permission: RolePermission, check: (RoleRecord, TrustState) throws(CommandRefusal) -> Void
     ) async throws(Problem) -> Exchange {
         guard !isAdministrator else { return exchange }
-        try exchange.caller.require(.admin, orRole: permission, in: exchange.view.tokens)
+        try exchange.caller.require(.admin, orRole: .anyOf(permission), in: exchange.view.tokens)
         var choice: Result<RoleRecord, Problem> = choose(permission, in: exchange.view.tokens, check: check)
         if case .failure = choice {
             // Another member may just have widened the role, or stored the credential that the request names.
@@ -50,13 +50,21 @@ struct RoleAccess {
     }
 
     /// Any token may revoke itself. The tokens of a role must not fill the administrators' reserve in that way.
-    func checkRoom(for change: RevokeToken, revokingOwn token: VerifiedToken) throws(Problem) {
-        guard !isAdministrator, exchange.view.tokens.comesFromRole(token) else { return }
+    func selfRevocation(of token: VerifiedToken) throws(Problem) -> RevokeToken {
+        var change = RevokeToken(tokenID: token.tokenID, expiresAt: token.expiresAt, reason: nil)
+        guard !isAdministrator, let roleID: String = exchange.view.tokens.originRoleID(of: token) else { return change }
+        if exchange.state.featureLevel >= RoleShare.featureLevel { change.originRoleID = roleID }
         do throws(CommandRefusal) {
-            try RoleQuota.check(change, in: exchange.state, at: exchange.member.time.roughSeconds)
+            try RoleQuota.check(change, of: roleID, in: exchange.state, at: exchange.member.time.roughSeconds)
         } catch {
             throw Problem(error)
         }
+        return change
+    }
+
+    /// The roles that limit what the caller sees on a route that `read` opens completely. Nil for a caller with that scope.
+    func limitingRoles(_ requirement: RoleRequirement) -> [RoleRecord]? {
+        exchange.caller.holds(.read) ? nil : exchange.caller.roles(in: exchange.view.tokens).filter(requirement.isMet)
     }
 
     /// Which records the caller may see on a route that `scope` opens completely.
@@ -114,19 +122,21 @@ extension Caller {
     }
 
     func roles(allowing permission: RolePermission, in view: TokenView) -> [RoleRecord] {
-        let held: [RoleRecord] =
-            switch self {
-            case .token(let token): view.roles(heldBy: token)
-            case .client(let record): view.roles(namedIn: record.scopes)
-            case .roleHolder(_, let role): [view.state.roles[role.id]].compactMap(\.self)
-            case .untrusted, .operatingSystemUser, .certificate, .metrics: []
-            }
-        return held.filter { $0.allows(permission) }
+        roles(in: view).filter { $0.allows(permission) }
+    }
+
+    func roles(in view: TokenView) -> [RoleRecord] {
+        switch self {
+        case .token(let token): view.roles(heldBy: token)
+        case .client(let record): view.roles(namedIn: record.scopes)
+        case .roleHolder(_, let role): [view.state.roles[role.id]].compactMap(\.self)
+        case .untrusted, .operatingSystemUser, .certificate, .metrics: []
+        }
     }
 
     /// Returns for a caller that has the scope, or a role with the permission.
-    func require(_ scope: StandardScope, orRole permission: RolePermission, in view: TokenView) throws(Problem) {
-        guard !holds(scope), roles(allowing: permission, in: view).isEmpty else { return }
+    func require(_ scope: StandardScope, orRole requirement: RoleRequirement, in view: TokenView) throws(Problem) {
+        guard !holds(scope), !roles(in: view).contains(where: requirement.isMet) else { return }
         do throws(Problem) {
             try require(scope)
         } catch {
@@ -134,7 +144,7 @@ extension Caller {
             let held: [String] = view.roles(heldBy: token).map(\.name)
             let reasons: [String] = token.scopes.names.compactMap(RoleScope.name(in:)).map { name in
                 held.contains(name)
-                    ? "role \(name): the permission \(permission.rawValue) is not allowed"
+                    ? "role \(name): the permission \(requirement.documented) is not allowed"
                     : view.reason(why: token, lacksRole: name)
             }
             var problem: Problem = error

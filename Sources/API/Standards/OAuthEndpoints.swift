@@ -105,8 +105,7 @@ enum OAuthEndpoints {
             let change = access.revocation(of: known, reason: nil)
             _ = try await access.acting(.revoke, making: [change]).propose(change)
         } else if let known {
-            let change = RevokeToken(tokenID: known.tokenID, expiresAt: known.expiresAt, reason: nil)
-            try RoleAccess(exchange: exchange).checkRoom(for: change, revokingOwn: known)
+            let change = try RoleAccess(exchange: exchange).selfRevocation(of: known)
             _ = try await exchange.propose(change)
         }
         return Answer(status: .ok, body: .plain([], contentType: "application/json"))

@@ -8,6 +8,7 @@ package struct ConsoleSessionFields: Fields {
     package let endsAt = NullableField("ends_at", .time, mayBeOmitted: true)
     package let user = OptionalField("user", .string)
     package let scopes = OptionalField("scopes", .strings)
+    package let roles = OptionalField("roles", .objects(RoleFields.self), "The roles that the session holds.")
     package let renewable = OptionalField("renewable", .boolean)
     package let page = OptionalField("page", .string)
     package let refused = NullableField(

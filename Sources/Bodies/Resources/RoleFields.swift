@@ -59,6 +59,7 @@ package struct StoredRoleFields: Fields {
 
     package let role = Included<RoleFields>()
     package let warnings = Field("warnings", .strings, "Known administrators whom the role's holders can revoke.")
+    package let effect = Included<RoleEffectFields>()
 
     package init() {}
 }
@@ -68,6 +69,39 @@ package struct RemovedRoleFields: Fields {
 
     package let certificates = Field(
         "certificates", .objects(RoleCertificateFields.self), "The role's certificates, which stay trusted.")
+    package let effect = Included<RoleEffectFields>()
+
+    package init() {}
+}
+
+/// Members before 0.4.0 do not send these fields.
+package struct RoleEffectFields: Fields {
+    package let invalidatedTokens = OptionalField(
+        "invalidated_tokens", .integer,
+        "The number of valid stored tokens that the change invalidates. Tokens that are not stored cannot be counted.")
+    package let invalidatedEnrollmentTokens = OptionalField(
+        "invalidated_enrollment_tokens", .integer, "The number of usable enrollment tokens that the change invalidates."
+    )
+
+    package init() {}
+}
+
+package struct RolePreviewRequestFields: Fields {
+    package let remove = Field(
+        "remove", .boolean, "Preview the removal of the role. No other field is allowed with it.", absent: false)
+    package let change = Included<RoleChangeFields>()
+
+    package init() {}
+}
+
+package struct RolePreviewFields: Fields {
+    package static let summary: String = "What updating or deleting a role would do."
+
+    package let effect = Included<RoleEffectFields>()
+    package let warnings = Field("warnings", .strings, "Known administrators whom the role's holders could revoke.")
+    package let certificates = Field(
+        "certificates", .objects(RoleCertificateFields.self),
+        "For a removal, the role's certificates, which stay trusted.")
 
     package init() {}
 }

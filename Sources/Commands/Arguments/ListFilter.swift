@@ -38,7 +38,7 @@ struct ListFilter {
         }
         if let unusedFor {
             let days: Int64 = try Lifetime.days(unusedFor, option: "--unused-for")
-            let status: Body<ClusterStatusFields> = try await connection.remote().status()
+            let status: Body<ClusterTimeFields> = try await connection.remote().clusterTime()
             guard let now: Int64 = status.time else {
                 throw .refused(
                     "this member cannot determine the cluster time; use another member, and run `credence doctor`")
@@ -61,7 +61,7 @@ struct ListFilter {
     }
 
     /// Nil if every member has reported recently.
-    static func missingReportsWarning(members: [Body<MemberStatusFields>], now: Int64) -> String? {
+    static func missingReportsWarning(members: [Body<MemberUseReportFields>], now: Int64) -> String? {
         let names: [String] = members.filter { member in
             member.useReportedAt.map { now - $0 >= reportAgeSecondsMax } ?? true
         }.map { Table.printable($0.name) }

@@ -50,10 +50,10 @@ package enum Moment {
         return seconds
     }
 
-    /// Nil for a caller that holds only a role, and cannot read the cluster's status.
+    /// Nil for a caller that holds only a role, if the member is older than 0.4.0.
     private static func clusterTime(at connection: ConnectionOptions) async throws(CommandFailure) -> JSON? {
         do throws(CommandFailure) {
-            return try await connection.remote().status()[\.time]
+            return try await connection.remote().clusterTime()[\.time]
         } catch {
             guard error.code == .missingScope else { throw error }
             return nil

@@ -45,14 +45,21 @@ struct ExistingResources {
     }
 
     /// Members before 0.3.0 ignore the filter and return all tokens, so the caller must check the result.
-    func tokens(withNameOrID text: String) async throws(CommandFailure) -> [Body<TokenFields>] {
+    ///
+    /// - Parameter subject: limits the result to the role through which the caller would issue a token for it.
+    func tokens(withNameOrID text: String, issuingFor subject: String? = nil) async throws(CommandFailure) -> [Body<
+        TokenFields
+    >] {
         guard (1...StateLimits.textBytesMax).contains(text.utf8.count) else { return [] }
-        return try await remote.list("/1.0/tokens?resolve=true&name_or_id=\(PercentEncoding.encode(text))", by: \.id)
+        let issuing: String = subject.map { "&issuing_for=\(PercentEncoding.encode($0))" } ?? ""
+        return try await remote.list(
+            "/1.0/tokens?resolve=true&name_or_id=\(PercentEncoding.encode(text))\(issuing)", by: \.id)
     }
 
     /// Expired and revoked tokens do not count, so that the command replaces them.
-    func token(named name: String) async throws(CommandFailure) -> JSON? {
-        try await tokens(withNameOrID: name).first {
+    /// A name belongs to the role that issued the token, so the tokens of other roles do not count either.
+    func token(named name: String, subject: String) async throws(CommandFailure) -> JSON? {
+        try await tokens(withNameOrID: name, issuingFor: subject).first {
             $0.name == name && !$0.revoked && $0.expiresAt > WallClock.nowSeconds()
         }?.json
     }

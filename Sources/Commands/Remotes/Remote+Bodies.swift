@@ -26,6 +26,24 @@ extension Remote {
         try await get("/1.0/cluster/status", as: ClusterStatusFields.self)
     }
 
+    /// Uses the status, which members of every version have. A caller that holds only a role cannot read it.
+    func clusterTime() async throws(CommandFailure) -> Body<ClusterTimeFields> {
+        do throws(CommandFailure) {
+            let status: Body<ClusterStatusFields> = try await status()
+            var body = Body<ClusterTimeFields>()
+            if status[\.time] != nil { body.time = status.time }
+            body.members = status.members.map { member in
+                Body { ($0.name, $0.useReportedAt) = (member.name, member.useReportedAt) }
+            }
+            return body
+        } catch {
+            guard error.code == .missingScope,
+                let body = try? await get("/1.0/cluster/time", as: ClusterTimeFields.self)
+            else { throw error }
+            return body
+        }
+    }
+
     /// The join tokens and enrollment tokens that can still be used.
     func operations() async throws(CommandFailure) -> [Body<OperationFields>] {
         let running: JSON? = try await get("/1.0/operations?recursion=1", as: OperationsByStatusFields.self).running

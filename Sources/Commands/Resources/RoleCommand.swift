@@ -18,7 +18,47 @@ struct RoleCommand: Noun {
         for warning in try role.decoded(as: StoredRoleFields.self).warnings {
             Terminal.error("WARNING: \(Table.printable(warning))")
         }
-        if let text: String = format.text(of: role) { Terminal.out(text) }
+        if let text: String = format.text(of: role) { return Terminal.out(text) }
+        if let text: String = effectText(try role.decoded(as: StoredRoleFields.self).effect, isDryRun: false) {
+            Terminal.error(text)
+        }
+    }
+
+    /// Prints what a change or a removal would do.
+    fileprivate static func preview(
+        _ request: Body<RolePreviewRequestFields>, of name: String, _ connection: ConnectionOptions
+    )
+        async throws(CommandFailure)
+    {
+        let preview: Body<RolePreviewFields>
+        do throws(CommandFailure) {
+            preview = try await connection.remote().post(target(name) + "/preview", request.object).decoded(
+                as: RolePreviewFields.self)
+        } catch {
+            guard error.code == .unknownRoute else { throw error }
+            throw .refused("--dry-run requires a member that runs 0.4.0 or later; nothing was changed")
+        }
+        for warning in preview.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
+        if let text: String = connection.format.text(of: preview.json) { return Terminal.out(text) }
+        if let text: String = effectText(preview.effect, isDryRun: true) { Terminal.error(text) }
+        show(remaining: preview.certificates, connection.format)
+    }
+
+    /// Nil if the member sent no counts.
+    static func effectText(_ effect: Body<RoleEffectFields>, isDryRun: Bool) -> String? {
+        guard let tokens: Int64 = effect.invalidatedTokens, let enrollments: Int64 = effect.invalidatedEnrollmentTokens
+        else { return nil }
+        func counted(_ count: Int64, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+        let counts: String = "\(counted(tokens, "stored token")) and \(counted(enrollments, "enrollment token"))"
+        return (isDryRun ? "nothing was changed; this would invalidate " : "invalidated ") + counts
+            + "; tokens without a name are not counted"
+    }
+
+    fileprivate static func show(remaining certificates: [Body<RoleCertificateFields>], _ format: OutputFormat) {
+        guard !certificates.isEmpty else { return }
+        Terminal.error(
+            "these certificates were issued through the role and stay trusted; see `credence revoke certificate`")
+        format.show(certificates, columns: [.init("NAME", \.name), .init("FINGERPRINT", \.fingerprint)])
     }
 
     /// A lifetime in the largest unit that divides it.
@@ -145,6 +185,8 @@ extension RoleCommand {
                 """)
         @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
         @OptionGroup var limits: RoleLimitOptions
+        @Flag(help: "Show how many stored credentials the change would invalidate, and change nothing.") var dryRun:
+            Bool = false
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -154,6 +196,7 @@ extension RoleCommand {
                 throw .usage(
                     "nothing to change; pass --allow, --subject, --scope, --audience, --project or --expires-in-max")
             }
+            if dryRun { return try await RoleCommand.preview(Body { $0.change = body }, of: name, connection) }
             try RoleCommand.report(
                 await connection.remote().patch(RoleCommand.target(name), body.object), connection.format)
         }
@@ -164,18 +207,17 @@ extension RoleCommand {
             abstract: "Delete a role and invalidate all tokens issued through it.",
             discussion: "Certificates that were issued through the role stay trusted. The command lists them.")
         @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
+        @Flag(help: "Show how many stored credentials the removal would invalidate, and change nothing.") var dryRun:
+            Bool = false
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            if dryRun { return try await RoleCommand.preview(Body { $0.remove = true }, of: name, connection) }
             let result: JSON = try await connection.remote().delete(RoleCommand.target(name))
             if let text: String = connection.format.text(of: result) { return Terminal.out(text) }
-            let certificates: [Body<RoleCertificateFields>] = try result.decoded(as: RemovedRoleFields.self)
-                .certificates
-            guard !certificates.isEmpty else { return }
-            Terminal.error(
-                "these certificates were issued through the role and stay trusted; see `credence revoke certificate`")
-            connection.format.show(
-                certificates, columns: [.init("NAME", \.name), .init("FINGERPRINT", \.fingerprint)])
+            let removed: Body<RemovedRoleFields> = try result.decoded(as: RemovedRoleFields.self)
+            if let text: String = RoleCommand.effectText(removed.effect, isDryRun: false) { Terminal.error(text) }
+            RoleCommand.show(remaining: removed.certificates, connection.format)
         }
     }
 }

@@ -43,7 +43,7 @@ extension TokenCommand {
             let (remote, body) = (try connection.remote(), try body(now: now))
             let exists = try await existing.skips("a valid token named \(name ?? "")", connection.format) { () async throws(CommandFailure) in
                 guard let name else { throw .usage("--if-not-exists needs --name, which identifies the token") }
-                return try await ExistingResources(remote: remote).token(named: name)
+                return try await ExistingResources(remote: remote).token(named: name, subject: subject)
             }
             if exists { return }
             let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
@@ -54,6 +54,7 @@ extension TokenCommand {
                 Terminal.error(AudienceNotice.text)
             }
             if let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
+            await UnknownRoleWarning.print(for: granted, remote)
             if let text = connection.format.text(of: token.json) { return Terminal.out(text) }
             Terminal.error(
                 "id \(Table.printable(token.id)), key \(Table.printable(token.keyID)), expires \(Table.cell(token[\.expiresAt]))")

@@ -6,6 +6,7 @@ import { h } from './dom.js';
 import { reasonField } from './fields.js';
 import { optional, seconds } from './input.js';
 import { propagation } from './propagation.js';
+import { hasScope } from './session.js';
 import { cli } from './shell.js';
 import { kindLabel, list, now, number, shortId } from './text.js';
 import { notice } from './widgets.js';
@@ -38,7 +39,7 @@ export const revokeAccess = (text, kind) => openDialog({
   fields: [
     { name: 'text', label: 'Subject, name, ID or token', value: text, required: true },
     {
-      name: 'descendants', label: 'Also revoke everything it issued', type: 'checkbox',
+      name: 'descendants', label: 'Also revoke everything it issued', type: 'checkbox', when: () => hasScope('admin'),
       hint: 'Select this after a theft. It covers tokens that are not stored, at any depth.',
     },
     {
@@ -57,6 +58,7 @@ export const revokeAccess = (text, kind) => openDialog({
     // The user can still revoke an ID or a subject that is not stored, after a warning.
     let unseen = await plan({ ...body, unseen: true });
     if (unseen.outcome === 'no_match') unseen = await plan({ ...body, unseen: true, kind: 'owner' });
+    if (unseen.outcome === 'no_match') throw new Error(found.message);
     return { body, found: { ...unseen, near_matches: found.near_matches } };
   },
   then: ({ body, found }, values) => (found.outcome === 'ambiguous' ? choose : confirm)(body, found, flags(values)),

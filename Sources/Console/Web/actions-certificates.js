@@ -6,12 +6,16 @@ import { openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { optional, wholeNumber } from './input.js';
 import { encodeInvitation } from './invitations.js';
+import { lifetimeMax, limitHint } from './permissions.js';
 import { renewableField } from './renewal-status.js';
 import { presentSecret } from './secret.js';
+import { hasScope } from './session.js';
 import { cleared, cli, fileName } from './shell.js';
 import { copyable } from './widgets.js';
 
 const nameField = { name: 'name', label: 'Name', required: true };
+const limitedNameField = () => ({ ...nameField, hint: limitHint('certificates', 'subjects') });
+const usualDays = () => Math.max(1, Math.min(90, Math.floor(lifetimeMax('certificates') / 86_400)));
 
 export const addCertificate = () => openDialog({
   title: 'Add a certificate',
@@ -27,10 +31,10 @@ export const issueCertificate = () => openDialog({
   title: 'Issue a certificate',
   description: 'The cluster CA signs a certificate signing request (CSR), and every member trusts the new certificate.',
   fields: [
-    nameField,
+    limitedNameField(),
     { name: 'request', label: 'Certificate signing request (PEM)', type: 'textarea', required: true },
-    { name: 'days', label: 'Lifetime in days', value: '90', required: true },
-    renewableField(false),
+    { name: 'days', label: 'Lifetime in days', value: String(usualDays()), required: true },
+    { ...renewableField(false), when: () => hasScope('admin') },
     ...accessFields(),
   ],
   command: values => cli('trust issue', { name: values.name, csr: 'FILE', 'expires-in': `${values.days}d`, renewable: values.renewable, ...accessOptions(values) }),
@@ -45,7 +49,7 @@ export const issueCertificate = () => openDialog({
 export const createEnrollmentToken = () => openDialog({
   title: 'Create an enrollment token',
   description: 'A client uses this token once to add its own certificate, for example with “incus remote add”.',
-  fields: [nameField, ...accessFields()],
+  fields: [limitedNameField(), ...accessFields()],
   command: values => cli('trust add', accessOptions(values), values.name),
   button: 'Create token',
   submit: (values, key) => post('/certificates', { name: values.name, type: 'client', token: true, ...accessBody(values) }, key),

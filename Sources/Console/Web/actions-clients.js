@@ -3,9 +3,10 @@
 import { patch, path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
-import { seconds, words } from './input.js';
+import { lines, optional, seconds, words } from './input.js';
+import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { presentSecret } from './secret.js';
-import { cli } from './shell.js';
+import { cleared, cli } from './shell.js';
 
 const clientFields = (client = {}) => [
   { name: 'name', label: 'Name', value: client.name, required: true },
@@ -13,18 +14,32 @@ const clientFields = (client = {}) => [
     name: 'scopes', label: 'Scopes', value: client.scopes?.join(' '), required: true,
     hint: 'The scopes that this client’s tokens may have, separated by spaces.',
   },
+  {
+    name: 'audiences', label: 'Audiences', type: 'textarea', value: client.audiences?.join('\n'),
+    hint: 'The audiences (aud) that this client’s tokens may have, one pattern per line. If this is empty, the client can request any audience.',
+  },
+  {
+    name: 'exchangeFrom', label: 'Exchange from', type: 'textarea', value: client.exchange_from?.join('\n'),
+    hint: 'Optional. The client may exchange a token with one of these audiences for a token with its own audiences. One per line.',
+  },
 ];
 
-const presentClientSecret = ({ client_id: id, client_secret: secret }) =>
-  presentSecret('Client secret', secret, h('p', 'Client ID: ', h('code', id)));
+/** The option for a list of an edit dialog. */
+const repeated = text => (text === '' ? cleared(text) : lines(text));
+
+const presentClientSecret = ({ client_id: id, client_secret: secret, notices }) =>
+  presentSecret('Client secret', secret, h('p', 'Client ID: ', h('code', id)), notices);
 
 export const createClient = () => openDialog({
   title: 'Create a client',
   description: 'The client gets an ID and a secret for the OAuth 2.0 client credentials grant.',
   fields: clientFields(),
-  command: ({ name, scopes }) => cli('client create', { scope: words(scopes).join(',') }, name),
+  command: ({ name, scopes, audiences, exchangeFrom }) =>
+    cli('client create', { scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom) }, name),
   button: 'Create client',
-  submit: ({ name, scopes }, key) => post('/clients', { name, scopes: words(scopes) }, key),
+  submit: ({ name, scopes, audiences, exchangeFrom }, key) => withRoleWarnings(post('/clients', {
+    name, scopes: words(scopes), audiences: optional(lines(audiences)), exchange_from: optional(lines(exchangeFrom)),
+  }, key), words(scopes)),
   then: presentClientSecret,
 });
 
@@ -32,9 +47,14 @@ export const editClient = client => openDialog({
   title: `Edit client ${client.name}`,
   description: 'If you remove a scope, the client’s existing tokens with that scope are rejected.',
   fields: clientFields(client),
-  command: (_, { name, scopes }) => cli('client edit', { name, scope: words(scopes)?.join(',') }, client.client_id),
+  command: (_, { name, scopes, audiences, exchangeFrom }) => cli('client edit', {
+    name, scope: words(scopes)?.join(','), audience: repeated(audiences), 'exchange-from': repeated(exchangeFrom),
+  }, client.client_id),
   button: 'Save', isEdit: true,
-  submit: (_, key, { name, scopes }) => patch(path`/clients/${client.client_id}`, { name, scopes: words(scopes) }, key),
+  submit: (_, key, { name, scopes, audiences, exchangeFrom }) => withRoleWarnings(patch(path`/clients/${client.client_id}`, {
+    name, scopes: words(scopes), audiences: lines(audiences), exchange_from: lines(exchangeFrom),
+  }, key), words(scopes)),
+  then: presentRoleWarnings,
 });
 
 export const rotateClientSecret = ({ client_id: id, name }) => openDialog({

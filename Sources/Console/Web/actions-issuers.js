@@ -3,7 +3,8 @@
 import { patch, path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { forceField } from './fields.js';
-import { commaList, durationText, optional, seconds, words } from './input.js';
+import { commaList, durationText, lines, optional, seconds, words } from './input.js';
+import { presentRoleWarnings, withRoleWarnings } from './role-warnings.js';
 import { address } from './routes.js';
 import { cleared, cli } from './shell.js';
 
@@ -72,8 +73,6 @@ export const removeIssuer = ({ name }) => openDialog({
   then: returnTo('#/issuers'),
 });
 
-const lines = text => text.split('\n').map(line => line.trim()).filter(Boolean);
-
 /** Turns lines of CLAIM=VALUE into the values allowed for each claim. */
 function parseConditions(text) {
   const conditions = new Map();
@@ -94,15 +93,22 @@ export const addRule = issuer => openDialog({
       hint: 'One CLAIM=VALUE per line. Every claim must match; repeat a claim to allow several values. * matches anything except /, and ** matches anything.',
     },
     { name: 'scopes', label: 'Scopes', required: true, hint: 'Separated by spaces.' },
+    {
+      name: 'audiences', label: 'Audiences', type: 'textarea',
+      hint: 'Optional. The audiences (aud) for which matching tokens may be exchanged, one per line.',
+    },
     { name: 'projects', label: 'Projects', hint: 'Optional. Restricts the tokens to these projects, separated by commas.' },
     { name: 'name', label: 'Name', hint: 'Optional. The default is a number.' },
   ],
-  command: ({ conditions, scopes, projects, name }) =>
-    cli('issuer rule add', { match: lines(conditions), scope: words(scopes).join(','), project: commaList(projects), name }, issuer.name),
+  command: ({ conditions, scopes, audiences, projects, name }) => cli('issuer rule add', {
+    match: lines(conditions), scope: words(scopes).join(','), audience: lines(audiences), project: commaList(projects), name,
+  }, issuer.name),
   button: 'Add rule',
-  submit: ({ conditions, scopes, projects, name }, key) => post(path`/issuers/${issuer.name}/rules`, {
+  submit: ({ conditions, scopes, audiences, projects, name }, key) => withRoleWarnings(post(path`/issuers/${issuer.name}/rules`, {
     match: parseConditions(conditions), scopes: words(scopes), projects: optional(commaList(projects)), name: optional(name),
-  }, key),
+    audiences: optional(lines(audiences)),
+  }, key), words(scopes)),
+  then: presentRoleWarnings,
 });
 
 export const removeRule = (issuer, rule) => openDialog({

@@ -5,6 +5,7 @@ import { openDialog, returnTo } from './dialog.js';
 import { reasonField } from './fields.js';
 import { optional } from './input.js';
 import { presentPropagation } from './propagation.js';
+import { hasScope } from './session.js';
 import { cli } from './shell.js';
 import { now, shortId } from './text.js';
 
@@ -25,7 +26,7 @@ export const revokeToken = ({ token, id, subject }) => openDialog({
   title: 'Revoke this token?',
   description: `Every member will reject it, and this cannot be undone. Other tokens${subject ? ` of ${subject}` : ''} stay valid.`,
   fields: [reasonField],
-  command: ({ reason }) => cli('revoke', { unseen: id != null, reason }, id ?? 'TOKEN'),
+  command: ({ reason }) => cli('revoke', { unseen: id != null && hasScope('admin'), reason }, token && !hasScope('admin') ? 'TOKEN' : id ?? 'TOKEN'),
   button: 'Revoke', isDestructive: true,
   submit: ({ reason }, key) => post('/revocations', { ...(token ? { token } : { token_id: id }), reason: optional(reason) }, key),
   then: presentPropagation,

@@ -3,9 +3,9 @@
 import { patch, path, post, remove } from './api.js';
 import { closeDialog, openDialog, presentResult } from './dialog.js';
 import { h } from './dom.js';
-import { durationText, seconds, words } from './input.js';
+import { durationText, lines, seconds, words } from './input.js';
 import { cleared, cli } from './shell.js';
-import { number, shortId } from './text.js';
+import { count, number, shortId } from './text.js';
 import { notice } from './widgets.js';
 
 const listedMax = 10;
@@ -19,8 +19,6 @@ const permissions = {
 
 const allowed = values => Object.keys(permissions).filter(name => values[name]);
 const issues = values => values.tokens || values.certificates;
-/** Subjects and audiences may contain spaces and commas. */
-const lines = text => text?.split('\n').map(line => line.trim()).filter(Boolean);
 const repeated = text => (text === '' ? cleared(text) : lines(text));
 
 const limitFields = (role = {}) => [
@@ -56,6 +54,11 @@ const limitsBody = (allow, { subjects, scopes, audiences, projects, lifetime }) 
 
 const changedPermissions = (values, changed) => (Object.keys(permissions).some(name => name in changed) ? allowed(values) : undefined);
 
+const preview = (name, body) => post(path`/roles/${name}/preview`, body);
+const invalidatesAny = effect => effect.invalidated_tokens > 0 || effect.invalidated_enrollment_tokens > 0;
+const effectText = (start, effect) => `${start} ${count(effect.invalidated_tokens, 'stored token')} and `
+  + `${count(effect.invalidated_enrollment_tokens, 'enrollment token')}. Tokens without a name are not counted.`;
+
 function presentWarnings({ warnings }) {
   if (!warnings.length) return closeDialog();
   presentResult('The role was saved', warnings.map(warning => notice('warn', warning)));
@@ -74,17 +77,32 @@ export const createRole = () => openDialog({
   then: presentWarnings,
 });
 
+const editCommand = (role, values, changed) => cli('role edit', {
+  allow: changedPermissions(values, changed)?.join(','), subject: repeated(changed.subjects), scope: cleared(words(changed.scopes)?.join(',')),
+  audience: repeated(changed.audiences), project: cleared(words(changed.projects)?.join(',')),
+  'expires-in-max': changed.lifetime === '' ? 0 : changed.lifetime,
+}, role.name);
+
 export const editRole = role => openDialog({
   title: `Edit role ${role.name}`,
   description: 'Tokens that were issued through this role are rejected if they exceed its new limits.',
   fields: limitFields(role),
-  command: (values, changed) => cli('role edit', {
-    allow: changedPermissions(values, changed)?.join(','), subject: repeated(changed.subjects), scope: cleared(words(changed.scopes)?.join(',')),
-    audience: repeated(changed.audiences), project: cleared(words(changed.projects)?.join(',')),
-    'expires-in-max': changed.lifetime === '' ? 0 : changed.lifetime,
-  }, role.name),
+  command: (values, changed) => editCommand(role, values, changed),
   button: 'Save', isEdit: true,
-  submit: (values, key, changed) => patch(path`/roles/${role.name}`, limitsBody(changedPermissions(values, changed), changed), key),
+  submit: async (values, key, changed) => {
+    const body = limitsBody(changedPermissions(values, changed), changed), effect = await preview(role.name, body);
+    const save = idempotencyKey => patch(path`/roles/${role.name}`, body, idempotencyKey);
+    return invalidatesAny(effect) ? { effect, save, command: editCommand(role, values, changed) } : { saved: await save(key) };
+  },
+  then: result => (result.saved ? presentWarnings(result.saved) : confirmNarrowing(role, result)),
+});
+
+const confirmNarrowing = ({ name }, { effect, save, command }) => openDialog({
+  title: `Narrow role ${name}?`,
+  description: effectText('This invalidates', effect),
+  command: () => command,
+  button: 'Narrow role', isDestructive: true,
+  submit: (_, key) => save(key),
   then: presentWarnings,
 });
 
@@ -98,11 +116,17 @@ function presentRemainingCertificates({ certificates }) {
       certificates.length > listedMax && h('li', `and ${number(certificates.length - listedMax)} more`)));
 }
 
-export const removeRole = ({ name }) => openDialog({
-  title: `Remove role ${name}?`,
-  description: 'Its holders lose its permissions, and all tokens issued through it are rejected. Certificates issued through it stay trusted.',
-  command: () => cli('role remove', {}, name),
-  button: 'Remove', isDestructive: true,
-  submit: (_, key) => remove(path`/roles/${name}`, key),
-  then: presentRemainingCertificates,
-});
+export async function removeRole({ name }) {
+  const effect = await preview(name, { remove: true }).catch(() => null);
+  openDialog({
+    title: `Remove role ${name}?`,
+    description: [
+      'Its holders lose its permissions, and all tokens issued through it are rejected. Certificates issued through it stay trusted.',
+      effect ? effectText('This invalidates', effect) : 'The affected credentials could not be counted.',
+    ],
+    command: () => cli('role remove', {}, name),
+    button: 'Remove', isDestructive: true,
+    submit: (_, key) => remove(path`/roles/${name}`, key),
+    then: presentRemainingCertificates,
+  });
+}

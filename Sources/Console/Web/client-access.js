@@ -1,18 +1,20 @@
 // The access that a client certificate, a trusted CA or an enrollment token grants: its form fields, CLI options and label.
 
 import { commaList } from './input.js';
+import { limitHint } from './permissions.js';
+import { hasScope } from './session.js';
 import { EMPTY } from './shell.js';
 import { badge } from './widgets.js';
 
 /** @param {{ restricted?: boolean, projects?: string[] }} [current] a new item is restricted unless the user decides otherwise */
 export const accessFields = (current = { restricted: true }) => [
   {
-    name: 'restricted', label: 'Restricted', type: 'checkbox', value: current.restricted,
+    name: 'restricted', label: 'Restricted', type: 'checkbox', value: current.restricted, when: () => hasScope('admin'),
     hint: 'An unrestricted certificate has full administrator access to the cluster.',
   },
   {
     name: 'projects', label: 'Projects', value: current.projects?.join(', '), when: values => values.restricted,
-    hint: 'The projects that a restricted certificate can use, separated by commas.',
+    hint: limitHint('certificates', 'projects') ?? 'The projects that a restricted certificate can use, separated by commas.',
   },
 ];
 

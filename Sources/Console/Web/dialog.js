@@ -16,8 +16,11 @@ const errorText = error => sentence(error.message) + (error.requestId ? ` (Reque
  *
  * @param {string} [style] CSS classes, separated by dots
  */
-export function changeButton(label, open, style = '') {
-  if (!hasScope('admin')) return null;
+export const changeButton = (label, open, style) => changeButtonIf(hasScope('admin'), label, open, style);
+
+/** Like `changeButton`, for an action that a role can allow. */
+export function changeButtonIf(isAllowed, label, open, style = '') {
+  if (!isAllowed) return null;
   const disabled = Boolean(member.lostAt) || !isUpToDate();
   return h(`button.change.${style}`, { type: 'button', disabled, 'aria-describedby': disabled && 'connection', onclick: () => open() }, label);
 }

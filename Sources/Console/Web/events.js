@@ -1,6 +1,7 @@
 // Follows the member's stream of server-sent events. EventSource cannot send an Authorization header, so this uses fetch.
 
 import { request } from './api.js';
+import { may } from './permissions.js';
 import { hasScope, session } from './session.js';
 
 const reconnectMs = 1_000;
@@ -14,9 +15,10 @@ export async function watchEvents(onEvent) {
     if (document.hidden) hiddenTimer = setTimeout(() => connection?.abort(), hiddenMsMax);
   });
   for (;; await new Promise(resolve => setTimeout(resolve, reconnectMs))) {
-    if (document.hidden || !session.user) continue;
+    const types = [hasScope('read') && 'cluster', may('audit') && 'lifecycle'].filter(Boolean);
+    if (document.hidden || !session.user || !types.length) continue;
     connection = new AbortController();
-    const route = `/events?type=${hasScope('admin') ? 'cluster,lifecycle' : 'cluster'}${lastId ? `&after=${lastId}` : ''}`;
+    const route = `/events?type=${types.join(',')}${lastId ? `&after=${lastId}` : ''}`;
     try {
       for await (const event of readEvents(await request(route, { signal: connection.signal, raw: true }))) {
         lastId = /^id: (\d+)/m.exec(event)?.[1] ?? lastId;

@@ -2,7 +2,7 @@
 
 import { present } from './dialog.js';
 import { h, icon, link, morphChildren } from './dom.js';
-import { address, sections } from './routes.js';
+import { address, canOpen, sections } from './routes.js';
 import { hasScope, session, signOut } from './session.js';
 import { dateTime, duration, now } from './text.js';
 import { isUpToDate, member } from './transport.js';
@@ -14,7 +14,8 @@ prefersDark.addEventListener('change', drawAccount);
 
 export function drawNavigation(currentName) {
   const item = ({ name, title }) => h('a', { href: address(name), 'aria-current': name === currentName && 'page' }, icon(name), title);
-  morphChildren(byId('pages'), sections.map(({ title, pages }) => h('div', title && h('p', title), pages.map(item))));
+  const shown = sections.map(({ title, pages }) => ({ title, pages: pages.filter(page => canOpen(page.name)) })).filter(({ pages }) => pages.length);
+  morphChildren(byId('pages'), shown.map(({ title, pages }) => h('div', title && h('p', title), pages.map(item))));
   if (byId('nav').matches(':popover-open')) byId('nav').hidePopover();
 }
 
@@ -45,6 +46,12 @@ export function applySavedTheme() {
   if (theme) document.documentElement.dataset.theme = theme;
 }
 
+function accessText() {
+  if (hasScope('admin')) return 'Administrator';
+  const names = session.roles.map(role => role.name);
+  return names.length ? `${names.length > 1 ? 'Roles' : 'Role'}: ${names.join(', ')}` : 'Read-only access';
+}
+
 export function drawAccount() {
   const theme = document.documentElement.dataset.theme ?? (prefersDark.matches ? 'dark' : 'light');
   const switchTheme = () => {
@@ -55,7 +62,7 @@ export function drawAccount() {
   const leave = () => signOut().then(() => location.reload(), error =>
     present('Could not sign out', h('p', error.message), h('div.actions', h('button', 'Close'))));
   morphChildren(byId('account'), [
-    h('p', h('strong', session.user), h('span.muted', hasScope('admin') ? 'Administrator' : 'Read-only access')),
+    h('p', h('strong', session.user), h('span.muted', accessText())),
     session.isLimited && h('p.muted', 'You signed in while the cluster had no quorum. Sign in again to make changes.'),
     h('div.actions',
       h('button.small', { onclick: switchTheme }, theme === 'dark' ? 'Light theme' : 'Dark theme'),

@@ -6,6 +6,8 @@ const unitSeconds = { w: 604_800, d: 86_400, h: 3_600, m: 60, s: 1 };
 export const words = text => text?.split(/[\s,]+/).filter(Boolean);
 /** Splits on commas only, for values that may contain spaces. */
 export const commaList = text => text?.split(',').map(part => part.trim()).filter(Boolean);
+/** Splits into lines, for values that may contain spaces and commas. */
+export const lines = text => text?.split('\n').map(line => line.trim()).filter(Boolean);
 /** Leaves an empty field out of a request. */
 export const optional = value => (value?.length ? value : undefined);
 

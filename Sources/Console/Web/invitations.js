@@ -1,9 +1,11 @@
 // Join tokens and enrollment tokens: the secrets that add a member or a client certificate.
 
 import { get, path, remove } from './api.js';
-import { changeButton, openDialog } from './dialog.js';
+import { changeButtonIf, openDialog } from './dialog.js';
 import { h } from './dom.js';
 import { rowsMax, table } from './listing.js';
+import { may } from './permissions.js';
+import { hasScope } from './session.js';
 import { cli } from './shell.js';
 import { number } from './text.js';
 import { expiry, panel, unavailable } from './widgets.js';
@@ -31,7 +33,7 @@ export function invitationPanel(kind, result) {
     table(items, {
       Name: item => item.name,
       Expires: item => expiry(item.ends_at),
-      Actions: item => changeButton('Revoke', () => revokeInvitation(item), 'small'),
+      Actions: item => changeButtonIf(kind === 'add_token' ? may('certificates', item.name) : hasScope('admin'), 'Revoke', () => revokeInvitation(item), 'small'),
     }, `There are no unused ${noun}s.`));
 }
 

@@ -6,7 +6,7 @@ import { h } from './dom.js';
 import { watchEvents } from './events.js';
 import { applySavedTheme, drawAccount, drawConnection } from './frame.js';
 import { noteChange, refreshIfDue, showCurrentRoute, showSignIn, showStartupError } from './router.js';
-import { completeProviderSignIn, session, signIn } from './session.js';
+import { completeProviderSignIn, hasScope, session, signIn } from './session.js';
 import { clockTime, now } from './text.js';
 import { isUpToDate, member } from './transport.js';
 
@@ -47,9 +47,10 @@ function enter() {
 /** Reads what the status bar needs on every page: the staleness settings, and which other members are reachable. */
 async function readCluster() {
   clusterReadAt = Infinity;
-  const [settings] = await Promise.allSettled([get('/cluster/settings'), clusterStatus()]);
+  // A role cannot read these, but the headers of any response show whether the member is up to date.
+  const [, settings] = await Promise.allSettled(hasScope('read') ? [clusterStatus(), get('/cluster/settings')] : [get('/cluster/time')]);
   clusterReadAt = Date.now();
-  if (!settings.value) return;
+  if (!settings?.value) return;
   member.maxStalenessMs = settings.value.max_staleness_milliseconds;
   member.servesWhenStale = settings.value.staleness_policy === 'serve';
 }

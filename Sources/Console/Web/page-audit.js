@@ -5,6 +5,7 @@ import { BrokenChain, verifyChain } from './audit-chain.js';
 import { describeEntry, memberNames } from './change-text.js';
 import { h } from './dom.js';
 import { pager, rowsMax, searchForm, table } from './listing.js';
+import { may } from './permissions.js';
 import { hasScope } from './session.js';
 import { number } from './text.js';
 import { copyable, empty, none, notice, pageHeader, panel, timestamp } from './widgets.js';
@@ -18,9 +19,11 @@ const kinds = [
 /** @param {import('./router.js').View} view */
 export default async view => {
   const { query, state } = view;
-  if (!hasScope('admin')) return [pageHeader(view.title), panel(null, null, empty('Sign in with the admin scope to read the audit log.'))];
+  if (!may('audit')) return [pageHeader(view.title), panel(null, null, empty('Sign in with the admin scope to read the audit log.'))];
   const [actor, kind, since] = ['actor', 'kind', 'since'].map(name => query.get(name) || null);
-  const [page, status] = await Promise.all([get('/audit', { before: query.get('before') ?? '', limit: rowsMax, actor, kind, since }), clusterStatus()]);
+  const [page, status] = await Promise.all([
+    get('/audit', { before: query.get('before') ?? '', limit: rowsMax, actor, kind, since }), hasScope('read') ? clusterStatus() : {},
+  ]);
   const names = memberNames(status);
   return [
     pageHeader(view.title, 'Every change to the cluster, newest first. The entries form a hash chain, so that tampering can be detected.',

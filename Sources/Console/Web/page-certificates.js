@@ -4,14 +4,16 @@ import { revokeAccess } from './actions-access.js';
 import { addCertificate, createEnrollmentToken, editCertificate, issueCertificate, removeCertificate } from './actions-certificates.js';
 import { get, path } from './api.js';
 import { accessBadge } from './client-access.js';
-import { changeButton } from './dialog.js';
+import { changeButton, changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { expiryChart } from './expiry-chart.js';
 import { invitationPanel, readInvitations } from './invitations.js';
 import { lastUse } from './last-use.js';
 import { pager, rowsMax, searchForm, table } from './listing.js';
+import { may, rolesAllowing } from './permissions.js';
 import { renewalAdvice, renewalBadge } from './renewal-status.js';
 import { address } from './routes.js';
+import { hasScope } from './session.js';
 import { count, shortId } from './text.js';
 import { badge, detailsHeader, expiry, facts, pageHeader, panel, pemPanel, tags } from './widgets.js';
 
@@ -28,7 +30,8 @@ async function all(view) {
   ]);
   return [
     pageHeader(view.title, 'Client certificates for mutual TLS (mTLS), ordered by expiry. Expired and revoked certificates are not listed.',
-      changeButton('Create enrollment token', createEnrollmentToken), changeButton('Issue from CSR', issueCertificate),
+      changeButtonIf(may('certificates'), 'Create enrollment token', createEnrollmentToken),
+      changeButtonIf(may('certificates'), 'Issue from CSR', issueCertificate),
       changeButton('Add certificate', addCertificate, 'primary')),
     h('div', { hidden: page.total < chartedMin }, page.total >= chartedMin && expiryChart(page.weeks)),
     panel(count(page.total, 'certificate'), null,
@@ -51,15 +54,16 @@ async function details(view) {
   // Only this list has the expiry date. It leaves out expired and revoked certificates.
   const listed = (await get('/expiries', { kind: 'certificate', about: fingerprint })).items.find(item => item.id === fingerprint);
   const isClient = certificate.type !== 'server';
+  const mayRemove = hasScope('admin') || certificate.restricted && rolesAllowing('certificates').some(role => role.name === certificate.role);
   let status = badge('ok', 'Trusted');
   if (revoked) status = badge('bad', 'Revoked');
   else if (isClient && !listed) status = badge('neutral', 'Expired');
   return [
     detailsHeader(view, name || shortId(fingerprint), status,
       isClient && changeButton('Edit', () => editCertificate(certificate)),
-      isClient && changeButton('Revoke access', () => revokeAccess(name || fingerprint)),
-      isClient && !revoked && changeButton('Revoke certificate', () => revokeAccess(fingerprint, 'certificate'), 'danger'),
-      isClient && changeButton('Remove', () => removeCertificate(certificate), 'danger')),
+      isClient && changeButtonIf(may('revoke', name), 'Revoke access', () => revokeAccess(name || fingerprint)),
+      isClient && !revoked && changeButtonIf(may('revoke', name), 'Revoke certificate', () => revokeAccess(fingerprint, 'certificate'), 'danger'),
+      isClient && changeButtonIf(mayRemove, 'Remove', () => removeCertificate(certificate), 'danger')),
     panel(null, null, facts({
       Fingerprint: h('code', fingerprint),
       Description: certificate.description,

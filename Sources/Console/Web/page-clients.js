@@ -41,6 +41,8 @@ async function details(view) {
     panel(null, null, facts({
       'Client ID': h('code', client.client_id),
       Scopes: tags(client.scopes),
+      Audiences: tags(client.audiences, 'Any audience'),
+      'Exchange from': client.exchange_from?.length > 0 && tags(client.exchange_from),
       'Secret created': timestamp(client.secret_since),
       'Last used': lastUse({ ...client, previous_secret_last_used_on: null }),
       'Previous secret last used': usedOn(client.previous_secret_last_used_on),

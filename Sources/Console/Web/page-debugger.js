@@ -3,11 +3,13 @@
 import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
 import { clusterStatus, get, path, post } from './api.js';
-import { changeButton } from './dialog.js';
+import { changeButtonIf } from './dialog.js';
 import { h, icon } from './dom.js';
 import { optional } from './input.js';
 import { isStale, isUnreachable, unreachableText } from './member-text.js';
+import { may } from './permissions.js';
 import { describeReason } from './reasons.js';
+import { hasScope } from './session.js';
 import { capitalize, dateTime, humanize, list, now, principal, relative, sentence } from './text.js';
 import { audiencesOf, claimsOf, issuedAtOf, scopesOf } from './token-claims.js';
 import { tokenTimeline } from './token-timeline.js';
@@ -62,7 +64,12 @@ function inputForm({ state, refresh }) {
 }
 
 async function report({ token, scope, audience }) {
-  const [result, status] = await Promise.all([post('/tokens/explain', { token, scope: optional(scope), audience: optional(audience) }), clusterStatus()]);
+  const [result, status] = await Promise.all([
+    post('/tokens/explain', { token, scope: optional(scope), audience: optional(audience) })
+      .catch(error => (/limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
+    hasScope('read') ? clusterStatus() : { members: [] },
+  ]);
+  if (result instanceof Error) return h('div', { role: 'status' }, notice('warn', 'This token cannot be explained', h('p', sentence(result.message))));
   const claims = claimsOf(token), failure = result.steps.find(step => step.outcome === 'fail');
   const revocation = await findRevocation(failure);
   // The subject, scopes and ID of an external issuer's token differ from its claims.
@@ -82,12 +89,13 @@ async function report({ token, scope, audience }) {
   ].join('\n');
   return [
     h('div', { role: 'status' }, notice(result.valid ? 'ok' : 'bad', verdict, h('p', explanation), h('div.actions',
-      result.valid && changeButton('Revoke token', () => revokeToken({ token, id: verified.token_id, subject: verified.subject }), 'danger'),
-      isAuthentic && template.subject && changeButton('Create a similar token', () => createToken(template)),
+      result.valid && changeButtonIf(may('revoke', verified.subject), 'Revoke token',
+        () => revokeToken({ token, id: verified.token_id, subject: verified.subject }), 'danger'),
+      isAuthentic && template.subject && changeButtonIf(may('tokens', template.subject), 'Create a similar token', () => createToken(template)),
       copyButton(summary, 'Copy summary')))),
     h('div.debugger-report', checks(result.steps), h('div.stack',
       tokenTimeline(claims, revocation),
-      panel('Result on each member', null, h('ul.member-list.padded',
+      opinions.length > 0 && panel('Result on each member', null, h('ul.member-list.padded',
         opinions.map(({ name, tone, text }) => h('li', icon(tone), h('strong', name), h('span', text))))))),
   ];
 }

@@ -3,11 +3,13 @@
 import { revokeAccess } from './actions-access.js';
 import { revokeEverything, withdrawRevocation } from './actions-revocations.js';
 import { get, path } from './api.js';
-import { changeButton } from './dialog.js';
+import { changeButton, changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { pager, rowsMax, searchForm, table } from './listing.js';
+import { may } from './permissions.js';
 import { propagation, propagationPollMs } from './propagation.js';
 import { address } from './routes.js';
+import { hasScope } from './session.js';
 import { capitalize, humanize, principal, shortId } from './text.js';
 import { detailsHeader, facts, none, pageHeader, panel, storedToken, timestamp } from './widgets.js';
 
@@ -29,8 +31,8 @@ async function all(view) {
   const { query } = view;
   const items = await get('/revocations', { before: query.get('before') ?? '', about: query.get('about') || null, limit: rowsMax });
   return [
-    pageHeader(view.title, 'Credentials that every member rejects, newest first.',
-      changeButton('Revoke all tokens', revokeEverything), changeButton('Revoke access', revokeAccess, 'primary')),
+    pageHeader(view.title, hasScope('read') ? 'Credentials that every member rejects, newest first.' : 'Revocations that concern your role, newest first.',
+      changeButton('Revoke all tokens', revokeEverything), changeButtonIf(may('revoke'), 'Revoke access', revokeAccess, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search revocations', placeholder: 'Token ID, subject, fingerprint or key ID' }),
       table(items, {

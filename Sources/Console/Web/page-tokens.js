@@ -4,13 +4,15 @@ import { revokeAccess } from './actions-access.js';
 import { revokeToken } from './actions-revocations.js';
 import { createToken } from './actions-tokens.js';
 import { get, path } from './api.js';
-import { changeButton } from './dialog.js';
+import { changeButtonIf } from './dialog.js';
 import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery } from './last-use.js';
 import { pager, searchForm, searchPages, table } from './listing.js';
-import { address } from './routes.js';
+import { may } from './permissions.js';
+import { address, canOpen } from './routes.js';
+import { hasScope } from './session.js';
 import { msUntil, principal } from './text.js';
-import { badge, detailsHeader, expiry, facts, pageHeader, panel, tags, timestamp } from './widgets.js';
+import { badge, detailsHeader, expiry, facts, itemLink, pageHeader, panel, tags, timestamp } from './widgets.js';
 
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
@@ -32,8 +34,10 @@ async function all(view) {
   const wanted = view.query.get('status'), filter = { order: 'newest', scope: view.query.get('scope') || null, ...unusedQuery(view) };
   const { items, next } = await searchPages('/tokens', view, ['id', 'name', 'subject'], filter, token => !wanted || statusOf(token) === wanted);
   return [
-    pageHeader(view.title, 'Tokens that have a name or the admin scope, newest first. Other tokens are not stored.',
-      changeButton('Revoke access', revokeAccess), changeButton('Create token', createToken, 'primary')),
+    pageHeader(view.title, hasScope('read')
+      ? 'Tokens that have a name or the admin scope, newest first. Other tokens are not stored.'
+      : 'Named tokens that were issued through your role, newest first. Other tokens are not stored.',
+    changeButtonIf(may('revoke'), 'Revoke access', revokeAccess), changeButtonIf(may('tokens'), 'Create token', createToken, 'primary')),
     panel(null, null,
       searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject or ID' },
         { name: 'scope', label: 'Grants scope', placeholder: 'Any scope' }, statusField, unusedField),
@@ -44,7 +48,7 @@ async function all(view) {
         Status: status,
         Expires: token => expiry(token.expires_at),
         'Last used': lastUse,
-        Actions: token => isActive(token) && changeButton('Revoke', () => revokeToken(token), 'small'),
+        Actions: token => isActive(token) && changeButtonIf(may('revoke', token.subject), 'Revoke', () => revokeToken(token), 'small'),
       }, view.query.size ? 'No tokens match your search.' : 'No tokens are stored.'),
       pager(view, 'after', next)),
   ];
@@ -54,15 +58,15 @@ async function details(view) {
   const token = await get(path`/tokens/${view.id}`);
   return [
     detailsHeader(view, token.name || token.id, status(token),
-      changeButton('Revoke access', () => revokeAccess(token.subject, 'owner')),
-      isActive(token) && changeButton('Revoke token', () => revokeToken(token), 'danger')),
+      changeButtonIf(may('revoke', token.subject), 'Revoke access', () => revokeAccess(token.subject, 'owner')),
+      isActive(token) && changeButtonIf(may('revoke', token.subject), 'Revoke token', () => revokeToken(token), 'danger')),
     panel(null, null, facts({
       ID: h('code', token.id),
       Subject: token.subject,
       Scopes: tags(token.scopes),
       Expires: expiry(token.expires_at),
       'Last used': lastUse(token),
-      'Signing key': token.key_id && link(address('keys', token.key_id), h('code', token.key_id)),
+      'Signing key': token.key_id && itemLink(canOpen('keys') && address('keys', token.key_id), h('code', token.key_id)),
       Created: timestamp(token.created_at),
       'Created by': creator(token),
       'Issued through role': token.role && link(address('roles', token.role), token.role),

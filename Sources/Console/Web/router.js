@@ -4,7 +4,7 @@
 
 import { h, icon, morph, morphChildren } from './dom.js';
 import { drawNavigation } from './frame.js';
-import { parseAddress } from './routes.js';
+import { address, canOpen, homePage, parseAddress } from './routes.js';
 import { clockTime, now } from './text.js';
 
 /**
@@ -28,6 +28,7 @@ let current = null;
 
 export function showCurrentRoute() {
   if (location.hash === '#main' && current && current.name !== 'sign-in') return main.focus();
+  if (!canOpen(parseAddress(location.hash).name)) history.replaceState(null, '', address(homePage()));
   const route = parseAddress(location.hash);
   document.body.classList.remove('signed-out');
   drawNavigation(route.name);

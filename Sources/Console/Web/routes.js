@@ -1,16 +1,24 @@
 // The pages of the console and their addresses.
 
-/** `name` is the first segment of the address and also selects the module, `page-NAME.js`. */
+import { may } from './permissions.js';
+import { hasScope } from './session.js';
+
+const credentials = ['tokens', 'certificates', 'revoke'];
+
+/**
+ * `name` is the first segment of the address and also selects the module, `page-NAME.js`.
+ * A user without the read scope can open a page only with a role that has one of its `permissions`.
+ */
 export const sections = [
   { pages: [{ name: 'overview', title: 'Overview' }] },
   {
     title: 'Trust',
     pages: [
-      { name: 'tokens', title: 'Tokens' },
-      { name: 'certificates', title: 'Certificates' },
+      { name: 'tokens', title: 'Tokens', permissions: ['tokens'] },
+      { name: 'certificates', title: 'Certificates', permissions: ['certificates'] },
       { name: 'authorities', title: 'Trusted CAs' },
       { name: 'clients', title: 'Clients' },
-      { name: 'roles', title: 'Roles' },
+      { name: 'roles', title: 'Roles', permissions: [...credentials, 'audit', 'backup'] },
       { name: 'keys', title: 'Keys' },
       { name: 'issuers', title: 'Issuers' },
     ],
@@ -18,9 +26,9 @@ export const sections = [
   {
     title: 'Security',
     pages: [
-      { name: 'revocations', title: 'Revocations' },
-      { name: 'debugger', title: 'Token debugger' },
-      { name: 'audit', title: 'Audit log' },
+      { name: 'revocations', title: 'Revocations', permissions: credentials },
+      { name: 'debugger', title: 'Token debugger', permissions: ['tokens', 'revoke'] },
+      { name: 'audit', title: 'Audit log', permissions: ['audit'] },
     ],
   },
   {
@@ -34,6 +42,11 @@ export const sections = [
 ];
 
 const pages = sections.flatMap(section => section.pages);
+
+export const canOpen = name => hasScope('read') || Boolean(pages.find(page => page.name === name).permissions?.some(permission => may(permission)));
+/** The first page that the user can open. */
+export const homePage = () => (pages.find(page => canOpen(page.name)) ?? pages[0]).name;
+
 /** The page for each kind of item that `/1.0/expiries` and `/1.0/access` return. */
 const pageOfKind = new Map([
   ['token', 'tokens'], ['certificate', 'certificates'], ['authority', 'authorities'], ['client', 'clients'],

@@ -7,7 +7,7 @@ const providerRenewalMs = 60_000;
 const standardScopes = ['read', 'write', 'sign', 'admin'];
 
 /** `signedOut` is the 401 error that explains why there is no user. */
-export const session = { user: null, scopes: [], endsAt: 0, isRenewable: false, isLimited: false, signedOut: null };
+export const session = { user: null, scopes: [], roles: [], endsAt: 0, isRenewable: false, isLimited: false, signedOut: null };
 
 let token = null;
 let renewAt = 0;
@@ -42,10 +42,11 @@ async function adopt(requestGrant, isNewSession) {
   if (!token) throw endSession(grant);
   // Tokens expire on a whole second, and part of the first second has already passed.
   renewAt = Date.now() + Math.min(grant.expires_in * 900, (grant.expires_in - 1) * 1000);
-  // Without a quorum, every new session is read-only.
-  if (isNewSession) session.isLimited = member.isStale;
+  // Without a quorum, a new session gets no standard scope above read.
+  if (isNewSession) session.isLimited = member.isStale && grant.scopes.includes('read');
   Object.assign(session, {
-    user: grant.user, scopes: grant.scopes, endsAt: Date.parse(grant.ends_at), isRenewable: grant.renewable, signedOut: null,
+    user: grant.user, scopes: grant.scopes, roles: grant.roles ?? [], endsAt: Date.parse(grant.ends_at), isRenewable: grant.renewable,
+    signedOut: null,
   });
   return grant;
 }

@@ -10,7 +10,7 @@ export const notAToken = 'This is not a complete token. A token has three parts 
 /** @param {import('./transport.js').ApiError} error */
 export async function explainSignInFailure(error, token) {
   if (/insufficient_scope/.test(error.challenge)) {
-    return 'This token is valid, but it has no scope for the console. Use a token with the read or admin scope.';
+    return 'This token is valid, but it has no scope for the console. Use a token with the read or admin scope, or one that holds a role.';
   }
   if (!/invalid_token/.test(error.challenge)) return sentence(error.message);
   const claims = claimsOf(token);

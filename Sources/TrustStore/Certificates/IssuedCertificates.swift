@@ -52,7 +52,8 @@ package struct IssueCertificate: AppliedChange {
         step.put(
             IssuedCertificateRecord(
                 fingerprint: entry.fingerprint, serial: serial, subject: entry.name, expiresAt: expiresAt,
-                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(step.trace)))
+                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(step.trace),
+                roleID: step.shareOwner(step.roleID)))
         return result
     }
 }
@@ -72,6 +73,8 @@ package struct IssuedCertificateRecord: Sendable, Equatable {
     package var isSuperseded = false
     /// Links the certificate to its issuer after its trust store entry is removed.
     package var trace = IssuanceTrace()
+    /// The role in whose share the record counts.
+    package var roleID: String?
 
     /// How long the record is kept after the certificate expires. A revoked certificate must appear in one more CRL
     /// after its expiry (RFC 5280 §3.3), and this period is longer than the lifetime of any CRL.
@@ -94,6 +97,7 @@ extension IssuedCertificateRecord: TableRow {
         visit("issued_by", &issuedBy)
         visit("is_superseded", &isSuperseded, absent: false)
         visit("trace", &trace, absent: IssuanceTrace())
+        visit("role_id", &roleID)
     }
 }
 

@@ -116,7 +116,8 @@ package struct RenewCertificate: AppliedChange {
         step.put(
             IssuedCertificateRecord(
                 fingerprint: newFingerprint, serial: serial, subject: superseded.subject, expiresAt: expiresAt,
-                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(old.trace)))
+                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(old.trace),
+                roleID: step.shareOwner(old.roleID)))
         superseded.isSuperseded = true
         step.put(superseded)
         return step.done(newFingerprint)

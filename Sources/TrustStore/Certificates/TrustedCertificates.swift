@@ -245,8 +245,8 @@ package struct ChangeCertificate: AppliedChange {
             if replacement.allowance == nil { (record.trace, record.roleID) = (step.trace, nil) }
             try step.checkMayBeTrusted(replacement.fingerprint)
             // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
-            if record.roleID != nil, replacement.formerUntil != nil {
-                try RoleQuota.Table.broadRevocations.checkRoom(in: step.state, at: step.now)
+            if let roleID = record.roleID, replacement.formerUntil != nil {
+                try RoleQuota.Table.broadRevocations.checkRoom(of: roleID, in: step.state, at: step.now)
             }
             record.entry.fingerprint = replacement.fingerprint
             record.entry.certificate = replacement.certificate
@@ -256,7 +256,7 @@ package struct ChangeCertificate: AppliedChange {
             }
             step.trustAgain(replacement.fingerprint)
             step.remove(TrustedCertificateRecord.self, former.fingerprint)
-            try step.leave(former.fingerprint, until: replacement.formerUntil)
+            try step.leave(former.fingerprint, until: replacement.formerUntil, roleID: record.roleID)
         }
         if let isRenewable { try record.setRenewable(isRenewable, in: step.state) }
         if record != former { step.put(record) }
@@ -331,12 +331,13 @@ extension Step {
 
     /// Prevents trusted CAs from accepting a certificate whose entry is gone. The entry overrode the CAs, so removing
     /// it must not give the certificate the access that a CA grants.
-    fileprivate mutating func leave(_ fingerprint: String, until: Int64?) throws(CommandRefusal) {
+    fileprivate mutating func leave(_ fingerprint: String, until: Int64?, roleID: String? = nil) throws(CommandRefusal)
+    {
         let now = now
         guard let until, until >= now else { return }
         if state.broadRevocations.count >= StateLimits.broadRevocationsMax {
             removeAll(in: BroadRevocationRecord.formerCertificatesByEnd, below: now)
         }
-        try putRevocation(of: .formerCertificate(fingerprint: fingerprint, until: until))
+        try putRevocation(of: .formerCertificate(fingerprint: fingerprint, until: until), roleID: roleID)
     }
 }

@@ -16,13 +16,15 @@ extension OAuthClientRecord {
 }
 
 extension TrustedCertificateRecord {
-    static let indexes: [TableIndex<Self>] = [byFingerprint, byName]
+    static let indexes: [TableIndex<Self>] = [byFingerprint, byName, byRole]
+    static let byRole = TableIndex<Self>("certificates by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let byFingerprint = TableIndex<Self>("certificates by fingerprint") { _ in IndexRank(0) }
     static let byName = TableIndex<Self>("certificates by name") { IndexRank(hashing: $0.name) }
 }
 
 extension IssuedCertificateRecord {
-    static let indexes: [TableIndex<Self>] = [byExpiry]
+    static let indexes: [TableIndex<Self>] = [byExpiry, byRole]
+    static let byRole = TableIndex<Self>("issued certificates by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let byExpiry = TableIndex<Self>("issued certificates by expiry") { IndexRank($0.expiresAt) }
 }
 
@@ -48,6 +50,11 @@ extension TrustState {
         if let token: NamedTokenRecord = namedTokens[text], token.name != text { found.append(token) }
         if let last { found.removeAll { ($0.createdAt, $0.id) <= (last.createdAt, last.id) } }
         return AnySequence(found.sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) })
+    }
+
+    /// The stored tokens that were issued through a role, sorted by ID.
+    package func tokens(issuedThrough roleID: String) -> [NamedTokenRecord] {
+        records(NamedTokenRecord.byRole, at: IndexRank(hashing: roleID)).filter { $0.roleID == roleID }
     }
 
     /// OAuth clients, sorted by creation time and then by ID.

@@ -4,10 +4,11 @@ import Raft
 
 extension BroadRevocationRecord {
     static let indexes: [TableIndex<Self>] = [
-        byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates,
+        byPlace, sessionsByEnd, formerCertificatesByEnd, logoutsByCutoff, ofCertificates, byRole,
         StackedRevocations.coveredBySubject,
     ]
     static let byPlace = TableIndex<Self>("revocations by place") { IndexRank(RevocationPlace(index: $0.index)) }
+    static let byRole = TableIndex<Self>("revocations by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let sessionsByEnd = TableIndex<Self>("sessions by end") { record in
         if case .session(_, _, let until) = record.target { IndexRank(until) } else { nil }
     }

@@ -50,6 +50,8 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case roleExists = "role_exists"
     case roleChanged = "role_changed"
     case roleForbids = "role_forbids"
+    case roleShareFull = "role_share_full"
+    case roleReserveReached = "role_reserve_reached"
     case importedKeyUnknown = "imported_key_unknown"
     case authorityUnknown = "authority_unknown"
     case authorityOverlaps = "authority_overlaps"
@@ -66,6 +68,10 @@ extension RefusalCode {
         switch self {
         case .exchangeNeedsAudiences: "a client with exchange_from needs audiences, which limit what it can exchange a token for"
         case .secretRevoked: "this secret was revoked; generate a new secret and import that"
+        case .roleShareFull where arguments.count == 2:
+            "the role has used its share of \(arguments[1]) \(arguments[0]), and the part that all roles have in common is full; remove entries that the role no longer needs"
+        case .roleReserveReached where arguments.count == 2:
+            "roles cannot raise the number of \(arguments[0]) above \(arguments[1]); the rest is reserved for administrators"
         default: arguments.joined(separator: " ")
         }
     }

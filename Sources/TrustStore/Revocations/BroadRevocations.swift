@@ -11,6 +11,8 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     package var index = LogIndex.zero
     /// See `StackedRevocations`.
     var isCovered: Bool = false
+    /// The role in whose share the revocation counts.
+    package var roleID: String?
 
     package var id: String { String(index.rawValue) }
 }
@@ -27,6 +29,7 @@ extension BroadRevocationRecord: TableRow {
         visit("created_by", &createdBy)
         visit("index", &index)
         visit("is_covered", &isCovered, absent: false)
+        visit("role_id", &roleID)
     }
 }
 
@@ -203,7 +206,9 @@ extension Step {
         removeAll(in: BroadRevocationRecord.sessionsByEnd, below: now)
     }
 
-    mutating func putRevocation(of target: RevocationTarget, reason: String? = nil) throws(CommandRefusal) {
+    mutating func putRevocation(of target: RevocationTarget, reason: String? = nil, roleID owner: String? = nil)
+        throws(CommandRefusal)
+    {
         if state.broadRevocations[target.name] == nil {
             let mayUseReserve = state.featureLevel >= SignOuts.featureLevel && command.actor.method != SignOuts.method
             try checkRoom(
@@ -211,6 +216,9 @@ extension Step {
                 below: mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax,
                 "revocations of subjects, keys and certificates")
         }
-        put(BroadRevocationRecord(target: target, reason: reason, createdAt: now, createdBy: author, index: index))
+        put(
+            BroadRevocationRecord(
+                target: target, reason: reason, createdAt: now, createdBy: author, index: index,
+                roleID: shareOwner(owner ?? roleID)))
     }
 }

@@ -50,6 +50,8 @@ package struct RevokeToken: AppliedChange {
     /// The subject of a token whose signature the proposer has verified. A role needs it to revoke a token that is not
     /// stored.
     package var verifiedSubject: String?
+    /// For a token that revokes itself, the role that it comes from. The revocation counts in that role's share.
+    package var originRoleID: String?
 
     init() {}
 
@@ -64,6 +66,7 @@ package struct RevokeToken: AppliedChange {
         visit("expires_at", &expiresAt)
         visit("reason", &reason, .text, shown: true)
         visit("subject", &verifiedSubject, .text, shown: true, since: 3)
+        visit("origin_role_id", &originRoleID, .key, since: RoleShare.featureLevel)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }
@@ -75,6 +78,7 @@ package struct RevokeToken: AppliedChange {
             return CommandResult(id: earlier.id, index: earlier.index)
         }
         try step.revoke(tokenID, expiresAt, reason)
+        step.assignRevocation(ofToken: tokenID, issuedThrough: originRoleID)
         return step.done(String(step.index.rawValue))
     }
 }
@@ -141,6 +145,7 @@ package struct RevokeTokens: AppliedChange {
                 continue
             }
             try step.revoke(token.id, token.expiresAt, reason, ordinal)
+            step.assignRevocation(ofToken: token.id, issuedThrough: nil)
             ordinal += 1
         }
         return step.done(String(ordinal))
@@ -183,6 +188,7 @@ package struct ForgetRevocations: AppliedChange {
                 end < step.now - Self.endedSecondsMin
             else { continue }
             step.remove(record)
+            if step.state.roleID(ofRevokedToken: id) != nil { step.remove(RoleRevocationRecord.self, id) }
         }
         return step.done("")
     }

@@ -32,7 +32,8 @@ extension Step {
             // A full table must not prevent a revocation that can replace the previous one.
             state.broadRevocations.count < StateLimits.broadRevocationsMax
         else { return nil }
-        var new = BroadRevocationRecord(target: target, reason: reason, createdAt: now, createdBy: author, index: index)
+        var new = BroadRevocationRecord(
+            target: target, reason: reason, createdAt: now, createdBy: author, index: index, roleID: roleID)
         // Users sign out daily, and only their latest logout matters.
         if SignOuts.issuer(of: top) != nil, SignOuts.issuer(of: new) != nil { return nil }
         let own: [BroadRevocationRecord] = (StackedRevocations.covered(target.name, in: state) + [top])

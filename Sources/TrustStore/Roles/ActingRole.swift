@@ -32,6 +32,6 @@ extension Step {
         }
         try role.check(change, in: state, at: now, by: author)
         RoleQuota.makeRoom(for: change, in: &self)
-        try RoleQuota.check(change, in: state, at: now)
+        try RoleQuota.check(change, of: role.id, in: state, at: now)
     }
 }

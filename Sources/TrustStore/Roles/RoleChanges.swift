@@ -51,14 +51,19 @@ package struct PutRole: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former: RoleRecord? = newID == nil ? try step.role(named: name, expecting: expectedVersion) : nil
         var record: RoleRecord = if let former { former } else { try newRecord(in: step) }
-        let old: RoleLimits = record.limits
-        record.limits = RoleLimits(
+        record.limits = try limits(replacing: record.limits)
+        if record != former { step.put(record) }
+        return step.done(name)
+    }
+
+    /// The limits of a role after this change.
+    package func limits(replacing old: RoleLimits) throws(CommandRefusal) -> RoleLimits {
+        let limits = RoleLimits(
             allow: allow ?? old.allow, subjects: subjects ?? old.subjects, scopes: scopes ?? old.scopes,
             audiences: audiences ?? old.audiences, projects: projects ?? old.projects,
             secondsMax: secondsMax ?? old.secondsMax)
-        try record.limits.check()
-        if record != former { step.put(record) }
-        return step.done(name)
+        try limits.check()
+        return limits
     }
 
     private func newRecord(in step: Step) throws(CommandRefusal) -> RoleRecord {

@@ -1,43 +1,57 @@
 import HashTreeCollections
 
-/// Roles can add to a table only until it is half full. The other half is reserved, so that an administrator can always
-/// revoke and issue credentials.
+/// Any role can add to a table until it is half full. After that, a role can add only within its `RoleShare`. The rest is
+/// reserved, so that an administrator can always revoke and issue credentials.
 package enum RoleQuota {
+    /// The names are stored in refusals, so they never change.
     enum Table: String, CaseIterable {
         case storedTokens = "stored tokens"
         case certificates = "trusted certificates"
         case issuedCertificates = "issued certificates"
         case addTokens = "enrollment tokens"
         case revokedTokens = "revoked tokens"
+        case roleRevocations = "token revocations of roles"
         case broadRevocations = "subject and certificate revocations"
         case clusterList = "bytes in the cluster's CRL"
     }
 
     /// Throws unless there is room for everything that a role would add with this change.
-    package static func check(_ change: any Change, in state: TrustState, at now: Int64) throws(CommandRefusal) {
+    package static func check(_ change: any Change, of roleID: String, in state: TrustState, at now: Int64)
+        throws(CommandRefusal)
+    {
         for (table, count) in additions(of: change, in: state) where count > 0 {
-            try table.checkRoom(for: count, in: state, at: now)
+            try table.checkRoom(for: count, of: roleID, in: state, at: now)
         }
     }
 
     /// The same for a token that is not drafted yet.
-    package static func checkRoomForToken(in state: TrustState, at now: Int64) throws(CommandRefusal) {
-        try Table.storedTokens.checkRoom(in: state, at: now)
+    package static func checkRoomForToken(of roleID: String, in state: TrustState, at now: Int64) throws(CommandRefusal)
+    {
+        try Table.storedTokens.checkRoom(of: roleID, in: state, at: now)
     }
 
     /// Removes the records that `check` does not count.
     static func makeRoom(for change: any Change, in step: inout Step) {
-        guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.share else { return }
+        if change is NewAddToken, step.state.featureLevel >= RoleShare.featureLevel,
+            step.state.addTokens.count >= Table.addTokens.commonLimit
+        {
+            let now: Int64 = step.now
+            step.removeAll(AddTokenRecord.self) { $0.isExpired(at: now) }
+        }
+        guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.commonLimit else { return }
         for id in obsoleteTokens(in: step.state, at: step.now).sorted() { step.remove(NamedTokenRecord.self, id) }
     }
 
     /// For the doctor and the metrics. Empty while there are no roles.
     static func usage(in state: TrustState) -> [TableUsage] {
         guard !state.roles.isEmpty else { return [] }
+        let remedy: String =
+            "Remove entries that are no longer needed. At this limit, "
+            + (state.featureLevel >= RoleShare.featureLevel
+                ? "a role can add entries only within its own share." : "only administrators can add entries.")
         return Table.allCases.map { table in
             TableUsage(
-                "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.share,
-                remedy: "Remove entries that are no longer needed. At this limit, only administrators can add entries.")
+                "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.commonLimit, remedy: remedy)
         }
     }
 
@@ -59,7 +73,8 @@ package enum RoleQuota {
 
     private static func additions(of change: any Change, in state: TrustState) -> [(Table, Int)] {
         func revoking(_ ids: [String]) -> [(Table, Int)] {
-            [(.revokedTokens, ids.count { !state.revokedTokens.contains($0) })]
+            let count: Int = ids.count { !state.revokedTokens.contains($0) }
+            return [(.revokedTokens, count), (.roleRevocations, count)]
         }
         switch change {
         case is RecordToken: return [(.storedTokens, 1)]
@@ -82,16 +97,28 @@ package enum RoleQuota {
 }
 
 extension RoleQuota.Table {
-    /// Half of the table's limit.
-    var share: Int {
+    var limit: Int {
         switch self {
-        case .storedTokens: StateLimits.namedTokensMax / 2
-        case .certificates: StateLimits.certificatesMax / 2
-        case .issuedCertificates: StateLimits.issuedCertificatesMax / 2
-        case .addTokens: StateLimits.addTokensMax / 2
-        case .revokedTokens: StateLimits.revocationsMax / 2
-        case .broadRevocations: StateLimits.broadRevocationsMax / 2
-        case .clusterList: StateLimits.clusterListBytesMax / 2
+        case .storedTokens: StateLimits.namedTokensMax
+        case .certificates: StateLimits.certificatesMax
+        case .issuedCertificates: StateLimits.issuedCertificatesMax
+        case .addTokens: StateLimits.addTokensMax
+        case .revokedTokens: StateLimits.revocationsMax
+        case .roleRevocations: RoleRevocationRecord.countMax
+        case .broadRevocations: StateLimits.broadRevocationsMax
+        case .clusterList: StateLimits.clusterListBytesMax
+        }
+    }
+
+    /// Up to this size of the table, any role can add to it.
+    var commonLimit: Int { limit / 2 }
+
+    /// The permission with which a role adds to the table.
+    var permission: RolePermission {
+        switch self {
+        case .storedTokens: .tokens
+        case .certificates, .issuedCertificates, .addTokens: .certificates
+        case .revokedTokens, .roleRevocations, .broadRevocations, .clusterList: .revoke
         }
     }
 
@@ -102,19 +129,39 @@ extension RoleQuota.Table {
         case .issuedCertificates: state.issuedCertificates.count
         case .addTokens: state.addTokens.count
         case .revokedTokens: state.revokedTokens.count
+        case .roleRevocations: state[RoleRevocationRecord.self].count
         case .broadRevocations: state.broadRevocations.count
         case .clusterList: state.clusterList?.byteCount ?? 0
         }
     }
 
-    func checkRoom(for added: Int = 1, in state: TrustState, at now: Int64) throws(CommandRefusal) {
-        guard count(in: state) + added > share else { return }
-        if self == .storedTokens, count(in: state) - RoleQuota.obsoleteTokens(in: state, at: now).count + added <= share
-        {
-            return
+    func checkRoom(for added: Int = 1, of roleID: String, in state: TrustState, at now: Int64) throws(CommandRefusal) {
+        guard count(in: state) + added > commonLimit else { return }
+        let total: Int = count(in: state) - obsoleteCount(in: state, at: now) + added
+        guard total > commonLimit else { return }
+        guard state.featureLevel >= RoleShare.featureLevel else {
+            throw CommandRefusal(
+                .limitReached,
+                "roles cannot raise the number of \(rawValue) above \(commonLimit); the rest is reserved for administrators"
+            )
         }
-        throw CommandRefusal(
-            .limitReached,
-            "roles cannot raise the number of \(rawValue) above \(share); the rest is reserved for administrators")
+        let ceiling: Int = RoleShare.ceiling(of: self)
+        guard total <= ceiling else {
+            throw CommandRefusal(.roleReserveReached, arguments: [rawValue, String(ceiling)])
+        }
+        let share: Int = RoleShare.size(of: self, in: state)
+        guard RoleShare.count(in: self, of: roleID, upTo: share, in: state, at: now) + added <= share else {
+            throw CommandRefusal(.roleShareFull, arguments: [rawValue, String(share)])
+        }
+    }
+
+    /// The records that `RoleQuota.makeRoom` removes.
+    private func obsoleteCount(in state: TrustState, at now: Int64) -> Int {
+        switch self {
+        case .storedTokens: RoleQuota.obsoleteTokens(in: state, at: now).count
+        case .addTokens where state.featureLevel >= RoleShare.featureLevel:
+            state.addTokens.values.count { $0.isExpired(at: now) }
+        default: 0
+        }
     }
 }

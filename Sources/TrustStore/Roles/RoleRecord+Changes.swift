@@ -119,6 +119,6 @@ extension AddTokenRecord {
             throw CommandRefusal(.roleForbids, "the role that issued this enrollment token has been removed")
         }
         try role.checkCertificate(entry, expiresAt: expiresAt ?? StateLimits.timeMillisecondsMax / 1_000, at: now)
-        try RoleQuota.Table.certificates.checkRoom(in: state, at: now)
+        try RoleQuota.Table.certificates.checkRoom(of: roleID, in: state, at: now)
     }
 }

@@ -3,9 +3,18 @@ import Cluster
 import JOSE
 import TrustStore
 
-/// Recovers from log entries that were timestamped in the future because clocks ran ahead.
+/// Reports the cluster's time, and recovers from log entries that were timestamped in the future because clocks ran ahead.
 enum ClusterTimeEndpoint {
     static let all: [Endpoint] = [
+        .getWaiting("/1.0/cluster/time", reading) { (exchange) async throws(Problem) in
+            let status: ClusterStatus = await exchange.member.status()
+            var body = Body<ClusterTimeFields>()
+            body.time = status.clusterTimeMilliseconds.map { $0 / 1_000 }
+            body.members = status.members.map { member in
+                Body { ($0.name, $0.useReportedAt) = (member.name, member.useReportedAt) }
+            }
+            return .sync(body.json)
+        },
         .post("/1.0/cluster/time", document, reading: NoFields.self) { (exchange, _) async throws(Problem) in
             let requestID = try exchange.requestID
             do throws(ProposeError) {
@@ -14,8 +23,12 @@ enum ClusterTimeEndpoint {
                 throw Problem(error)
             }
             return .sync(.object([:]))
-        }
+        },
     ]
+
+    private static let reading = EndpointDocument(
+        id: "getClusterTime", tag: .cluster, access: .read, role: .anyPermission, result: ClusterTimeFields.schema,
+        summary: "Get the cluster's time, and when each member last reported the use of credentials")
 
     private static let document = EndpointDocument(
         id: "resetClusterTime", tag: .cluster, access: .admin, result: .empty,

@@ -29,14 +29,23 @@ enum ExpiryEndpoint {
             let now = exchange.member.time.roughSeconds
             let view = exchange.view
             let cache = exchange.settings.expiries
+            let readsAll: Bool = exchange.caller.holds(.read)
+            let visible: VisibleRoles = RoleAccess(exchange: exchange).visibleRoles(.certificates, unless: .read)
             return try await exchange.list {
-                try answer(cache.selection(kind, about, in: view, at: now), page, in: view.state, at: now)
+                var selection: ExpirySelection = cache.selection(kind, about, in: view, at: now)
+                if !readsAll {
+                    let own: [ExpiringItem] = selection.items.filter {
+                        visible.includes($0.enrollingRoleID(in: view.state))
+                    }
+                    selection = ExpirySelection(of: own, kind: nil, about: nil, at: now)
+                }
+                return try answer(selection, page, in: view.state, at: now)
             }
         }
     ]
 
     private static let document = EndpointDocument(
-        id: "listExpiries", tag: .monitoring, access: .read, result: ExpiryPageFields.schema,
+        id: "listExpiries", tag: .monitoring, access: .read, role: .certificates, result: ExpiryPageFields.schema,
         summary:
             "List trusted items by expiry time. The response has the total, the number that expire in each coming week ([renewed automatically, not renewed]), and one page of items",
         query: [
@@ -88,6 +97,15 @@ struct ExpiringItem: Sendable {
     var renewal: (lifetime: Int64?, hasConflict: Bool)?
 
     func isAbout(_ text: String) -> Bool { name.lowercased().contains(text) || id.lowercased().contains(text) }
+
+    /// The role that issued a certificate or an enrollment token.
+    func enrollingRoleID(in state: TrustState) -> String? {
+        switch kind {
+        case .certificate: state.certificates[id]?.roleID
+        case .addToken: state.addTokens[id]?.roleID
+        default: nil
+        }
+    }
 
     func body(in state: TrustState, at now: Int64) -> Body<ExpiringItemFields> {
         Body {

@@ -18,10 +18,11 @@ enum RevocationEndpoints {
             if exchange.query.isGiven("before") || exchange.query.isGiven("about") { return try await search(exchange) }
             let page = try Page(exchange.query)
             let state = exchange.state
+            let visible = VisibleRevocations(exchange)
             return try await exchange.list {
                 guard page.after == nil || page.after.flatMap({ RevocationPlace($0) }) != nil else { return .array([]) }
                 let place = page.after.flatMap { RevocationPlace($0) }
-                return RevocationDescription.all(in: state, past: place).prefix(page.limit).map { $0.body(in: state) }.json()
+                return Array(RevocationDescription.all(in: state, past: place).lazy.filter(visible.includes).prefix(page.limit)).map { $0.body(in: state) }.json()
             }
         },
         Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting {
@@ -38,7 +39,7 @@ enum RevocationEndpoints {
                 location: "/1.0/revocations/\(committed.result.id)")
         }).acceptingLongBodies(RevocationRequest.bodyBytesMax),
         .getWaiting("/1.0/revocations/{id}", EndpointDocument(
-            id: "getRevocation", tag: .revocations, access: .read, result: RevocationStatusFields.schema,
+            id: "getRevocation", tag: .revocations, access: .read, role: .credentials, result: RevocationStatusFields.schema,
             summary: "Get a revocation, and whether each member enforces it yet")) {
             (exchange) async throws(Problem) in
             try await standing(exchange)
@@ -50,7 +51,7 @@ enum RevocationEndpoints {
     ]
 
     private static let listing = EndpointDocument(
-        id: "listRevocations", tag: .revocations, access: .read, result: .array(RevocationFields.schema),
+        id: "listRevocations", tag: .revocations, access: .read, role: .credentials, result: .array(RevocationFields.schema),
         summary: "List revocations, oldest first (newest first with before)", query: EndpointDocument.Parameter.page + [
             EndpointDocument.Parameter(name: "before", summary: "Return revocations before this ID, newest first. If empty, start at the newest. Returns at most \(newestMax) per page."),
             EndpointDocument.Parameter(name: "about", summary: "Return only revocations whose ID, subject, certificate, certificate name, actor or reason contains this string."),

@@ -29,10 +29,13 @@ extension RevocationEndpoints {
         let place = edge?.flatMap(\.self)
         let limit = page.limit
         let state = exchange.state
+        let visible = VisibleRevocations(exchange)
         return try await exchange.list {
             let matcher = about.map { RevocationMatcher($0, in: state) }
             let all = RevocationDescription.all(in: state, past: place, newestFirst: isNewestFirst)
-            return Array(all.lazy.filter { matcher?.takes($0) ?? true }.prefix(limit)).map { $0.body(in: state) }.json()
+            return Array(all.lazy.filter { visible.includes($0) && matcher?.takes($0) ?? true }.prefix(limit)).map {
+                $0.body(in: state)
+            }.json()
         }
     }
 
@@ -43,7 +46,7 @@ extension RevocationEndpoints {
         }
         var following = RevocationDescription.all(in: exchange.state, past: place.previous)
         let found = following.next().flatMap { $0.place == place ? $0 : nil }
-        guard let found else { throw .notFound("no such revocation") }
+        guard let found, VisibleRevocations(exchange).includes(found) else { throw .notFound("no such revocation") }
         let effects = await exchange.member.effectsByNow(of: place.index)
         var status = Body<RevocationStatusFields>()
         status.revocation = found.body(in: exchange.state)

@@ -16,7 +16,7 @@ enum RoleEndpoints {
     static let all: [Endpoint] = [
         .get(path, listing) { (exchange) throws(Problem) in
             let page = try Page(exchange.query)
-            let roles: [RoleRecord] = exchange.state.roles.values.filter { $0.name > page.after ?? "" }
+            let roles: [RoleRecord] = visibleRoles(exchange).filter { $0.name > page.after ?? "" }
                 .sorted { $0.name < $1.name }
             return .sync(roles.prefix(page.limit).map(describe).json())
         },
@@ -38,11 +38,21 @@ enum RoleEndpoints {
             return Answer.sync(stored.json).with(.eTag, stored.tag)
         },
         .delete(path + "/{name}", deletion) { (exchange) async throws(Problem) in try await remove(exchange) },
+        .post(path + "/{name}/preview", previewing, reading: RolePreviewRequestFields.self) {
+            (exchange, body) async throws(Problem) in try await preview(body, exchange)
+        },
     ]
 
+    private static let unknownRole: Problem = .notFound("there is no role with this name")
+
+    private static func visibleRoles(_ exchange: Exchange) -> [RoleRecord] {
+        RoleAccess(exchange: exchange).limitingRoles(.anyPermission) ?? Array(exchange.state.roles.values)
+    }
+
     private static func named(_ exchange: Exchange) throws(Problem) -> RoleRecord {
-        guard let role: RoleRecord = exchange.state.role(named: exchange.parameter("name")) else {
-            throw .notFound("there is no role with this name")
+        guard let role: RoleRecord = visibleRoles(exchange).first(where: { $0.name == exchange.parameter("name") })
+        else {
+            throw unknownRole
         }
         return role
     }
@@ -50,6 +60,7 @@ enum RoleEndpoints {
     private static func put(_ change: PutRole, _ exchange: Exchange) async throws(Problem) -> (json: JSON, tag: String)
     {
         do throws(CommandRefusal) { try change.check() } catch { throw Problem(error) }
+        let before: TokenView? = change.newID == nil ? try await currentView(exchange) : nil
         _ = try await exchange.propose(change)
         let (view, now): (TokenView, Int64) = (exchange.newestView.tokens, exchange.member.time.roughSeconds)
         guard let role: RoleRecord = view.state.role(named: change.name) else {
@@ -58,6 +69,11 @@ enum RoleEndpoints {
         var stored = Body<StoredRoleFields>()
         stored.role = describe(role)
         stored.warnings = await afterCommit(exchange) { RoleWarnings.all(for: role.limits, in: view, at: now) }
+        if let before {
+            stored.effect = await afterCommit(exchange) {
+                effect(onRole: role.id, becoming: role, from: before, to: view.state, at: now)
+            }
+        }
         return (stored.json, VersionCondition.tag(role.version))
     }
 
@@ -70,7 +86,7 @@ enum RoleEndpoints {
         return change
     }
 
-    private static func describe(_ role: RoleRecord) -> Body<RoleFields> {
+    static func describe(_ role: RoleRecord) -> Body<RoleFields> {
         Body {
             $0.name = role.name
             $0.id = role.id
@@ -89,18 +105,71 @@ enum RoleEndpoints {
         let role: RoleRecord = try named(exchange)
         let removal = RemoveRole(
             name: role.name, expectedVersion: try exchange.expectedVersion(of: role.version))
+        let before: TokenView = try await currentView(exchange)
         let id: String = try await exchange.propose(removal).result.id
-        let state: TrustState = exchange.member.view.state
+        let (state, now): (TrustState, Int64) = (exchange.member.view.state, exchange.member.time.roughSeconds)
         return .sync(
             await afterCommit(exchange) {
-                let issued: [TrustedCertificateRecord] = state.certificates.values.filter { $0.roleID == id }
-                    .sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
-                return Body<RemovedRoleFields> {
-                    $0.certificates = issued.map { entry in
-                        Body { ($0.fingerprint, $0.name) = (entry.fingerprint, entry.name) }
-                    }
+                Body<RemovedRoleFields> {
+                    $0.certificates = certificates(ofRole: id, in: state)
+                    $0.effect = effect(onRole: id, becoming: nil, from: before, to: state, at: now)
                 }.json
             })
+    }
+
+    /// This is a route of its own, because an older member would ignore an unknown query parameter and make the change.
+    private static func preview(_ request: Body<RolePreviewRequestFields>, _ exchange: Exchange) async throws(Problem)
+        -> Answer
+    {
+        guard !request.remove || request.object.members.count == 1 else {
+            throw request.problem(\.remove, "cannot be combined with other fields")
+        }
+        let view: TokenView = try await currentView(exchange)
+        guard var role: RoleRecord = view.state.role(named: exchange.parameter("name")) else { throw unknownRole }
+        let change: PutRole = Self.change(role.name, allow: request.change.allow, request.change.limits)
+        do throws(CommandRefusal) {
+            try change.check()
+            role.limits = try change.limits(replacing: role.limits)
+        } catch {
+            throw Problem(error)
+        }
+        let (id, changed): (String, RoleRecord?) = (role.id, request.remove ? nil : role)
+        let now: Int64 = exchange.member.time.roughSeconds
+        let result: JSON = try await exchange.offLoop {
+            var body = Body<RolePreviewFields>()
+            body.effect = effect(onRole: id, becoming: changed, from: view, to: view.state, at: now)
+            body.warnings = changed.map { RoleWarnings.all(for: $0.limits, in: view, at: now) } ?? []
+            body.certificates = changed == nil ? certificates(ofRole: id, in: view.state) : []
+            return body.json
+        }
+        return .sync(result)
+    }
+
+    /// The counts must include credentials that another member has just stored.
+    private static func currentView(_ exchange: Exchange) async throws(Problem) -> TokenView {
+        do throws(ProposeError) {
+            _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
+        } catch {
+            throw Problem(error)
+        }
+        return exchange.member.view.tokens
+    }
+
+    private static func effect(
+        onRole id: String, becoming changed: RoleRecord?, from before: TokenView, to after: TrustState, at now: Int64
+    ) -> Body<RoleEffectFields> {
+        let effect = RoleEffect(
+            ofRole: id, becoming: changed, from: before, tokens: after.tokens(issuedThrough: id), at: now)
+        var body = Body<RoleEffectFields>()
+        body.invalidatedTokens = Int64(effect.tokenCount)
+        body.invalidatedEnrollmentTokens = Int64(effect.enrollmentTokenCount)
+        return body
+    }
+
+    private static func certificates(ofRole id: String, in state: TrustState) -> [Body<RoleCertificateFields>] {
+        let issued: [TrustedCertificateRecord] = state.certificates.values.filter { $0.roleID == id }
+            .sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
+        return issued.map { entry in Body { ($0.fingerprint, $0.name) = (entry.fingerprint, entry.name) } }
     }
 
     /// The change is committed, so a busy worker pool must not turn the response into an error.
@@ -111,12 +180,13 @@ enum RoleEndpoints {
     }
 
     private static let listing = EndpointDocument(
-        id: "listRoles", tag: .roles, access: .read, result: .array(RoleFields.schema),
-        summary: "List roles, sorted by name",
+        id: "listRoles", tag: .roles, access: .read, role: .anyPermission, result: .array(RoleFields.schema),
+        summary: "List roles, sorted by name. A caller without the read scope sees only its own roles",
         query: EndpointDocument.Parameter.page)
 
     private static let reading = EndpointDocument(
-        id: "getRole", tag: .roles, access: .read, result: RoleFields.schema, summary: "Get a role")
+        id: "getRole", tag: .roles, access: .read, role: .anyPermission, result: RoleFields.schema,
+        summary: "Get a role")
 
     private static let creation = EndpointDocument(
         id: "createRole", tag: .roles, access: .admin, result: StoredRoleFields.schema,
@@ -127,6 +197,10 @@ enum RoleEndpoints {
         id: "updateRole", tag: .roles, access: .admin, result: StoredRoleFields.schema,
         summary: "Replace the given limits of a role. Tokens that it issued are rejected if they exceed the new limits",
         statuses: [200, 409, 412])
+
+    private static let previewing = EndpointDocument(
+        id: "previewRoleChange", tag: .roles, access: .admin, result: RolePreviewFields.schema,
+        summary: "Count the stored credentials that updating or deleting a role would invalidate. Nothing is changed")
 
     private static let deletion = EndpointDocument(
         id: "deleteRole", tag: .roles, access: .admin, result: RemovedRoleFields.schema,

@@ -24,14 +24,20 @@ enum TokenEndpoints {
             if newestFirst, wanted != nil { throw .badRequest("query parameter name_or_id cannot be combined with order=newest") }
             let resolves = exchange.query.isGiven("resolve", as: "true")
             let filter = try CredentialFilter(exchange.query, supporting: CredentialFilter.Parameter.ofTokens, state: view.state, now: now)
+            let access = RoleTokenAccess(exchange: exchange)
+            let namespaces = try exchange.query.value("issuing_for").map(access.namespaces)
+            let ownRoleIDs = Set<String?>(access.issuingRoles.map(\.id))
             return try await exchange.list {
+                let isListed: (NamedTokenRecord) -> Bool = { visible.includes($0.roleID) && namespaces?.contains($0.roleID) ?? true }
                 let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous, newestFirst: newestFirst)
                 let resolved = (resolves ? wanted : nil).map { text in
-                    AnySequence(Resolver.storedTokens(text, in: view, at: now) { visible.includes($0.roleID) }.filter { token in
+                    // A name means the token of the caller's own role, even if the caller can read those of others.
+                    let own = Resolver.storedTokens(text, in: view, at: now) { isListed($0) && ownRoleIDs.contains($0.roleID) }
+                    return AnySequence((own.isEmpty ? Resolver.storedTokens(text, in: view, at: now, where: isListed) : own).filter { token in
                         previous.map { ($0.createdAt, $0.id) < (token.createdAt, token.id) } ?? true
                     })
                 }
-                return .array((resolved ?? tokens).lazy.filter { visible.includes($0.roleID) && filter.admits($0) }.prefix(page.limit).map { json($0, in: view, at: now) })
+                return .array((resolved ?? tokens).lazy.filter { isListed($0) && filter.admits($0) }.prefix(page.limit).map { json($0, in: view, at: now) })
             }
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, access: .read, role: .tokens, result: TokenFields.schema, summary: "Get a stored token's record")) {
@@ -49,6 +55,7 @@ enum TokenEndpoints {
         .postPlain("/1.0/tokens/verify", verification, reading: TokenCheckFields.self, verify),
         .postPlain("/1.0/tokens/explain", explanation, reading: TokenCheckFields.self) {
             (exchange, request) throws(Problem) in
+            try RoleTokenAccess(exchange: exchange).requireMayExplain(Array(request.token.utf8))
             var explanation = exchange.member.explain(Array(request.token.utf8), in: exchange.view, expecting: request.expectation).json.objectValue ?? [:]
             // What the token's times were compared with.
             explanation[Body<TokenExplanationFields>.name(of: \.now)] = .string(RFC3339.text(exchange.member.time.roughSeconds))
@@ -90,13 +97,17 @@ enum TokenEndpoints {
     }
 
     private static let resolveParameter = EndpointDocument.Parameter(
-        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, and valid tokens to revoked or expired ones.")
+        name: "resolve", summary: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones.")
+
+    private static let issuingParameter = EndpointDocument.Parameter(
+        name: "issuing_for",
+        summary: "Return only tokens of the role through which the caller would issue a token for this subject. For an administrator, these are the tokens that were issued without a role.")
 
     private static let listing = EndpointDocument(
         id: "listTokens", tag: .tokens, access: .read, role: .tokens, result: .array(TokenFields.schema),
         summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope",
         query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")]
-            + [resolveParameter, .order] + CredentialFilter.Parameter.ofTokens.map(\.document),
+            + [resolveParameter, issuingParameter, .order] + CredentialFilter.Parameter.ofTokens.map(\.document),
         statuses: [200, 400, 409])
 
     private static let creation = EndpointDocument(
@@ -111,7 +122,7 @@ enum TokenEndpoints {
         statuses: [200, 429])
 
     private static let explanation = EndpointDocument(
-        id: "explainToken", tag: .tokens, access: .scopeOrUnixSocket(.read), availability: .onVerifierSocket, result: TokenExplanationFields.schema,
+        id: "explainToken", tag: .tokens, access: .scopeOrUnixSocket(.read), role: RoleTokenAccess.explaining, availability: .onVerifierSocket, result: TokenExplanationFields.schema,
         summary: "Explain why a token is accepted or rejected: each check in order, and the likely cause")
 }
 
@@ -136,7 +147,7 @@ private struct TokenIssuance {
     func mint(_ request: MintRequest) async throws(Problem) -> MintedToken {
         let exchange = try await RoleAccess(exchange: exchange).acting(.tokens) { (role, state) throws(CommandRefusal) in
             try request.check(against: role)
-            if request.name != nil { try RoleQuota.checkRoomForToken(in: state, at: self.exchange.member.time.roughSeconds) }
+            if request.name != nil { try RoleQuota.checkRoomForToken(of: role.id, in: state, at: self.exchange.member.time.roughSeconds) }
         }
         await RoleAccess(exchange: exchange).learnRoles(namedIn: request.scopes)
         let requestID = try exchange.requestID

@@ -1,0 +1,39 @@
+import HashTreeCollections
+
+/// Assigns the revocation of a token to the role that made it, or else to the role that issued the token. It is removed
+/// together with the revocation.
+///
+/// This is a table of its own, because `RevocationTable` packs millions of revocations and few of them have a role.
+struct RoleRevocationRecord: Sendable, Equatable {
+    static let countMax: Int = 1_000_000
+
+    var tokenID: String = ""
+    var roleID: String = ""
+}
+
+extension RoleRevocationRecord: TableRow {
+    static let collection = StateCollection("role_revocations")
+    static let indexes: [TableIndex<Self>] = [byRole]
+    static let byRole = TableIndex<Self>("token revocations by role") { IndexRank(hashing: $0.roleID) }
+    var key: String { tokenID }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("token_id", &tokenID)
+        visit("role_id", &roleID)
+    }
+}
+
+extension TrustState {
+    /// The role to which the revocation of this token belongs.
+    package func roleID(ofRevokedToken id: String) -> String? { self[RoleRevocationRecord.self][id]?.roleID }
+}
+
+extension Step {
+    /// A full table never prevents a revocation. `RoleQuota` stops roles before that.
+    mutating func assignRevocation(ofToken id: String, issuedThrough issuingRoleID: String?) {
+        guard let owner: String = shareOwner(roleID ?? issuingRoleID ?? state.namedTokens[id]?.roleID),
+            state[RoleRevocationRecord.self].count < RoleRevocationRecord.countMax
+        else { return }
+        put(RoleRevocationRecord(tokenID: id, roleID: owner))
+    }
+}

@@ -1,0 +1,54 @@
+import HashTreeCollections
+
+/// The part of a table that is kept for one role, so that a role that fills the common half does not block the others.
+///
+/// The third quarter of each table is divided equally among the roles that can add to it.
+package enum RoleShare {
+    package static let featureLevel: Int64 = 4
+    /// An upper estimate of the size of one entry in the cluster's CRL.
+    private static let listEntryBytes: Int = 48
+
+    /// How many entries each role can have in a table whose common half is full.
+    static func size(of table: RoleQuota.Table, in state: TrustState) -> Int {
+        let roleCount: Int = state.roles.values.count { $0.allows(table.permission) }
+        return max(1, table.limit / 4 / max(1, roleCount))
+    }
+
+    /// Shares shrink when roles are created, and their entries stay. The last eighth therefore belongs to no share.
+    static func ceiling(of table: RoleQuota.Table) -> Int { table.limit - table.limit / 8 }
+
+    /// The entries that belong to a role. Counting stops at `limit`.
+    static func count(in table: RoleQuota.Table, of id: String, upTo limit: Int, in state: TrustState, at now: Int64)
+        -> Int
+    {
+        func count<Record: TableRow>(_ index: TableIndex<Record>, where isCounted: (Record) -> Bool) -> Int
+        where Record.Key == String {
+            let rank = IndexRank(hashing: id)
+            var found: Int = 0
+            for record in state.records(index, from: { $0.rank >= rank }) {
+                guard found < limit, index.rank(record) == rank else { break }
+                if isCounted(record) { found += 1 }
+            }
+            return found
+        }
+        switch table {
+        case .storedTokens: return count(NamedTokenRecord.byRole) { $0.roleID == id && $0.expiresAt > now }
+        case .certificates: return count(TrustedCertificateRecord.byRole) { $0.roleID == id }
+        case .issuedCertificates: return count(IssuedCertificateRecord.byRole) { $0.roleID == id }
+        case .addTokens: return state.addTokens.values.count { $0.roleID == id && !$0.isExpired(at: now) }
+        case .revokedTokens, .roleRevocations: return count(RoleRevocationRecord.byRole) { $0.roleID == id }
+        case .broadRevocations: return count(BroadRevocationRecord.byRole) { $0.roleID == id }
+        case .clusterList:
+            return listEntryBytes
+                * count(BroadRevocationRecord.byRole) { record in
+                    guard record.roleID == id, case .certificate(let fingerprint) = record.target else { return false }
+                    return state.issuedCertificates[fingerprint] != nil
+                }
+        }
+    }
+}
+
+extension Step {
+    /// The role to store in a record that had none before shares were introduced.
+    func shareOwner(_ id: String?) -> String? { state.featureLevel >= RoleShare.featureLevel ? id : nil }
+}
