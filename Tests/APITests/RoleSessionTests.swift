@@ -80,6 +80,28 @@ struct RoleSessionTests {
         }
     }
 
+    @Test("a session from an external issuer loses its role with the rule, and a rule with projects gives no session")
+    func issuerRules() async throws {
+        try await ServedMember.with { served async throws in
+            let (kit, issuer) = (RoleKit(served: served), try MockTokenIssuer())
+            _ = try await kit.holder(of: RoleKit.shop)
+            try await issuer.add(to: served, match: ["sub": "app"], scopes: ["read"])
+            let rules: [JSON] = [
+                ["name": "team", "match": ["sub": "app"], "scopes": ["role:shop"]],
+                ["match": ["sub": "guest"], "scopes": ["role:shop"], "projects": ["p"]],
+            ]
+            for rule in rules { _ = try await served.operate("POST", "/1.0/issuers/corp/rules", rule) }
+            let guest: Reception = try await served.send(
+                "POST", "/ui/sign-in", body: "{}", token: issuer.token(["sub": "guest"]), fields: [Self.fromPage])
+            #expect(guest.status == 403)
+            let session = try await Session(issuer.token(["sub": "app"]), served)
+            #expect(try await kit.issue(by: session.token, ["name": "a"]).status == 201)
+            _ = try await served.operate("DELETE", "/1.0/issuers/corp/rules/team")
+            #expect(try await kit.issue(by: session.token, ["name": "b"]).status == 403)
+            #expect(try await session.resumed() == nil)
+        }
+    }
+
     @Test("without a quorum, a holder's session does not gain the read scope")
     func withoutQuorum() async throws {
         try await ThreeMembers.with { members async throws in

@@ -130,6 +130,21 @@ def clients(desk, cluster):
     assert not stored()
 
 
+@flow("the client dialogs put audiences in the request and in the suggested command", long=True, may_fail=True)
+def client_audiences(desk, cluster):
+    page = desk.admin("clients")
+    page.open_dialog("Create client")
+    for label, value in {"Name": "gateway", "Scopes": "a", "Audiences": "one.example\ntwo.example", "Exchange from": "in.example"}.items():
+        page.fill(label, value)
+    command = page.run("document.querySelector('.equivalent code').textContent")
+    assert command == "credence client create --scope a --audience one.example --audience two.example --exchange-from in.example gateway", command
+    page.press("Create client")
+    sent = until("the request is sent", lambda: [
+        json.loads(event["params"]["request"]["postData"]) for event in page.events
+        if event["method"] == "Network.requestWillBeSent" and event["params"]["request"]["url"].endswith("/clients") and "postData" in event["params"]["request"]])
+    assert sent == [{"name": "gateway", "scopes": ["a"], "audiences": ["one.example", "two.example"], "exchange_from": ["in.example"]}], sent
+
+
 @flow("a token shows its last use, and the list can be limited to unused tokens", long=True)
 def last_use(desk, cluster):
     first = cluster.members[0]
