@@ -213,10 +213,9 @@ struct ConsoleSessions {
             Array(text.utf8).span, in: view, expecting: expectation, cache: exchange.workspace.value.signatures,
             asLastKnown: true)
         guard case .accepted(let session) = verdict else { return verdict }
-        // A session ends when its role is removed, or when the client that it came from loses a scope.
+        // A session that has only roles ends when the last of them is removed.
         let hasAccess: Bool = !ConsoleSession.scopes(of: .token(session), in: view.tokens).isEmpty
-        return hasAccess && view.tokens.parentClientsGrantScopes(of: session)
-            ? verdict : .rejected(.insufficientScope, session)
+        return hasAccess ? verdict : .rejected(.insufficientScope, session)
     }
 
     /// Returns the short-lived access token and the session details that the page uses.

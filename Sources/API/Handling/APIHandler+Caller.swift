@@ -45,7 +45,6 @@ extension APIHandler {
         case .accepted(let accepted):
             guard accepted.method == .certificate else {
                 let caller = Caller.token(accepted)
-                if caller.isConsole, !view.tokens.parentClientsGrantScopes(of: accepted) { return .untrusted(refused: .insufficientScope) }
                 guard caller.lacksAudience, view.tokens.state.settings.apiAudience == ClusterSettings.audienceRequired else { return caller }
                 return (isUnderAPI ? certificateCaller(call, view) : nil) ?? .untrusted(refused: .audienceMismatch)
             }
