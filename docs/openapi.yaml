@@ -459,7 +459,13 @@ paths:
         -
           name: resolve
           in: query
-          description: "Set to true with name_or_id to prefer an ID to a name, and valid tokens to revoked or expired ones."
+          description: "Set to true with name_or_id to prefer an ID to a name, tokens of the caller's roles to others, and valid tokens to revoked or expired ones."
+          schema:
+            type: string
+        -
+          name: issuing_for
+          in: query
+          description: "Return only tokens of the role through which the caller would issue a token for this subject. For an administrator, these are the tokens that were issued without a role."
           schema:
             type: string
         -
@@ -734,6 +740,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: "tokens or revoke"
       requestBody:
         content:
           "application/json":
@@ -930,6 +937,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: "tokens or certificates or revoke"
       parameters:
         -
           name: limit
@@ -1139,6 +1147,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: "tokens or certificates or revoke"
       parameters:
         -
           name: id
@@ -3379,6 +3388,47 @@ paths:
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/time":
+    get:
+      operationId: getClusterTime
+      tags:
+        - cluster
+      summary: "Get the cluster's time, and when each member last reported the use of credentials"
+      x-credence-scope: read
+      security:
+        -
+          bearer: []
+      x-credence-role: "tokens or certificates or revoke or audit or backup"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ClusterTimeResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
       operationId: resetClusterTime
       tags:
@@ -3710,6 +3760,11 @@ paths:
                     - string
                     - "null"
                   description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
+                client_audiences:
+                  type:
+                    - string
+                    - "null"
+                  description: "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself."
                 audit_tokens:
                   type:
                     - string
@@ -3758,6 +3813,80 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/rehearsals":
+    post:
+      operationId: rehearseChanges
+      tags:
+        - cluster
+      summary: "Check a sequence of configuration changes without making them. The member fetches the keys of issuers, as it does for the real requests"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                steps:
+                  type: array
+                  items:
+                    type: object
+                  description: "Up to 2000 requests, in the order in which they would be sent."
+              additionalProperties: false
+              required:
+                - steps
+        required: true
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RehearsalResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -5701,6 +5830,13 @@ paths:
                   items:
                     type: string
                   description: "Projects to which matching tokens are restricted."
+                audiences:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences for which a matching token can be exchanged. If empty, the setting client_audiences decides."
               additionalProperties: false
               required:
                 - match
@@ -6435,6 +6571,20 @@ paths:
                   items:
                     type: string
                   description: "Scopes that the client's tokens may have. read allows introspection, and admin allows administration."
+                audiences:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
+                exchange_from:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences."
               additionalProperties: false
               required:
                 - name
@@ -6547,7 +6697,7 @@ paths:
       operationId: updateClient
       tags:
         - clients
-      summary: "Update an OAuth client. Existing tokens with scopes that the client no longer has are rejected"
+      summary: "Update an OAuth client. Existing tokens with a scope or an audience that the client no longer has are rejected"
       x-credence-scope: admin
       security:
         -
@@ -6577,6 +6727,20 @@ paths:
                   items:
                     type: string
                   description: "Scopes that the client's tokens may have."
+                audiences:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of the client's tokens, as for roles. If empty, the setting client_audiences decides."
+                exchange_from:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of the tokens that the client may exchange for one of its own audiences."
               additionalProperties: false
       responses:
         "200":
@@ -6793,11 +6957,12 @@ paths:
       operationId: listRoles
       tags:
         - roles
-      summary: "List roles, sorted by name"
+      summary: "List roles, sorted by name. A caller without the read scope sees only its own roles"
       x-credence-scope: read
       security:
         -
           bearer: []
+      x-credence-role: "tokens or certificates or revoke or audit or backup"
       parameters:
         -
           name: limit
@@ -6969,6 +7134,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: "tokens or certificates or revoke or audit or backup"
       parameters:
         -
           name: name
@@ -7186,6 +7352,130 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/roles/{name}/preview":
+    post:
+      operationId: previewRoleChange
+      tags:
+        - roles
+      summary: "Count the stored credentials that updating or deleting a role would invalidate. Nothing is changed"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: name
+          in: path
+          required: true
+          schema:
+            type: string
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                remove:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Preview the removal of the role. No other field is allowed with it."
+                allow:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup."
+                subjects:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for token subjects and certificate names. * matches any characters except /, and ** matches any characters. Required for tokens, certificates and revoke."
+                scopes:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
+                audiences:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the audiences of tokens. Required for tokens."
+                projects:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Patterns for the projects of certificates."
+                expires_in_max:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Longest lifetime of a token or certificate, in seconds. With 0, only the cluster's limits apply."
+              additionalProperties: false
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RolePreviewResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
@@ -9884,6 +10174,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: certificates
       parameters:
         -
           name: kind
@@ -10179,6 +10470,7 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: "tokens or certificates or revoke or audit or backup"
       requestBody:
         content:
           "application/json":
@@ -11277,6 +11569,9 @@ components:
         role:
           type: string
           description: "The role through which the certificate was issued, while that role exists."
+        role_id:
+          type: string
+          description: "The ID of the role through which the certificate was issued, even if that role was removed."
         renewable:
           type: boolean
           description: "Whether the holder can renew it. Absent for the certificate of a member."
@@ -11543,6 +11838,51 @@ components:
         metadata:
           "$ref": "#/components/schemas/ClusterStatus"
       description: "An envelope whose metadata field holds the result."
+    ClusterTime:
+      type: object
+      required:
+        - time
+        - members
+      properties:
+        time:
+          type:
+            - string
+            - "null"
+          format: date-time
+          description: "The cluster's time. Null if this member cannot determine it."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberUseReport"
+      description: "The times that a client needs to filter lists by age."
+    ClusterTimeResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/ClusterTime"
+      description: "An envelope whose metadata field holds the result."
     ConsoleCertificate:
       type: object
       required:
@@ -11583,6 +11923,11 @@ components:
           type: array
           items:
             type: string
+        roles:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Role"
+          description: "The roles that the session holds."
         renewable:
           type: boolean
         page:
@@ -12579,6 +12924,11 @@ components:
         version:
           type: integer
           format: int64
+        audiences:
+          type: array
+          items:
+            type: string
+          description: "If empty, the setting client_audiences decides."
       description: "A rule that grants scopes to an issuer's tokens."
     IssuerRuleResult:
       type: object
@@ -13255,6 +13605,20 @@ components:
           format: date-time
           description: "When the member last reported the use of credentials to a leader."
       description: "The status of a member. Unknown values are null."
+    MemberUseReport:
+      type: object
+      required:
+        - name
+        - use_reported_at
+      properties:
+        name:
+          type: string
+        use_reported_at:
+          type:
+            - string
+            - "null"
+          format: date-time
+      description: "When a member last reported the use of credentials to a leader."
     MetricsHistory:
       type: object
       required:
@@ -13430,6 +13794,15 @@ components:
             - string
             - "null"
           description: "The UTC day on which an OAuth client's previous secret was last used."
+        audiences:
+          type: array
+          items:
+            type: string
+          description: "If empty, the setting client_audiences decides."
+        exchange_from:
+          type: array
+          items:
+            type: string
       description: "An OAuth client that authenticates with a secret."
     OAuthClientListResponse:
       type: object
@@ -13836,6 +14209,68 @@ components:
           "$ref": "#/components/schemas/RPCError"
         id: {}
       description: "The response to a JSON-RPC call. It has either result or error."
+    Rehearsal:
+      type: object
+      required:
+        - failures
+      properties:
+        failures:
+          type: array
+          items:
+            "$ref": "#/components/schemas/RehearsalFailure"
+          description: "The steps that would fail. They affect no later step."
+        lockout_step:
+          type: integer
+          format: int64
+          description: "The step after which the caller would no longer be an administrator. Later steps are not checked."
+        auth_sources:
+          "$ref": "#/components/schemas/CallerSources"
+      description: "What a sequence of requests would do."
+    RehearsalFailure:
+      type: object
+      required:
+        - step
+        - error
+        - certificate_revoked
+      properties:
+        step:
+          type: integer
+          format: int64
+          description: "The position in steps, counted from 0."
+        error:
+          type: string
+        certificate_revoked:
+          type: boolean
+          description: "Whether the step fails because it would trust a revoked certificate."
+      description: ""
+    RehearsalResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Rehearsal"
+      description: "An envelope whose metadata field holds the result."
     RemovedRole:
       type: object
       required:
@@ -13846,6 +14281,14 @@ components:
           items:
             "$ref": "#/components/schemas/RoleCertificate"
           description: "The role's certificates, which stay trusted."
+        invalidated_tokens:
+          type: integer
+          format: int64
+          description: "The number of valid stored tokens that the change invalidates. Tokens that are not stored cannot be counted."
+        invalidated_enrollment_tokens:
+          type: integer
+          format: int64
+          description: "The number of usable enrollment tokens that the change invalidates."
       description: "What remains of a deleted role."
     RemovedRoleResponse:
       type: object
@@ -14369,6 +14812,59 @@ components:
           items:
             "$ref": "#/components/schemas/Role"
       description: "An envelope whose metadata field holds the result."
+    RolePreview:
+      type: object
+      required:
+        - warnings
+        - certificates
+      properties:
+        invalidated_tokens:
+          type: integer
+          format: int64
+          description: "The number of valid stored tokens that the change invalidates. Tokens that are not stored cannot be counted."
+        invalidated_enrollment_tokens:
+          type: integer
+          format: int64
+          description: "The number of usable enrollment tokens that the change invalidates."
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "Known administrators whom the role's holders could revoke."
+        certificates:
+          type: array
+          items:
+            "$ref": "#/components/schemas/RoleCertificate"
+          description: "For a removal, the role's certificates, which stay trusted."
+      description: "What updating or deleting a role would do."
+    RolePreviewResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/RolePreview"
+      description: "An envelope whose metadata field holds the result."
     RoleResponse:
       type: object
       required:
@@ -14649,6 +15145,7 @@ components:
         - forget_after_seconds
         - token_algorithm
         - api_audience
+        - client_audiences
         - audit_tokens
         - track_use
         - use_report_seconds
@@ -14703,6 +15200,9 @@ components:
         api_audience:
           type: string
           description: "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too."
+        client_audiences:
+          type: string
+          description: "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself."
         audit_tokens:
           type: string
           description: "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry."
@@ -14888,6 +15388,14 @@ components:
           items:
             type: string
           description: "Known administrators whom the role's holders can revoke."
+        invalidated_tokens:
+          type: integer
+          format: int64
+          description: "The number of valid stored tokens that the change invalidates. Tokens that are not stored cannot be counted."
+        invalidated_enrollment_tokens:
+          type: integer
+          format: int64
+          description: "The number of usable enrollment tokens that the change invalidates."
       description: "A role that was just created or updated."
     StoredRoleResponse:
       type: object

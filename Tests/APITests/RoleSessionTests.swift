@@ -102,6 +102,22 @@ struct RoleSessionTests {
         }
     }
 
+    @Test("a client that lists the cluster as an audience has a session until it loses that audience")
+    func listedAudience() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = AudienceKit(served: served)
+            _ = try await RoleKit(served: served).holder(of: RoleKit.shop)
+            try await kit.requireLists()
+            let cluster = try #require(served.member.view.state.cluster?.issuer)
+            let client = try await kit.client("portal", ["scopes": ["role:shop"], "audiences": .strings([cluster])])
+            let session = try await Session(kit.token(client), served)
+            #expect(try await kit.reason(#require(try await session.resumed())) == nil)
+            _ = try await served.operate("PATCH", "/1.0/clients/\(client.id)", ["audiences": ["shop.example"]])
+            #expect(try await kit.reason(session.token) == "audience_mismatch")
+            #expect(try await session.resumed() == nil)
+        }
+    }
+
     @Test("without a quorum, a holder's session does not gain the read scope")
     func withoutQuorum() async throws {
         try await ThreeMembers.with { members async throws in

@@ -94,6 +94,7 @@ extension ClientCommand {
                 ($0.name, $0.scopes, $0.limits) = (name, ClientCommand.names(scopes), limits.body)
             }
             try ClientCommand.show(await connection.remote().post(ClientCommand.path, body.object), connection)
+            await UnknownRoleWarning.print(for: ClientCommand.names(scopes), try connection.remote())
             await ClientCommand.warnOfAnyAudience(if: limits.audience.isEmpty, connection)
         }
     }
@@ -152,6 +153,7 @@ extension ClientCommand {
             }
             let remote: Remote = try connection.remote()
             _ = try await remote.patch(ClientArgument.target(id, remote), body.object)
+            await UnknownRoleWarning.print(for: ClientCommand.names(scopes), remote)
             await ClientCommand.warnOfAnyAudience(if: body.limits.audiences == [], connection)
         }
     }

@@ -237,6 +237,7 @@ extension IssuerCommand {
                 if exists { return }
                 let rule = try await connection.remote().post(IssuerCommand.target(issuer) + "/rules", body.object)
                     .decoded(as: CreatedIssuerRuleFields.self)
+                await UnknownRoleWarning.print(for: body.scopes, try connection.remote())
                 if rule[\.version] == 1 {
                     Terminal.error(
                         "the cluster is below feature level 3, so this rule does not match claim names that contain a slash, or single words of scope and scp; if it must, add it again after the upgrade"

@@ -41,13 +41,6 @@ extension TokenView {
         }
     }
 
-    /// True for a token that was issued through a role, or that a role's certificate obtained. A role's holder can get any
-    /// number of these.
-    package func comesFromRole(_ token: VerifiedToken) -> Bool {
-        token.roles?.issuedThrough != nil
-            || token.client.flatMap { state.certificateEntry(presented: $0) }?.roleID != nil
-    }
-
     /// Why a token that was issued through a role does not fit that role now. Nil if it fits.
     func refusal(
         byRole id: String, subject: String, scopes: [String], audiences: [String], seconds: Int64
