@@ -26,6 +26,8 @@ struct Exchange: Sendable {
     let settings: APISettings
 
     var state: TrustState { view.tokens.state }
+    /// The view that contains the changes which this request has made so far, also in a rehearsal.
+    var newestView: MemberView { Rehearsal.current?.view ?? member.view }
 
     var isRecursive: Bool {
         get throws(Problem) {

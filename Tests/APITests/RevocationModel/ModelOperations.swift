@@ -113,7 +113,7 @@ enum ModelOperations {
     static let excluded: [String: [String]] = [
         "It changes nothing.": [
             "POST /1.0/tokens/verify", "POST /1.0/tokens/explain", "POST /1.0/certificates/explain",
-            "POST /1.0/issuers/{name}/test", "POST /1.0/roles/{name}/preview",
+            "POST /1.0/issuers/{name}/test", "POST /1.0/roles/{name}/preview", "POST /1.0/rehearsals",
             "POST /oauth2/introspect", "POST /kubernetes/tokenreview",
         ],
         "It only removes access.": [

@@ -131,8 +131,3 @@ enum RehearsalEndpoint {
         }
     }
 }
-
-extension Exchange {
-    /// The view that contains the changes which this request has made so far.
-    var newestView: MemberView { Rehearsal.current?.view ?? member.view }
-}
