@@ -125,7 +125,7 @@ let package = Package(
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", [crypto, "CredenceCOpenSSL", "Notation", subprocess]),
         tests("TLSTests", ["TLS", "CredenceCOpenSSL", crypto, "EventLoop"]),
-        tests("HTTPTests", ["HTTP", "TLS", crypto, "EventLoop", httpTypes]),
+        tests("HTTPTests", ["HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes]),
         tests("JOSETests", ["JOSE", crypto, "Notation"]),
         tests("IntakeTests", ["Intake", "JOSE", crypto, "Notation", subprocess]),
         .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + plain),

@@ -142,10 +142,9 @@ struct CertificateAuthTests {
 
     @Test("any bytes survive each form, and truncated or damaged values are handled")
     func parsing() {
-        var seed: UInt64 = 50
+        var generator = SplitMix64(seed: 50)
         func random(below bound: Int) -> Int {
-            seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return Int(seed >> 33) % bound
+            Int(generator.next() >> 33) % bound
         }
         for _ in 0..<200 {
             let der = (0...random(below: 200)).map { _ in UInt8(random(below: 256)) }

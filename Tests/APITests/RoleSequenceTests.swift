@@ -1,5 +1,6 @@
 import Cluster
 import JOSE
+import Notation
 import Testing
 
 @testable import API
@@ -21,10 +22,9 @@ struct RoleSequenceTests {
     @Test("no holder and no token has more than the present role gives")
     func sequences() async throws {
         try await ThreeMembers.with { members async throws in
-            var seed: UInt64 = 1
+            var generator = SplitMix64(seed: 1)
             func pick<Value>(_ values: [Value]) -> Value {
-                seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                return values[Int(seed >> 33) % values.count]
+                values[Int(generator.next() >> 33) % values.count]
             }
             let kits: [RoleKit] = members.served.suffix(2).map(RoleKit.init)
             var model = Model()

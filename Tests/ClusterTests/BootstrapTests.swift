@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import Notation
 import Testing
 
 extension ClusterTests {
@@ -146,10 +147,9 @@ extension ClusterTests {
         @Test("kill -9 during the first start never leaves two clusters", arguments: seeds)
         func slowKills(seed: Int) async throws {
             try await Deployment.with(Container.pods()) { pods in
-                var state = UInt64(seed)
+                var generator = SplitMix64(seed: UInt64(seed))
                 func next(below bound: Int) -> Int {
-                    state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                    return Int(state >> 33) % bound
+                    Int(generator.next() >> 33) % bound
                 }
                 for number in 0..<3 { try await pods.start(number) }
                 // Each kill follows a step of the first start, so that it hits that step however slow the machine is.

@@ -1,3 +1,4 @@
+import Notation
 import Testing
 
 @testable import Commands
@@ -41,12 +42,11 @@ struct CPULimitTests {
         let parts = [
             "Cpus_allowed_list:", "0::", "1:cpu:", "/", " ", "\n", "-", ",", "0", "7", "max", "9223372036854775807",
         ]
-        var seed: UInt64 = 45
+        var generator = SplitMix64(seed: 45)
         for _ in 0..<2_000 {
             let limit = CPULimit { _ in
                 (0..<6).map { (_: Int) -> String in
-                    seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                    return parts[Int(seed >> 33) % parts.count]
+                    parts[Int(generator.next() >> 33) % parts.count]
                 }.joined()
             }
             #expect((1...64).contains(limit.count(online: 64)))

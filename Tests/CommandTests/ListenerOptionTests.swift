@@ -2,6 +2,7 @@ import API
 import ArgumentParser
 import EventLoop
 import HTTP
+import Notation
 import Testing
 
 @testable import Commands
@@ -45,10 +46,9 @@ struct ListenerOptionTests {
     @Test("a parsed address parses to itself", arguments: UInt64(1)...4)
     func stable(seed: UInt64) {
         let pieces = ["https://", "a", "10.0.0.1", ":", "::1", "[", "]", "/", "ui", "8443", " ", ".", "é"]
-        var state = seed
+        var generator = SplitMix64(seed: seed)
         func roll(_ sides: Int) -> Int {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return Int(state >> 33) % sides
+            Int(generator.next() >> 33) % sides
         }
         for _ in 0..<500 {
             let text = (0...roll(5)).map { _ in pieces[roll(pieces.count)] }.joined()

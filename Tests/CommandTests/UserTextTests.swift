@@ -56,10 +56,9 @@ struct UserTextTests {
 
     @Test("random markup never turns an ID into another ID", arguments: UInt64(1)...4)
     func randomMarkup(seed: UInt64) {
-        var state = seed
+        var generator = SplitMix64(seed: seed)
         func next(_ bound: Int) -> Int {
-            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return Int(state >> 33) % bound
+            Int(generator.next() >> 33) % bound
         }
         let marks = ["", "", "'", "\"", "`", "*", "_", "- ", " ", ",", "|", "\u{301}", "1. ", "(", ")"]
         var foundCount = 0

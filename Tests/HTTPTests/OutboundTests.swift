@@ -4,6 +4,7 @@ import Glibc
 import HTTPTypes
 import Synchronization
 import TLS
+import Notation
 import Testing
 
 @testable import HTTP
@@ -109,12 +110,11 @@ struct OutboundTests {
     @Test("no proxy setting crashes the parser or adds a line to a request")
     func randomSettings() {
         let pieces = ["http://", "a", ":", "@", "[", "]", "::1", "/", "80", "%0d%0a", "\r\n", ".", "*", ",", "é", "?"]
-        var seed: UInt64 = 46
+        var generator = SplitMix64(seed: 46)
         for _ in 0..<2_000 {
             var text = ""
             for _ in 0..<6 {
-                seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                text += pieces[Int(seed >> 60)]
+                text += pieces[Int(generator.next() >> 60)]
             }
             _ = ProxySettings { _ in text }.proxy(host: "a", port: 80, isSecure: true)
             let proxy = ForwardProxy(text, variable: "V")

@@ -1,5 +1,6 @@
 import EventLoop
 import Raft
+import Notation
 import Testing
 
 @testable import Cluster
@@ -92,14 +93,13 @@ struct BootstrapPlanTests {
 
         var processes = Dictionary(uniqueKeysWithValues: peers.map { ($0, Process()) })
         var created = 0
-        var seed: UInt64
+        var generator: SplitMix64
         let confirms: Bool
 
         var clusters: Set<Int> { Set(processes.values.compactMap(\.cluster)) }
 
         mutating func next(below bound: Int) -> Int {
-            seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-            return Int(seed >> 33) % bound
+            Int(generator.next() >> 33) % bound
         }
 
         func candidate(_ address: String) -> BootstrapPlan.Candidate {
@@ -165,7 +165,7 @@ struct BootstrapPlanTests {
     @Test("crashes and lost disks never leave two clusters, and all members end up in one")
     func seeded() {
         for seed in Self.seeds {
-            var simulation = Simulation(seed: seed, confirms: true)
+            var simulation = Simulation(generator: SplitMix64(seed: seed), confirms: true)
             let isSplit = splits(&simulation)
             for _ in 0..<100 { simulation.advance(withFaults: false) }
             let isComplete =
@@ -177,7 +177,7 @@ struct BootstrapPlanTests {
     @Test("the simulation finds two clusters when a single round of responses is trusted")
     func withoutConfirmation() {
         let isFound = Self.seeds.contains { seed in
-            var simulation = Simulation(seed: seed, confirms: false)
+            var simulation = Simulation(generator: SplitMix64(seed: seed), confirms: false)
             return splits(&simulation)
         }
         #expect(isFound)

@@ -1,5 +1,6 @@
 import Intake
 import JOSE
+import Notation
 import Testing
 
 @testable import Cluster
@@ -59,12 +60,11 @@ struct ClusterSecretTests {
 
     @Test("random bytes are rejected, or make a secret that accepts its own proof")
     func seeded() {
-        var state: UInt64 = 1
+        var generator = SplitMix64(seed: 1)
         var accepted = 0
         for count in 0..<500 {
             let bytes = (0..<count).map { _ in
-                state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                return UInt8(state >> 56)
+                UInt8(generator.next() >> 56)
             }
             guard let secret = try? ClusterSecret(file: bytes) else { continue }
             accepted += 1
