@@ -1,7 +1,7 @@
 import FoundationEssentials
 import JOSE
-import Subprocess
 import Notation
+import Subprocess
 import Testing
 
 extension ClusterTests {

@@ -57,7 +57,8 @@ extension ClusterTests {
             let alerts = Files.text("\(DocumentationPage.root)/cluster/monitoring/alerts.yaml").matches(
                 of: /alarm: (\S+)/
             ).map { String($0.1) }
-            let findings = try Files.all(below: "\(DocumentationPage.root)/Sources/API/Doctor").flatMap { path in
+            let files = try ["API/Doctor", "Health"].flatMap { try Files.all(below: "\(DocumentationPage.root)/Sources/\($0)") }
+            let findings = files.flatMap { path in
                 Files.text(path).matches(of: /"([a-z_]+(?:-[a-z_]+)+)"/).map { String($0.1) }
             }
             #expect(Set(alerts).count > 8 && Set(findings).count > 15)

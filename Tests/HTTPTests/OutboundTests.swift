@@ -2,9 +2,9 @@ import Crypto
 import EventLoop
 import Glibc
 import HTTPTypes
+import Notation
 import Synchronization
 import TLS
-import Notation
 import Testing
 
 @testable import HTTP

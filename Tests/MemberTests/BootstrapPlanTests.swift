@@ -1,6 +1,6 @@
 import EventLoop
-import Raft
 import Notation
+import Raft
 import Testing
 
 @testable import Cluster
