@@ -57,7 +57,8 @@ extension ClusterTests {
             let alerts = Files.text("\(DocumentationPage.root)/cluster/monitoring/alerts.yaml").matches(
                 of: /alarm: (\S+)/
             ).map { String($0.1) }
-            let files = try ["API/Doctor", "Health"].flatMap { try Files.all(below: "\(DocumentationPage.root)/Sources/\($0)") }
+            let sources = "\(DocumentationPage.root)/Sources"
+            let files = try Files.all(below: sources + "/API/Doctor") + Files.all(below: sources + "/Health")
             let findings = files.flatMap { path in
                 Files.text(path).matches(of: /"([a-z_]+(?:-[a-z_]+)+)"/).map { String($0.1) }
             }
