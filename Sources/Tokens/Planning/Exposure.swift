@@ -21,7 +21,11 @@ struct Exposure {
         let own: [AccessItem] = graph.items.filter { !$0.isMade }
         let issuer: IssuerRecord? =
             holder.kind == .owner ? IssuerName.prefix(ofSubject: holder.id).flatMap { state.issuers[$0] } : nil
-        start = max(revocation.since, issuer?.createdAt ?? own.map(\.createdAt).min() ?? 0)
+        // The tokens of a node's secret are not stored, and can have the admin scope.
+        let secret: ImportedKeyRecord? = state.importedKeys.values.first {
+            holder.id == (holder.kind == .key ? $0.id : VerifiedToken.importedSubject(keyID: $0.id))
+        }
+        start = max(revocation.since, issuer?.createdAt ?? secret?.createdAt ?? own.map(\.createdAt).min() ?? 0)
         changes = state.trustChanges.filter {
             ![.deletedCertificate, .deletedClient, .enrollment].contains($0.kind) && graph.covers($0.trace)
         }
@@ -31,7 +35,7 @@ struct Exposure {
         let mayBeAdmitted: Bool =
             graph.fingerprint != nil && entries.isEmpty && state.authorities.values.contains { !$0.isRestricted }
         isAdministrator =
-            scopes.contains(ScopeSet.administration) || !changes.isEmpty || mayBeAdmitted
+            scopes.contains(ScopeSet.administration) || !changes.isEmpty || mayBeAdmitted || secret != nil
             || entries.contains { !$0.isRestricted && $0.type == .client }
         // A subject can hold any role through an unnamed token, so a revocation after a theft assumes that it did.
         let held: [RoleRecord] =

@@ -36,6 +36,20 @@ struct RevocationModelTests {
         #expect(Set(issuing).subtracting(productive) == [], "these operations never revealed a secret")
     }
 
+    @Test("revoking a node's secret or its subject reports the join tokens that its tokens could read")
+    func nodeSecret() async throws {
+        try await ServedMember.with { served async throws in
+            let caller = try ModelCaller(served, seed: 0)
+            let subject = try #require(try await caller.importedSecret().first).owner
+            let join = try #require(try await caller.join().first)
+            for text in [subject, String(subject.dropFirst("imported:".count))] {
+                let plan = try await served.operate(
+                    "POST", "/1.0/revoke", ["text": .string(text), "with_descendants": true, "dry_run": true])
+                #expect(join.isListed(in: plan["still_works"]), "\(plan.encodedString)")
+            }
+        }
+    }
+
     /// Returns the operations that revealed a secret.
     private static func run(_ caller: ModelCaller, seed: UInt64) async throws -> Set<String> {
         let served = caller.served
