@@ -132,6 +132,9 @@ final class KeyCustody: Sendable {
         HMAC(.sha256).authenticate(Array("credence/1/\(clusterID)/\(purpose)".utf8), key: key)
     }
 
+    /// The key with which a successor proves that it has the current data key (`SuccessionProof`).
+    var successionKey: SecretBytes { SecretBytes(tag("succession", dataKey.bytes)) }
+
     /// The data key itself, for a joiner that has proved its secret.
     var shared: SecretBytes { dataKey.bytes }
 }

@@ -15,6 +15,8 @@ package struct Diagnosis: Sendable {
     static let expiryWarningSeconds: Int64 = 30 * 86_400
     static let listWarningSeconds: Int64 = 86_400
 
+    private static let superseded: String = "this member has been superseded"
+
     /// Checks one member's response to `GET /1.0/cluster/status`.
     package func cluster(_ status: JSON) -> [Finding] {
         let members = status["members"]?.arrayValue ?? []
@@ -44,6 +46,11 @@ package struct Diagnosis: Sendable {
     }
 
     private func member(_ status: JSON) -> Finding {
+        if let reason = status["halted"]?.stringValue, reason.hasPrefix(Self.superseded) {
+            return Finding(
+                check: "this member", outcome: .failure, detail: reason,
+                advice: "stop this member, run credence member wipe, and join again", alarm: "a-member-was-superseded")
+        }
         let troubles = [
             ("halted", "restart the member; its log says whether a restart is enough", "a-member-left-the-log"),
             ("out_of_service", "run credence member heal on this member", "out-of-service"),
@@ -69,8 +76,18 @@ package struct Diagnosis: Sendable {
         let voters = members.filter { $0["role"] == "voter" }
         let online = voters.count { $0["state"] == "online" }
         let needed = voters.count / 2 + 1
-        let spare = online - needed
-        let detail = "\(online) of \(voters.count) voters online, \(needed) needed"
+        let unable: [String] = voters.filter {
+            $0["state"] == "online" && ($0["trouble"] == "storage" || $0["trouble"] == "recovering")
+        }.map { Self.text($0["name"]) }
+        let spare = online - unable.count - needed
+        let exception: String = unable.isEmpty ? "" : " (\(unable.joined(separator: ", ")) cannot commit)"
+        let detail = "\(online) of \(voters.count) voters online\(exception), \(needed) needed"
+        if !unable.isEmpty, spare <= 0, online >= needed {
+            return Finding(
+                check: "quorum", outcome: spare < 0 ? .failure : .warning,
+                detail: spare < 0 ? detail : "\(detail): none may fail",
+                advice: "repair the voters that cannot commit; see their own checks", alarm: "few-voters")
+        }
         if spare < 0 {
             return Finding(
                 check: "quorum", outcome: .failure, detail: detail,
@@ -115,6 +132,22 @@ package struct Diagnosis: Sendable {
     }
 
     private func progress(_ entry: JSON, _ name: String) -> Finding {
+        switch entry["trouble"]?.stringValue {
+        case "storage":
+            return Finding(
+                check: "member \(name)", outcome: .failure, detail: "online, but cannot write to its disk",
+                advice: "free space on its disk, or replace the disk", alarm: "the-disk-is-full")
+        case "out_of_service":
+            return Finding(
+                check: "member \(name)", outcome: .failure, detail: "online, but out of service",
+                advice: "run credence doctor on that member", alarm: "out-of-service")
+        case "recovering":
+            return Finding(
+                check: "member \(name)", outcome: .warning,
+                detail: "online, but does not vote until it has fetched the entries that its disk lost",
+                alarm: "recovering")
+        default: break
+        }
         if let lag = entry["lag"]?.integerValue, lag > Self.lagWarning {
             return Finding(
                 check: "member \(name)", outcome: .warning, detail: "\(lag) entries behind",
@@ -297,6 +330,17 @@ package struct Diagnosis: Sendable {
     /// Checks the result of `GET /readyz`. `reason` is nil if the member is ready.
     package func readiness(_ reason: String?) -> Finding {
         guard let reason else { return Finding(check: "ready", outcome: .good, detail: "this member verifies tokens") }
+        if reason.hasPrefix("out_of_service: \(Self.superseded)") {
+            return Finding(
+                check: "ready", outcome: .failure, detail: reason, advice: "see the other checks",
+                alarm: "a-member-was-superseded")
+        }
+        if reason.hasPrefix("not_reachable") {
+            return Finding(
+                check: "ready", outcome: .failure, detail: reason,
+                advice: "wait for DNS to follow the member's new address, or check --advertise and firewalls",
+                alarm: "other-members-cannot-connect")
+        }
         return Finding(
             check: "ready", outcome: .failure, detail: reason,
             advice:

@@ -60,5 +60,10 @@ package enum StateCheck {
     package static let issuerName: String = "issuer name"
     package static let renewal: String = "client certificates"
     package static let expiry: String = "expiring client certificates"
-    package static let all: [String] = [issuerURL, capacity, issuerName, renewal, expiry]
+    package static let previousMember: String = "previous member"
+    package static let peerList: String = "peer list"
+    package static let serviceNames: String = "service names"
+    package static let all: [String] = [
+        issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames,
+    ]
 }

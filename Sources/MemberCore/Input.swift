@@ -38,6 +38,8 @@ package enum Input: Sendable {
     case received(PeerFrame, from: MemberID, asVerifier: Bool)
     /// A peer responded to this member's hello with `PeerFrame.fenced`.
     case fenced(String, byVerifier: Bool)
+    /// The successor of this member's cluster has proved its identity. The member stops verifying, for this reason.
+    case superseded(String)
     /// The frame of an `Effect.forward` certainly did not leave this member.
     case forwardFailed(RequestID, to: MemberID)
     /// A dial found this public key at an address, in place of the expected key.

@@ -44,6 +44,11 @@ struct PermissionTests {
             case "/oauth2/revoke", "/oauth2/introspect": ("token=somebody.elses.token", form)
             case "/1.0/certificates": (#"{"type":"client","token":true,"name":"nobody","restricted":true}"#, [])
             case "/1.0/cluster/bootstrap": (#"{"proof":"AA","server_name":"n9"}"#, [])
+            case "/1.0/cluster/successor":
+                (
+                    #"{"member_id":"\#(String(repeating: "0", count: 32))","server_name":"n9","certificate":"AA","proof":"AA","address":"127.0.0.1:1","rebuilt_at":0,"rebuilt_index":0,"superseded":false}"#,
+                    []
+                )
             case "/1.0/cluster/join":
                 (
                     #"{"feature_level":1,"server_name":"n9","secret":"00","member_id":"\#(String(repeating: "0", count: 32))","certificate_request":"AA","addresses":["127.0.0.1:1"]}"#,
@@ -145,7 +150,7 @@ struct PermissionTests {
             return true
         }
         #expect([401, 403].contains(answer.status), "\(what)")
-        guard operation.needs.count == 1 || operation.needs[1] != "that-token",
+        guard operation.needs.count == 1 || operation.needs[1] != "that-token", operation.needs != ["member-key"],
             !["join-token", "cluster-secret", "client-certificate", "console-cookie", "renewable-certificate"].contains(
                 operation.needs[0])
         else { return false }
@@ -233,7 +238,7 @@ struct PermissionTests {
                 "POST /1.0/tokens/verify: none", "POST /kubernetes/tokenreview: none", "POST /oauth2/introspect: read",
                 "POST /1.0/tokens/explain: read, unix-socket", "POST /1.0/certificates/explain: admin, unix-socket",
                 "POST /1.0/cluster/join: join-token", "POST /1.0/certificates: admin, add-token",
-                "POST /1.0/cluster/bootstrap: cluster-secret",
+                "POST /1.0/cluster/bootstrap: cluster-secret", "POST /1.0/cluster/successor: member-key",
                 "PUT /1.0/certificates/{fingerprint}: admin, restricted",
                 "PATCH /1.0/certificates/{fingerprint}: admin, restricted",
                 "POST /oauth2/revoke: admin, that-token", "POST /oauth2/token: client-certificate, client-secret",

@@ -23,6 +23,15 @@ data: /var/lib/credence
 # A file with a secret that all members share. The members in `peer` then form one cluster without join tokens. Default: none.
 # cluster-secret-file: /etc/credence/cluster-secret
 
+# Whether an empty data directory may become a new cluster. Set it to false once the cluster exists.
+# create-cluster: true
+
+# Addresses of a load balancer for all members, which the default server certificate includes. Default: none.
+# service-address: ["auth.example.com:443"]
+
+# Raises the setting voters_max to this number after each start. Default: the setting is left unchanged.
+# voters: 5
+
 # A plain HTTP port on 127.0.0.1 and ::1 for local proxies. It serves verification and health checks only. Default: none.
 # listen-loopback: 8480
 

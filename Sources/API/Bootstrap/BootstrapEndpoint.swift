@@ -15,7 +15,12 @@ enum BootstrapEndpoint {
             let connection = exchange.request.connection
             let proof = try serverProof(answering: request, on: connection, secret: admission.secret)
             var content = BootstrapResponse.Content.member(cluster: exchange.member.clusterID)
-            if let name = request.joiningName {
+            if let address = request.address, !exchange.member.isAddressOfCluster(address) {
+                content = .notAdmitted(
+                    reason: "the member that responds at \(address) belongs to a cluster without that address; wait if "
+                        + "a DNS record is stale, or use an address from that cluster's --advertise or --service-address"
+                )
+            } else if let name = request.joiningName {
                 content = await admission.admit(
                     name, from: connection.peerAddress?.description, through: exchange.member)
             }

@@ -85,8 +85,16 @@ struct ClusterFormation {
             let states = await client.states(of: own.peers)
             defer { previous = states }
             let wait: BootstrapWait
-            switch BootstrapPlan(own: own, states: states, previous: previous).step {
-            case .create: return nil
+            var step = BootstrapPlan(own: own, states: states, previous: previous).step
+            // The cluster may have grown beyond the listed peers.
+            if step == .create, let service = options.member.serviceAddresses.first,
+                await client.findsCluster(at: service)
+            {
+                step = .join(through: [service])
+            }
+            switch step {
+            case .create where options.member.mayCreateCluster: return nil
+            case .create: wait = .creationForbidden
             case .confirm: continue
             case .wait(let reason): wait = reason
             case .join(let members):

@@ -25,6 +25,9 @@ enum DoctorEndpoint {
 
     private static func findings(_ status: ClusterStatus, _ exchange: Exchange) -> [Finding] {
         let diagnosis = Diagnosis(now: exchange.member.time.roughSeconds)
+        let deployment: [Finding] = DeploymentFindings.all(
+            of: exchange.member, status,
+            mayCreateFromPeers: exchange.settings.bootstrap != nil && exchange.settings.mayCreateCluster)
         let status = status.json
         let server: JSON = ["environment": ServerEndpoints.environment(exchange)]
         let keys = exchange.state.signingKeys.values.map { key -> JSON in
@@ -39,7 +42,7 @@ enum DoctorEndpoint {
             + diagnosis.revocationLists(AuthorityEndpoints.lists(exchange))
             + diagnosis.issuers(
                 .array(exchange.state.issuers.values.sorted { $0.name < $1.name }.map(IssuerEndpoints.json)))
-            + StateFindings.all(in: exchange.state) + diagnosis.hearing(status)
+            + StateFindings.all(in: exchange.state) + deployment + diagnosis.hearing(status)
     }
 
     private static func certificateFindings(_ exchange: Exchange) async -> [Finding] {

@@ -26,6 +26,8 @@ enum Access: Sendable, Equatable {
         case joinToken = "join-token"
         /// An HMAC of the connection's channel binding with the secret of `--cluster-secret-file`.
         case clusterSecret = "cluster-secret"
+        /// A signature of the connection's channel binding with the key of a current or previous member.
+        case memberKey = "member-key"
         /// The caller authenticates with the token that the operation targets, or is the client that it was issued to.
         case thatToken = "that-token"
         /// A client secret, or a trusted certificate. The certificate is presented on the connection or proven by an

@@ -27,6 +27,7 @@ struct EndpointTable: Sendable {
             KeyImportEndpoints.all,
             ClusterEndpoints.all,
             BootstrapEndpoint.all,
+            SuccessorEndpoint.all,
             MemberEndpoints.all,
             ServerCertificateEndpoints.all,
             DataKeyEndpoints.all,

@@ -12,6 +12,8 @@ package struct APISettings: Sendable {
     package var console = ConsoleSource.embedded
     /// Nil without a cluster secret.
     var bootstrap: BootstrapAdmission?
+    /// See `MemberOptions`.
+    var mayCreateCluster: Bool = true
 
     let counters = RequestCounters()
     let keySets = KeySetCache()

@@ -20,6 +20,8 @@ package final class CredenceServer: Sendable {
     private let logger: Logger
     private let endNotice: EndNotice
     private let shutdown: ShutdownState
+    /// Background work that ends when it is canceled.
+    private let tasks: [Task<Void, Never>]
 
     /// The entry that founds a cluster; before it stands the configuration.
     private static let foundingIndex = LogIndex(2)
@@ -29,8 +31,9 @@ package final class CredenceServer: Sendable {
 
     private init(
         _ member: Member, _ address: SocketAddress, _ loops: [EventLoop], _ http: HTTPServer, _ logger: Logger,
-        _ endNotice: EndNotice, _ shutdown: ShutdownState
+        _ endNotice: EndNotice, _ shutdown: ShutdownState, _ tasks: [Task<Void, Never>]
     ) {
+        self.tasks = tasks
         self.member = member
         self.address = address
         self.loops = loops
@@ -103,6 +106,9 @@ package final class CredenceServer: Sendable {
         var settings = APISettings(ownUserID: options.ownUserID, events: events, signatureCacheMebibytes: options.signatureCacheMebibytes)
         settings.console = options.console
         settings.bootstrap = options.clusterSecret.map { BootstrapAdmission(secret: $0, logger: logger) }
+        settings.mayCreateCluster = options.member.mayCreateCluster
+        let search = SuccessorSearch(for: member, on: loops[0])
+        await search.sweepAtStart()
         var serving = options.listener.serverSettings
         serving.operatorUserIDs = [0, options.ownUserID]
         serving.fit(openFilesMax: raiseOpenFileLimit(), loops: loops.count)
@@ -132,7 +138,9 @@ package final class CredenceServer: Sendable {
             let address = try await addresses.open(on: http, tls: member.isVerifier ? nil : member.serverTLS.context)
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext { member.serverTLS.context }
-            return CredenceServer(member, address, loops, http, logger, endNotice, settings.shutdown)
+            var tasks: [Task<Void, Never>] = [Task { await search.run() }]
+            if let voters = options.member.voters { tasks.append(Task { await member.raiseVoters(to: voters) }) }
+            return CredenceServer(member, address, loops, http, logger, endNotice, settings.shutdown, tasks)
         } catch {
             await http.stop(grace: .zero)
             await member.stop()
@@ -156,8 +164,10 @@ package final class CredenceServer: Sendable {
 
     /// Finishes what is under way, then lets the member go.
     package func stop() async {
+        for task in tasks { task.cancel() }
         await member.handOver()
         await http.stop(grace: Self.stopGrace)
+        for task in tasks { await task.value }
         await member.handOverUses()
         await member.stop()
         for loop in loops { loop.shutdown() }

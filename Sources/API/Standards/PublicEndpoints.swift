@@ -130,7 +130,9 @@ enum PublicEndpoints {
         }
         if let trouble = exchange.member.trouble {
             // The details can include local paths, so only trusted callers see them.
-            let why = exchange.caller.isTrusted ? ": \(trouble)" : ""
+            let why =
+                exchange.caller.isTrusted
+                ? ": \(trouble)" : exchange.member.isSuperseded ? ": \(Member.supersededSummary)" : ""
             throw .unavailable("out_of_service\(why)", retryAfterSeconds: 5)
         }
         let freshness = exchange.member.freshness(of: exchange.view)
@@ -142,6 +144,9 @@ enum PublicEndpoints {
             throw .unavailable("member_stale: this member's state \(why)")
         }
         guard exchange.member.time.seconds != nil else { throw .clockUnsure }
+        guard !exchange.member.awaitsInboundConnections else {
+            throw .unavailable("not_reachable: other voters have not connected to this member since it started")
+        }
         if let warning = StalenessWarning(freshness) {
             return health("ready", warning: warning.text).with(.warning, warning.value)
         }

@@ -55,6 +55,9 @@ package struct MemberStatusFields: Fields {
     package let refusedTotal = NullableField("refused_total", .integer)
     package let useReportedAt = NullableField(
         "use_reported_at", .time, "When the member last reported the use of credentials to a leader.")
+    package let trouble = NullableField(
+        "trouble", .string,
+        "A problem that an online member reports: storage (it cannot write its log), recovering or out_of_service.")
 
     package init() {}
 }

@@ -76,6 +76,7 @@ package struct BootstrapRequestFields: Fields {
     package let proof = Field(
         "proof", .string, "HMAC of the TLS channel binding with the cluster secret, in base64url.")
     package let serverName = OptionalField("server_name", .string, "Name of the member to create a join token for.")
+    package let address = OptionalField("address", .string, "The address that the caller dialed.")
 
     package init() {}
 }

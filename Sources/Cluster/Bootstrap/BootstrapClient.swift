@@ -36,6 +36,14 @@ package struct BootstrapClient: Sendable {
         }
     }
 
+    /// Returns true if a member with the same secret responds at this address, whether or not it would admit anyone there.
+    package func findsCluster(at address: String) async -> Bool {
+        switch try? await send(joiningName: nil, to: address, timeout: Self.queryTimeout) {
+        case .member?, .admitted?, .notAdmitted?: true
+        case .empty?, nil: false
+        }
+    }
+
     /// Requests a join token from each member in turn. The token lists only the member that issued it, which is reachable.
     package func joinToken(for name: String, from members: [String]) async throws(Failure) -> JoinToken {
         var refusal: String?
@@ -62,7 +70,8 @@ package struct BootstrapClient: Sendable {
             return switch try await send(joiningName: nil, to: address, timeout: Self.queryTimeout) {
             case .empty(let peer): .empty(peer)
             case .member(let cluster): .member(cluster: cluster)
-            case .admitted, .notAdmitted: .missing(reason: "it did not report its state")
+            case .notAdmitted(let reason): .missing(reason: reason)
+            case .admitted: .missing(reason: "it did not report its state")
             }
         } catch {
             return .missing(reason: error.reason)
@@ -79,7 +88,8 @@ package struct BootstrapClient: Sendable {
             let endpoint = HTTPEndpoint.tls(host: target.host, port: target.port, context, serverName: nil)
             response = try await client.send(to: endpoint, timeout: timeout) { [secret] channelBinding in
                 let body = BootstrapRequest(
-                    proof: secret.proof(as: .client, channelBinding: channelBinding), joiningName: joiningName)
+                    proof: secret.proof(as: .client, channelBinding: channelBinding), joiningName: joiningName,
+                    address: address)
                 return ClientRequest(
                     method: .post, target: BootstrapRequest.path, fields: [.contentType: "application/json"],
                     body: .bytes(body.json.encoded()))

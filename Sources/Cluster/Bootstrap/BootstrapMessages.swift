@@ -11,8 +11,11 @@ package struct BootstrapRequest: Equatable, Sendable {
     package let proof: [UInt8]
     /// The name to create a join token for. Without it, the request only queries the peer's state.
     package let joiningName: String?
+    /// The address that the client dialed. Clients of 0.3.0 do not send it.
+    package let address: String?
 
-    package init(proof: [UInt8], joiningName: String?) {
+    package init(proof: [UInt8], joiningName: String?, address: String? = nil) {
+        self.address = address
         self.proof = proof
         self.joiningName = joiningName
     }
@@ -24,12 +27,15 @@ package struct BootstrapRequest: Equatable, Sendable {
         guard joiningName.map(MemberName.isValid) ?? true else {
             throw reader.error("server_name", "must be a valid member name")
         }
+        address = try reader.optionalString("address", max: MemberAddress.lengthMax)
+        guard address.map(MemberAddress.isValid) ?? true else { throw reader.error("address", "must be HOST:PORT") }
         try reader.finish(unknown: .ignore)
     }
 
     package var json: JSON {
         var object: JSONObject = ["proof": .string(Base64URL.encode(proof))]
         object["server_name"] = joiningName.map(JSON.string)
+        object["address"] = address.map(JSON.string)
         return .object(object)
     }
 }

@@ -6,6 +6,8 @@ package enum BootstrapWait: Equatable, Sendable, CustomStringConvertible {
     case differentClusters([String: [String]])
     case differentPeerLists([String])
     case notAdvertised([String])
+    /// This member would create the cluster, but `--create-cluster` is false.
+    case creationForbidden
     /// The cluster exists, and has not admitted this member.
     case notAdmitted(reason: String)
 
@@ -24,6 +26,9 @@ package enum BootstrapWait: Equatable, Sendable, CustomStringConvertible {
         case .notAdvertised(let addresses):
             "the member that responds at \(Self.list(addresses)) does not advertise that address; "
                 + "write each member's address in the same way in --peer and --advertise"
+        case .creationForbidden:
+            "no listed peer has data, and --create-cluster false forbids a new cluster; "
+                + "bring back the members' volumes, or restore a backup"
         case .notAdmitted(let reason): reason
         }
     }

@@ -24,6 +24,8 @@ actor MemberDriver {
     private var tickTimer: LoopTimer?
     private var batchTimer: LoopTimer?
     private var progress: ProgressReport?
+    /// Nil once the wait is over.
+    private var inboundWait: InboundWait?
 
     private var callers: [CallID: CheckedContinuation<CallResult, Never>] = [:]
     private var lastCallID: UInt64 = 0
@@ -47,6 +49,11 @@ actor MemberDriver {
         tickTimer = LoopTimer(on: shared.loop)
         batchTimer = LoopTimer(on: shared.loop)
         applier.start()
+        // Without `--advertise`, the member's address is a guess that the others may never be able to use.
+        if shared.announcesAddresses, core.voters.count > 1, core.voters.contains(shared.identity.id) {
+            inboundWait = InboundWait(startedAt: .now())
+            shared.awaitsInboundConnections = true
+        }
         handle(.start)
     }
 
@@ -55,6 +62,12 @@ actor MemberDriver {
         batchTimer?.cancel()
         (tickTimer, batchTimer) = (nil, nil)
         handle(.stop)
+        transport.closeAll()
+    }
+
+    /// See `Input.superseded`.
+    func supersede(_ reason: String) {
+        handle(.superseded(reason))
         transport.closeAll()
     }
 
@@ -117,7 +130,27 @@ actor MemberDriver {
         storage.handOverRecords()
         collectUses()
         handle(.tick(shared.judged.totals))
+        updateInboundWait()
         progress?.ticked(now: .now())
+    }
+
+    func acceptedConnection(from member: MemberID) { inboundWait?.acceptedConnection(from: member) }
+
+    private func updateInboundWait() {
+        guard let wait = inboundWait else { return }
+        let clocks: ClockReading = .now()
+        let running: Set<MemberID> = core.peerReachability(at: clocks).runningVoters
+        switch wait.outcome(runningVoters: running, isFresh: core.freshness(at: clocks).isFresh, now: clocks.monotonic)
+        {
+        case .waiting: return
+        case .reached, .timedOut(missing: []): break
+        case .timedOut(let missing):
+            logger.warning(
+                "other voters cannot connect to this member; check --advertise, DNS and firewalls",
+                metadata: ["members": "\(missing.map(core.name(of:)).joined(separator: ","))"])
+        }
+        inboundWait = nil
+        shared.awaitsInboundConnections = false
     }
 
     private func collectUses() {

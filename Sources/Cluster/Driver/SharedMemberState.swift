@@ -12,6 +12,12 @@ final class SharedMemberState: Sendable {
     let bootstrapPeers: [Peer]
     /// The addresses from `--peer`, at which any member may be listening.
     let seedAddresses: [String]
+    /// See `MemberOptions`.
+    let advertisedAddresses: [String]
+    let announcesAddresses: Bool
+    let serviceAddresses: [String]
+    /// True if the data directory was restored with `--test-copy`.
+    let isTestCopy: Bool
     /// The duration of one Raft tick.
     let tick: Duration
 
@@ -22,26 +28,38 @@ final class SharedMemberState: Sendable {
     let fetchRecords = Fetches.Records()
     let judged = JudgedSource()
     let uses = UseRecorder()
+    let previousMembers = PreviousMembers()
     /// See `MemberDurations`.
     let commits = DurationCounts()
     let staleness = DurationCounts()
     /// This has a lock because request loops read it for readiness checks.
     private let currentLifecycle = Mutex(Lifecycle())
+    private let isAwaitingInbound = Atomic<Bool>(false)
 
     init(
         loop: EventLoop, identity: MemberIdentity, logger: Logger, bootstrapPeers: [Peer], options: MemberOptions,
-        view: MemberView
+        view: MemberView, isTestCopy: Bool
     ) {
         self.loop = loop
         self.identity = identity
         self.logger = logger
         self.bootstrapPeers = bootstrapPeers
         seedAddresses = options.peers
+        advertisedAddresses = options.advertise
+        announcesAddresses = options.announcesAddresses
+        serviceAddresses = options.serviceAddresses
+        self.isTestCopy = isTestCopy
         tick = options.timing.tick
         views = ViewBox(view)
     }
 
     var view: MemberView { views.view }
+
+    /// See `InboundWait`.
+    var awaitsInboundConnections: Bool {
+        get { isAwaitingInbound.load(ordering: .relaxed) }
+        set { isAwaitingInbound.store(newValue, ordering: .relaxed) }
+    }
 
     var lifecycle: Lifecycle {
         get { currentLifecycle.withLock { $0 } }

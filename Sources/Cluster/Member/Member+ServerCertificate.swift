@@ -23,7 +23,7 @@ extension Member {
             requestID: requestID)
     }
 
-    /// Goes back to a certificate of the cluster's CA, with a new key and the names of the issuer URL and all members.
+    /// Goes back to a certificate of the cluster's CA, with a new key and the names of the issuer URL, the service addresses and all members.
     package func resetServerCertificate(by actor: TrustStore.Actor, requestID: RequestID? = nil) async throws(ProposeError) {
         // It is asked for when a member has just joined, of which this one may not have heard yet.
         try await readBarrier()
@@ -35,7 +35,8 @@ extension Member {
             let authorityKey = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
             let key = try PrivateKey.generate(.p256)
             let leaf = try Founding.makeServerCertificate(
-                key.publicKey, named: Founding.ServerNames(in: view.state), authority: authority, authorityKey, now: time.roughSeconds)
+                key.publicKey, named: Founding.ServerNames(in: view.state, serviceAddresses: serviceAddresses), authority: authority,
+                authorityKey, now: time.roughSeconds)
             new = SetServerCertificate(
                 chain: [leaf.der, authority.der], sealedKey: try custody.seal(key.pkcs8(), for: .serverKey), isOperators: false,
                 fingerprint: leaf.fingerprint)

@@ -44,7 +44,7 @@ extension Member {
         guard MemberName.isValid(options.name) else { throw .nameInvalid(options.name) }
         guard !options.advertise.isEmpty else { throw .addressInvalid("") }
         guard options.advertise.count <= StateLimits.addressesMax else { throw .addressesTooMany(options.advertise.count) }
-        for address in options.advertise + options.peers where !MemberAddress.isValid(address) { throw .addressInvalid(address) }
+        for address in options.advertise + options.peers + options.serviceAddresses where !MemberAddress.isValid(address) { throw .addressInvalid(address) }
     }
 
     private static func makeLoop() throws(StartError) -> EventLoop {

@@ -14,6 +14,12 @@ package struct MemberOptions: Sendable {
     /// `HOST:PORT` where other members may be found, besides where the cluster last knew them to be.
     package var peers: [String] = []
     package static let peersMax = 16
+    /// `HOST:PORT` of the names that lead to any ready member, at most `peersMax`. Only the first one is ever dialed.
+    package var serviceAddresses: [String] = []
+    /// False forbids creating a cluster in an empty data directory.
+    package var mayCreateCluster: Bool = true
+    /// The value to which the member raises the setting `voters_max` after its start.
+    package var voters: Int?
     /// The text of a join token; nil founds a cluster when the directory is empty.
     package var joinToken: String?
     /// False keeps the data key in a 0600 file instead of under a passphrase.

@@ -15,6 +15,11 @@ final class DataDirectory: Sendable {
     private var lineageSparePath: String { PrivateFile.spare(of: lineagePath) }
     var usesPath: String { path + "/uses.json" }
     private var useFiles: [String] { [usesPath, PrivateFile.temporary(of: usesPath)] }
+    /// Exists once the member has found its cluster's successor, and names it.
+    var supersededPath: String { path + "/superseded" }
+    /// Exists if the member was restored as a test copy.
+    var testCopyPath: String { path + "/test-copy" }
+    private var markFiles: [String] { [supersededPath, testCopyPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } }
     var logPath: String { path + "/log.db" }
     var statePath: String { path + "/state.db" }
     /// What the log no longer holds of the audit record.
@@ -65,6 +70,13 @@ final class DataDirectory: Sendable {
         }
     }
 
+    /// The successor that this member has found, or nil if it has found none. An unreadable file still counts.
+    var successor: String? {
+        guard PrivateFile.exists(supersededPath) else { return nil }
+        let line = ((try? PrivateFile.read(supersededPath, bytesMax: 1_024)) ?? []).prefix { (0x20..<0x7F).contains($0) }
+        return line.isEmpty ? "another member" : String(decoding: line, as: UTF8.self)
+    }
+
     func write(_ file: MemberFile) throws(StartError) {
         do {
             try PrivateFile.write(file.json.encoded(), to: memberFilePath)
@@ -75,7 +87,7 @@ final class DataDirectory: Sendable {
 
     /// Removes what an unfinished founding left, member.json last, so that a kill half-way repeats this.
     func clear() throws(StartError) {
-        try remove(databaseFiles + useFiles + [keystorePath, keyFilePath, lineagePath, lineageSparePath])
+        try remove(databaseFiles + useFiles + markFiles + [keystorePath, keyFilePath, lineagePath, lineageSparePath])
         try removeTemporaries()
         try remove([memberFilePath])
     }
@@ -104,7 +116,7 @@ final class DataDirectory: Sendable {
     func removeMember() throws(StartError) {
         try remove([keystorePath, keyFilePath])
         try removeTemporaries()
-        try remove(databaseFiles + useFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
+        try remove(databaseFiles + useFiles + markFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
         do throws(StorageError) {
             try SnapshotFiles.removeAll(directory: snapshotPath)
         } catch {

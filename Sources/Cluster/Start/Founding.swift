@@ -28,7 +28,7 @@ struct Founding {
     let command: FoundCluster
     private let signingKey: JWSSigningKey
 
-    init(id: MemberID, name: String, advertise: [String], now: Int64) throws {
+    init(id: MemberID, name: String, advertise: [String], serviceAddresses: [String] = [], now: Int64) throws {
         let clusterID = RequestID.random().description
         dataKey = SecretBytes(count: AESGCM.keyByteCount)
         let custody = KeyCustody(dataKey: dataKey, clusterID: clusterID)
@@ -37,7 +37,7 @@ struct Founding {
         authority = try Self.makeAuthority(authorityKey, clusterID: clusterID, now: now)
         let serverKey = try PrivateKey.generate(.p256)
         let server = try Self.makeServerCertificate(
-            serverKey.publicKey, named: ServerNames(advertise: advertise), authority: authority, authorityKey, now: now)
+            serverKey.publicKey, named: ServerNames(advertise: advertise + serviceAddresses), authority: authority, authorityKey, now: now)
         let memberKey = try PrivateKey.generate(.p256)
         let certificate = try Self.makeMemberCertificate(
             memberKey.publicKey, clusterID: clusterID, member: id, authority: authority, authorityKey, now: now)
@@ -132,10 +132,10 @@ struct Founding {
             add(ServerNames(of: certificate))
         }
 
-        /// The host of the issuer URL, which may be a load balancer, and the addresses of all members.
-        init(in state: TrustState) {
+        /// The host of the issuer URL, which may be a load balancer, the service addresses and the addresses of all members.
+        init(in state: TrustState, serviceAddresses: [String] = []) {
             let issuer = state.cluster.flatMap { IssuerHost.of($0.issuer) }.map { HostPort(host: $0, port: 443).description }
-            self.init(advertise: [issuer].compactMap(\.self) + state.joinAddresses)
+            self.init(advertise: [issuer].compactMap(\.self) + serviceAddresses + state.joinAddresses)
         }
 
         init(of certificate: Certificate) {

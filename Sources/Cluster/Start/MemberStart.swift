@@ -36,6 +36,7 @@ struct MemberStart {
         case (nil, let token?), (.joining, let token?):
             made = try await join(file, JoinToken(text: token))
         case (nil, nil), (.founding, nil):
+            guard options.mayCreateCluster else { throw .creationForbidden(path: options.dataDirectory) }
             made = try found()
         case (.founding, let token?):
             try directory.clear()
@@ -66,7 +67,7 @@ struct MemberStart {
         try directory.write(file)
         let keystore: Keystore
         do {
-            let founding = try Founding(id: file.memberID, name: file.name, advertise: options.advertise, now: now)
+            let founding = try Founding(id: file.memberID, name: file.name, advertise: options.advertise, serviceAddresses: options.serviceAddresses, now: now)
             let stamp = WallClock.nowMilliseconds()
             var entries = founding.firstEntries(holdsFeatureLevel: options.holdsFeatureLevel, stampedAtMilliseconds: stamp)
             if options.issuesAdminToken {
@@ -198,6 +199,7 @@ struct MemberStart {
         }
         let (driver, storage) = try await makeDriver(identity, peers: file.peers, onHalt: onHalt)
         let member = try await Member(driver: driver, storage: storage, directory: directory)
+        if let successor = directory.successor { await member.supersede(by: successor) }
         return StartedMember(member: member, adminToken: adminToken, isFounder: isFounder, isJoiner: isJoiner)
     }
 
@@ -272,7 +274,9 @@ struct MemberStart {
             throw .entriesLost(path: directory.path, last: core.lastIndex.rawValue, acknowledged: lost.position.index.rawValue)
         }
         let view = MemberView(tokens: TokenView(state: state, keys: keys), index: restored.applied, proven: FreshnessPoint())
-        let shared = SharedMemberState(loop: loop, identity: identity, logger: logger, bootstrapPeers: peers, options: options, view: view)
+        let shared = SharedMemberState(
+            loop: loop, identity: identity, logger: logger, bootstrapPeers: peers, options: options, view: view,
+            isTestCopy: PrivateFile.exists(directory.testCopyPath))
         shared.listeners.halted.set(onHalt)
         let memberCore = MemberCore(
             setup(of: identity, peers: peers), raft: core, state: state, applied: AppliedPosition(applied), lineage: lineage.record,

@@ -87,6 +87,12 @@ package struct Recovering {
         guard !file.isVerifier else {
             throw .nothingToRecover(path: directory.path, reason: "it is a verifier and holds none of the cluster's keys; recover another member, or restore a backup")
         }
+        // Recovering it would supersede the successor in turn, and undo the revocations that were made there.
+        if let successor = directory.successor {
+            throw .nothingToRecover(
+                path: directory.path,
+                reason: "it was superseded by \(successor), whose later changes it lacks; if that cluster is lost, delete \(directory.supersededPath) first")
+        }
         switch file.phase {
         case .ready, .recovering: return file
         case .joining: throw .joinUnfinished(path: directory.path)

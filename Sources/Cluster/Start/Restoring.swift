@@ -18,6 +18,8 @@ package struct Restoring: Sendable {
     package var passphrase: SecretBytes?
     /// Opens the data key inside the backup.
     package var backupPassphrase: SecretBytes?
+    /// True if the new member must never stop the members of the original cluster.
+    package var isTestCopy: Bool = false
     /// Unix seconds; tokens issued then or earlier are revoked.
     package var revokeBefore: Int64?
 
@@ -110,6 +112,7 @@ package struct Restoring: Sendable {
         _ = try Keystore.create(
             path: directory.keystorePath, memberID: id, memberKey: key.pkcs8(),
             membership: Keystore.Membership(clusterID: cluster.id, dataKey: dataKey), lock: lock)
+        if isTestCopy { try PrivateFile.write([UInt8](), to: directory.testCopyPath) }
         file.certificate = certificate.der
         file.caCertificate = authority.der
         file.phase = .ready

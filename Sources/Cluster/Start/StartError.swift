@@ -22,6 +22,8 @@ package enum StartError: Error, Sendable {
     /// Something other than a join has not finished; `command` finishes it.
     case unfinished(path: String, command: String)
     case noMember(path: String)
+    /// The directory is empty, and `--create-cluster` is false.
+    case creationForbidden(path: String)
     case notEmpty(path: String)
     /// For `member recover`.
     case nothingToRecover(path: String, reason: String)
@@ -71,6 +73,8 @@ extension StartError: CustomStringConvertible {
         case .unfinished(let path, let command):
             "`\(command)` was interrupted in \(path); run it again to finish"
         case .noMember(let path): "\(path) does not contain a member's data"
+        case .creationForbidden(let path):
+            "\(path) does not contain a member's data, and --create-cluster false forbids a new cluster; check that the volume is mounted, join with --join TOKEN, or restore a backup"
         case .notEmpty(let path): "\(path) already contains a member's data; choose an empty --data directory, or delete the data with `credence member wipe`"
         case .nothingToRecover(let path, let reason): "cannot recover the member in \(path): \(reason)"
         case .backup(let error): error.description

@@ -161,6 +161,11 @@ final class PeerLink {
     /// The peer has dialled this member anew, so it was started again, moved, or heard nothing. A connection from before may be
     /// dead without a sign, and the peer's reports, which come another way now, would hide that.
     func renew(now: MonotonicInstant) {
+        // A restarted voter is not ready until this member has connected to it (`InboundWait`).
+        if case .waiting = state {
+            state = .waiting(until: now)
+            places.startOver()
+        }
         guard case .ready(let connection, let since) = state, now - since >= Self.silenceMax else { return }
         state = .waiting(until: now)
         places.startOver()

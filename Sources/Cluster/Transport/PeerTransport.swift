@@ -3,6 +3,7 @@ import EventLoop
 import Logging
 import Raft
 import TLS
+import TrustStore
 
 /// Dials and accepts the connections to other members, and moves frames between them and the core. It is confined to the
 /// cluster loop.
@@ -109,9 +110,22 @@ final class PeerTransport {
         switch query({ core, _ in core.identify(publicKey: key) }) {
         case .success(let peer): listen(to: peer, over: stream)
         case .failure(.fenced(let reason)): PeerConnection.sayFenced(reason, over: stream)
-        case .failure(.dismissed(let reason)): PeerConnection.sayGoodbye(reason, over: stream)
+        case .failure(.dismissed(let reason)):
+            notePreviousMember(withKey: key)
+            PeerConnection.sayGoodbye(reason, over: stream)
         case nil: stream.close()
         }
+    }
+
+    /// A member that still dials has not stopped. Members of 0.3.0 and earlier are noticed only here.
+    private func notePreviousMember(withKey key: [UInt8]) {
+        let view: MemberView = shared.view
+        guard !shared.isTestCopy, let record = view.state.removedMember(publicKey: key), record.isLeftBehind else {
+            return
+        }
+        shared.previousMembers.note(
+            PreviousMember(name: record.name, isSuperseded: false), id: record.id, index: view.index, now: .now(),
+            logger: shared.logger)
     }
 
     private func listen(to peer: Peer, over stream: TLSStream) {
@@ -140,7 +154,10 @@ final class PeerTransport {
                 self?.query { $0.objection(to: hello, fromVerifier: isVerifier, at: $1) } ?? nil
             },
             onHello: { [weak self] in
-                if !isDialed { self?.connections.links[peer]?.renew(now: .now()) }
+                if !isDialed {
+                    self?.connections.links[peer]?.renew(now: .now())
+                    self?.driver?.assumeIsolated { $0.acceptedConnection(from: peer) }
+                }
                 self?.reportConnection(to: peer)
                 self?.handle(.peerGreeted(peer))
             },

@@ -11,7 +11,8 @@ import TrustStore
 ///
 /// A method that returns true has changed the set of peers. The caller must then call `updatePeers`.
 struct Discovery {
-    /// A member that a recovery left behind is not fenced, so that a mistaken recovery cannot halt a working cluster.
+    /// A member that a recovery left behind is not fenced, because the recovered member may be a copy at another address.
+    /// `SuccessorSearch` stops it if it is not.
     private static let leftBehindReason =
         "the cluster was recovered without this member (credence member recover); "
         + "remove its data with `credence member wipe`, and join again"

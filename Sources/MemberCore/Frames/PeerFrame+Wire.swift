@@ -177,6 +177,7 @@ extension PeerReport {
         bytes.append(digest == nil ? 0 : 1)
         if let digest { bytes += digest.chain + digest.effects }
         if let clusterTimeMilliseconds { bytes.appendInteger(UInt64(bitPattern: clusterTimeMilliseconds)) }
+        if let trouble { bytes.append(trouble.rawValue) }
     }
 
     init?(from reader: inout FrameFieldReader) {
@@ -194,14 +195,17 @@ extension PeerReport {
             digest = AppliedDigest(chain: chain, effects: effects)
         }
         var time: Int64?
-        if !reader.isAtEnd {
-            guard let told = reader.integer() else { return nil }
-            time = Int64(bitPattern: told)
+        if let told = reader.integer() { time = Int64(bitPattern: told) }
+        var trouble: MemberTrouble?
+        if let code = reader.byte() {
+            guard let known = MemberTrouble(rawValue: code) else { return nil }
+            trouble = known
         }
         self.init(
             appliedIndex: LogIndex(applied), commitIndex: LogIndex(commit), term: Term(term), isLeader: isLeader,
             ageMilliseconds: hasAge ? age : nil, wallClockMilliseconds: Int64(bitPattern: wallClock), version: version,
             featureLevel: level, lineageCounter: lineageCounter, digest: digest, clusterTimeMilliseconds: time)
+        self.trouble = trouble
     }
 }
 

@@ -94,6 +94,8 @@ package struct PeerReport: Equatable, Sendable {
     package let digest: AppliedDigest?
     /// The cluster's time as the sender carries it; nil when it does not know it, or tells somebody who would not understand.
     package var clusterTimeMilliseconds: Int64?
+    /// Nil if the sender has none, or if the recipient would not understand it.
+    package var trouble: MemberTrouble?
 
     /// Members of 0.1.0 refuse a report that has more at its end than they know.
     package static func canTellTime(to version: String) -> Bool { version != "0.1.0" }

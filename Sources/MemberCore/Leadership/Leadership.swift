@@ -198,7 +198,18 @@ struct Leadership {
         let hasReplacement = context.state.members.values.contains {
             $0.id != member && !context.isVoter($0.id) && $0.role != .replica && !$0.isLeaving && isOnline($0.id)
         }
-        if hasReplacement || reachable.count > remaining.count / 2 { return nil }
+        if hasReplacement { return nil }
+        if reachable.count > remaining.count / 2 {
+            let unable: [MemberID] = reachable.filter {
+                $0 == context.id
+                    ? context.storageTrouble != nil
+                    : reports.recent(of: $0, now: context.now)?.trouble?.supportsQuorum == false
+            }
+            if reachable.count - unable.count > remaining.count / 2 { return nil }
+            return
+                "removing \(context.name(of: member)) would leave no quorum, because \(context.names(of: unable)) cannot "
+                + "commit changes; run `credence doctor`, and repair that first"
+        }
         return
             "removing \(context.name(of: member)) would leave only \(reachable.count) of \(remaining.count) voters reachable, which is not "
             + "a quorum; first restart or remove \(context.names(of: remaining.filter { !isOnline($0) }))"

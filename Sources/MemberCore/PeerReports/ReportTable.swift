@@ -71,12 +71,19 @@ struct ReportTable {
     }
 
     /// Returns the direct reports in the form in which they are relayed to a replica.
-    func reportsToRelay(now: MonotonicInstant) -> [RelayedReport] {
+    func reportsToRelay(now: MonotonicInstant, withTrouble: Bool = false) -> [RelayedReport] {
         direct.sorted { $0.key < $1.key }.map { member, received in
-            RelayedReport(
-                member: member, age: now - received.at, report: received.report,
-                connectivity: directConnectivity[member])
+            var report: PeerReport = received.report
+            if !withTrouble { report.trouble = nil }
+            return RelayedReport(
+                member: member, age: now - received.at, report: report, connectivity: directConnectivity[member])
         }
+    }
+
+    /// Returns true if the peer has recently reported a version that can parse `PeerReport.trouble`. An older report may
+    /// be from before a rollback.
+    func understandsTrouble(_ peer: MemberID, now: MonotonicInstant) -> Bool {
+        isReachable(peer, now: now) && (direct[peer]?.report.featureLevel ?? 0) >= MemberTrouble.featureLevel
     }
 
     /// Returns the applied index of each replica that currently accepts tokens, in no particular order.

@@ -32,6 +32,17 @@ extension MemberCore {
         halt(reason)
     }
 
+    /// Halts this member without ending its process. It rejects all tokens immediately, under every staleness policy.
+    func supersede(_ reason: String) {
+        reads.withdrawFreshness(&effects)
+        reads.discardFreshnessRequests()
+        guard context.lifecycle.isRunning else { return }
+        context.lifecycle.haltReason = reason
+        effects.append(.setLifecycle(context.lifecycle))
+        effects.logCritical("this member has stopped verifying tokens", ["reason": reason])
+        failAllCalls(with: .halted(reason))
+    }
+
     // MARK: - Quarantine
 
     func quarantine(_ cause: String) {

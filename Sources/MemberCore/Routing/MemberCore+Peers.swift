@@ -127,7 +127,10 @@ extension MemberCore {
     }
 
     func relayReports(to replica: MemberID) {
-        let all = reports.table.reportsToRelay(now: context.now) + propagation.reportsOfRemovedMembers(now: context.now)
+        let withTrouble: Bool = reports.table.understandsTrouble(replica, now: context.now)
+        let all =
+            reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)
+            + propagation.reportsOfRemovedMembers(now: context.now)
         effects.send(.relayed(all), to: replica)
     }
 
@@ -135,7 +138,7 @@ extension MemberCore {
 
     func sendReport(to peers: [MemberID]) {
         guard !peers.isEmpty, context.lifecycle.isRunning else { return }
-        let report = PeerReport(
+        var report = PeerReport(
             appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,
             isLeader: context.raft.isLeader,
             ageMilliseconds: reads.freshness(context).ageMilliseconds.map { UInt64(clamping: $0) },
@@ -143,7 +146,13 @@ extension MemberCore {
             featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineageCounter: integrity.ownLineage.counter,
             digest: context.lifecycle.isQuarantined ? nil : machine.applied.digest,
             clusterTimeMilliseconds: clusterTime(at: context.now))
-        reports.send(report, to: peers, &effects)
+        guard let trouble = MemberTrouble(context, isRecovering: raft.isRecovering) else {
+            return reports.send(report, to: peers, &effects)
+        }
+        for peer in peers {
+            report.trouble = reports.table.understandsTrouble(peer, now: context.now) ? trouble : nil
+            reports.send(report, to: [peer], &effects)
+        }
     }
 
     // MARK: - Membership

@@ -93,6 +93,7 @@ package final class MemberCore {
         case .received(let frame, let peer, asVerifier: true): received(frame, fromVerifier: peer)
         case .received(let frame, let peer, asVerifier: false): received(frame, from: peer)
         case .fenced(let reason, let byVerifier): if !byVerifier { fence(reason) }
+        case .superseded(let reason): supersede(reason)
         // A frame that never left is equivalent to an offer that the leader did not take.
         case .forwardFailed(let id, let leader): proposals.rejected(id, .notLeader, by: leader, &effects)
         case .keySeen(let key, let address): saw(key, at: address)
@@ -133,6 +134,11 @@ package final class MemberCore {
             context: context, raft: raft.status, reports: reports.table, clock: timekeeper.clock,
             freshness: freshness(at: clocks), judged: judged, useReportedAt: uses.reportedAt
         ).build()
+    }
+
+    package func peerReachability(at clocks: ClockReading) -> PeerReachability {
+        context.clocks = clocks
+        return PeerReachability(reports.table, context)
     }
 
     /// Returns the state of an applied entry on each member, without waiting.

@@ -57,4 +57,6 @@ package struct MemberStatus: Equatable, Sendable {
     package let judged: JudgedTotals?
     /// When it last reported the use of credentials to a leader, in Unix seconds.
     package var useReportedAt: Int64?
+    /// Nil if it has none, is offline, or does not report it.
+    package var trouble: MemberTrouble?
 }

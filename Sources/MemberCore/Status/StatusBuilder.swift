@@ -38,7 +38,8 @@ struct StatusBuilder {
             clockSkewMilliseconds: 0,
             clockErrorMilliseconds: clockError(context.clocks.wallMilliseconds, at: context.now),
             addresses: member.addresses, certificateExpiresAt: nil, lastContactMilliseconds: 0,
-            hears: names(reports.reachableMembers(context)), judged: judged, useReportedAt: useReportedAt[member.id])
+            hears: names(reports.reachableMembers(context)), judged: judged, useReportedAt: useReportedAt[member.id],
+            trouble: MemberTrouble(context, isRecovering: raft.isRecovering))
     }
 
     private func peerStatus(_ member: MemberRecord, snapshot: SnapshotProgress?) -> MemberStatus {
@@ -56,7 +57,7 @@ struct StatusBuilder {
             addresses: member.addresses, certificateExpiresAt: nil,
             lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
             hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged,
-            useReportedAt: useReportedAt[member.id])
+            useReportedAt: useReportedAt[member.id], trouble: isOnline ? received?.report.trouble : nil)
     }
 
     private func role(of member: MemberRecord) -> MemberStatus.Role {

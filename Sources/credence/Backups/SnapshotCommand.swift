@@ -146,6 +146,8 @@ extension SnapshotCommand {
         var snapshotPassphraseFile: String?
         @Option(help: "Also revoke all tokens issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.") var revokeIssuedBefore: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
+        @Flag(help: "Restore a copy for testing. The original members keep running, even if they reach this member at one of their addresses.")
+        var testCopy = false
 
         func perform() async throws(CommandFailure) {
             let before = try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
@@ -165,10 +167,11 @@ extension SnapshotCommand {
             try Terminal.requireConfirmable(yes: yes)
             guard yes || Terminal.ask("Restore?") else { throw .refused("cancelled; nothing was changed") }
             let passphrase = encrypts ? try Passphrase.find(file: keystorePassphraseFile) : nil
-            let restoring = Restoring(
+            var restoring = Restoring(
                 path: file, dataDirectory: directory, name: name,
                 advertise: try ServeSettings.advertised(advertise, listen: listen), encryptsKeystore: encrypts, passphrase: passphrase,
                 backupPassphrase: try backupPassphrase(backup, in: file, keystore: passphrase), revokeBefore: before)
+            restoring.isTestCopy = testCopy
             try Offline.run { () throws(StartError) in try restoring.run() }
             Terminal.error("restore complete; start the member with: credence serve --data \(ShellWord.quoted(directory))")
         }

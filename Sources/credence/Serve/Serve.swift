@@ -33,6 +33,12 @@ struct Serve: Verb {
     var peer: [String] = []
     @Option(help: "File with a secret of at least 32 bytes that all members share. With an empty data directory, the member joins the cluster of its peers, or creates one when all of them are empty.", completion: .file())
     var clusterSecretFile: String?
+    @Option(help: "Whether an empty data directory may become a new cluster: true (default) or false. Set it to false once the cluster exists, so that lost data causes an outage and not an empty cluster.")
+    var createCluster: String?
+    @Option(help: "HOST:PORT of a load balancer or Kubernetes Service for all members. The default server certificate includes it. Members query the first one before they create a cluster, and to find out whether theirs was replaced. Can be repeated.")
+    var serviceAddress: [String] = []
+    @Option(help: "After starting, raise the setting voters_max to this number (1, 3, 5 or 7) if it is lower. Default: leave it unchanged.")
+    var voters: String?
     @Option(help: "Port on 127.0.0.1 and ::1 for a local proxy. It uses plain HTTP and serves only token verification, public keys and health checks.")
     var listenLoopback: String?
     @Option(help: "IP address or CIDR range of a load balancer that may report the client's address. Can be repeated. Default: none.")

@@ -20,6 +20,9 @@ struct ServeSettings {
     let isAdvertiseGiven: Bool
     let peers: [String]
     let clusterSecretFile: String?
+    let mayCreateCluster: Bool
+    let serviceAddresses: [String]
+    let voters: Int?
     let loopbackPort: UInt16?
     let listener: ListenerOptions
     let shutdownDelay: Duration
@@ -52,6 +55,10 @@ struct ServeSettings {
         peers = try sources.values("peer", flags.peer).map { AddressText.normalized($0, defaultPort: port) }
         guard peers.count <= MemberOptions.peersMax else { throw .usage("--peer: pass at most \(MemberOptions.peersMax) addresses; one reachable member is enough to find the others") }
         clusterSecretFile = try sources.value("cluster-secret-file", flags.clusterSecretFile)
+        mayCreateCluster = try Self.flag("create-cluster", try sources.value("create-cluster", flags.createCluster)) ?? true
+        serviceAddresses = try sources.values("service-address", flags.serviceAddress).map { AddressText.normalized($0, defaultPort: port) }
+        guard serviceAddresses.count <= MemberOptions.peersMax else { throw .usage("--service-address: pass at most \(MemberOptions.peersMax) addresses") }
+        voters = try Self.voters(try sources.value("voters", flags.voters))
         loopbackPort = try Self.port(try sources.value("listen-loopback", flags.listenLoopback))
         listener = try ListenerOptions(flags, sources)
         shutdownDelay = try ShutdownDelayOption.duration(try sources.value("shutdown-delay", flags.shutdownDelay))
@@ -86,6 +93,12 @@ struct ServeSettings {
         case "false", "no", "off": false
         default: throw .usage("--\(option) must be true or false")
         }
+    }
+
+    private static func voters(_ text: String?) throws(CommandFailure) -> Int? {
+        guard let text else { return nil }
+        guard let count = Int(text), [1, 3, 5, 7].contains(count) else { throw .usage("--voters must be 1, 3, 5 or 7") }
+        return count
     }
 
     static func retention(_ text: String?) throws(CommandFailure) -> AuditRetention {
@@ -156,6 +169,8 @@ struct ServeSettings {
         let pairs: [(String, Bool)] = [
             ("data", data == former.data), ("listen", listen == former.listen), ("advertise", advertise == former.advertise),
             ("peer", peers == former.peers), ("cluster-secret-file", clusterSecretFile == former.clusterSecretFile),
+            ("create-cluster", mayCreateCluster == former.mayCreateCluster), ("service-address", serviceAddresses == former.serviceAddresses),
+            ("voters", voters == former.voters),
             ("listen-loopback", loopbackPort == former.loopbackPort), ("request-loops", requestLoops == former.requestLoops),
             ("encrypt-keystore", encryptsKeystore == former.encryptsKeystore), ("keystore-passphrase-file", passphraseFile == former.passphraseFile),
             ("log-format", logFormat == former.logFormat), ("log-keep", logKeptEntries == former.logKeptEntries),
@@ -181,6 +196,9 @@ struct ServeSettings {
             passphrase: encryptsKeystore ? try Passphrase.find(file: passphraseFile, opens: Rekeying(dataDirectory: data).isOpened) : nil, saveToken: saveToken)
         member.announcesAddresses = isAdvertiseGiven
         member.peers = peers
+        member.serviceAddresses = serviceAddresses
+        member.mayCreateCluster = mayCreateCluster
+        member.voters = voters
         if let logKeptEntries { member.logKeptEntries = logKeptEntries }
         if let scrubSeconds { member.scrubPeriod = .seconds(scrubSeconds) }
         if let reserveMebibytes { member.reserveBytesMax = UInt64(reserveMebibytes) << 20 }
@@ -210,7 +228,7 @@ final class OptionSources {
         "data", "name", "listen", "advertise", "peer", "listen-loopback", "encrypt-keystore", "keystore-passphrase-file",
         "request-loops", "log-format", "log-level", "log-keep", "scrub-every", "disk-reserve", "audit-keep",
         "trusted-proxy", "client-address-from", "tls-min-version",
-        "shutdown-delay", "cluster-secret-file",
+        "shutdown-delay", "cluster-secret-file", "create-cluster", "service-address", "voters",
         "hold-feature-level", "console", "signature-cache",
     ]
 

@@ -57,6 +57,17 @@ extension MemberStatus {
             $0.acceptedTotal = number(judged?.accepted)
             $0.refusedTotal = number(judged?.refused)
             $0.useReportedAt = useReportedAt
+            $0.trouble = trouble?.name
+        }
+    }
+}
+
+extension MemberTrouble {
+    fileprivate var name: String {
+        switch self {
+        case .storage: "storage"
+        case .recovering: "recovering"
+        case .outOfService: "out_of_service"
         }
     }
 }

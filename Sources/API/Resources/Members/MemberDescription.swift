@@ -44,6 +44,7 @@ struct MemberDescription {
         if isOnline, let age = own?.ageMilliseconds, age > UInt64(clamping: stalenessMax) {
             return "Rejecting tokens and writes: no contact with a quorum for \(age / 1000)s"
         }
+        if own?.trouble == .storage { return "Rejecting writes: cannot write to its disk" }
         if isOnline { return record.isVerifier ? "Verifies tokens only" : "Fully operational" }
         guard let silence = own?.lastContactMilliseconds else { return "No heartbeat yet" }
         return "No heartbeat for \(silence / 1000)s"

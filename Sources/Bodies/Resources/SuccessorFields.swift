@@ -1,0 +1,25 @@
+import JOSE
+
+/// `SuccessorRequest` in `Cluster` reads and writes this message between members.
+package struct SuccessorRequestFields: Fields {
+    package let memberID = Field("member_id", .string)
+    package let serverName = Field("server_name", .string)
+    package let certificate = Field("certificate", .string, "The caller's member certificate, in base64url.")
+    package let proof = Field("proof", .string, "Signature of the TLS channel binding, in base64url.")
+    package let address = Field("address", .string, "The address that the caller dialed.")
+    package let rebuiltAt = Field("rebuilt_at", .integer, "When the caller's cluster may last have been rebuilt.")
+    package let rebuiltIndex = Field("rebuilt_index", .integer, "The log index of that rebuild.")
+    package let superseded = Field("superseded", .boolean, "Whether the caller has stopped verifying tokens.")
+
+    package init() {}
+}
+
+package struct SuccessorResultFields: Fields {
+    package static let summary: String = "Whether this cluster has replaced the caller's. Internal to Credence."
+
+    package let memberID = Field("member_id", .string)
+    package let serverName = Field("server_name", .string)
+    package let proofs = Field("proofs", .strings, "Proofs of the cluster's keys. Empty if it has not.")
+
+    package init() {}
+}

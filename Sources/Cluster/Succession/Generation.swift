@@ -1,0 +1,40 @@
+import HashTreeCollections
+import Raft
+import TrustStore
+
+/// Orders the clusters that restores and recoveries have created from one original. The later one succeeds the earlier one.
+struct Generation: Comparable, Sendable {
+    /// The time of the rebuild in Unix seconds.
+    let rebuiltAt: Int64
+    /// The index of the rebuild in the log.
+    let index: Int64
+
+    static func < (left: Generation, right: Generation) -> Bool {
+        (left.rebuiltAt, left.index) < (right.rebuiltAt, right.index)
+    }
+
+    /// The latest rebuild that the state records, or nil if it records none.
+    ///
+    /// Both values are maximums, so that a rebuild follows those in its own log even if the log's time was set back.
+    static func recorded(in state: TrustState) -> Generation? {
+        let records: [RemovedMemberRecord] = state.removedMembers.values.filter(\.isLeftBehind)
+        guard let time = records.map(\.removedAt).max(), let index = records.map(\.index).max() else { return nil }
+        return Generation(rebuiltAt: time, index: Int64(clamping: index.rawValue))
+    }
+
+    /// The latest generation that the state may belong to.
+    ///
+    /// The records of a rebuild are deleted when they expire or when their table is full. A cluster that has deleted them
+    /// must not mistake its predecessor for its successor.
+    static func latestPossible(of state: TrustState) -> Generation {
+        var forgottenAt: Int64 = state.appliedAtMilliseconds / 1_000 - recordSeconds
+        if state.removedMembers.count >= StateLimits.removedMembersMax - 1 {
+            forgottenAt = max(forgottenAt, state.removedMembers.values.map(\.removedAt).min() ?? forgottenAt)
+        }
+        let forgotten = Generation(rebuiltAt: forgottenAt, index: 0)
+        return max(recorded(in: state) ?? forgotten, forgotten)
+    }
+
+    /// How long `RebuildCluster` keeps its records.
+    private static let recordSeconds: Int64 = 366 * 86_400
+}

@@ -1,0 +1,55 @@
+import EventLoop
+import HashTreeCollections
+import Logging
+import Raft
+import TrustStore
+
+/// Stops the members that a restore or a recovery has left behind (docs/consensus.md §10).
+extension Member {
+    /// The start of the reason that a superseded member reports.
+    package static let supersededSummary: String = "this member has been superseded"
+
+    package var isSuperseded: Bool { shared.lifecycle.haltReason?.hasPrefix(Self.supersededSummary) == true }
+
+    package var previousMembers: [PreviousMember] { shared.previousMembers.recent(in: view.state, now: .now()) }
+
+    /// Returns nil if the request does not prove that it comes from a member of this cluster or of a copy of it.
+    package func respond(to request: SuccessorRequest, channelBinding: [UInt8]?) async -> SuccessorResponse? {
+        guard let proof = SuccessionProof(identity, view.state, channelBinding: channelBinding),
+            proof.authenticate(request) != nil
+        else { return nil }
+        guard await succeeds(request) else { return SuccessorResponse(member: id, name: name, proofs: []) }
+        shared.previousMembers.note(
+            PreviousMember(name: request.name, isSuperseded: request.isSuperseded), id: request.member,
+            index: view.index, now: .now(), logger: logger)
+        // A stale DNS record can lead a member to a copy that runs under other names. That copy has replaced nothing.
+        let isAddressed: Bool = ownAddresses.contains { $0.lowercased() == request.address.lowercased() }
+        return SuccessorResponse(member: id, name: name, proofs: isAddressed ? proof.ofSuccessor : [])
+    }
+
+    private func succeeds(_ request: SuccessorRequest) async -> Bool {
+        guard !isVerifier, !shared.isTestCopy, shared.lifecycle.isRunning, !isBeforeItsJoin(view),
+            let generation = Generation.recorded(in: view.state), generation >= request.generation
+        else { return false }
+        if !view.state.hasOrHad(member: request.member) {
+            // The requester may have joined this very cluster a moment ago.
+            guard (try? await readBarrier()) != nil else { return false }
+        }
+        let state: TrustState = view.state
+        return state.removedMembers[request.member]?.isLeftBehind ?? (state.members[request.member] == nil)
+    }
+
+    /// The addresses that are meant to lead to this member. Without `--advertise`, they include the stored ones.
+    private var ownAddresses: [String] {
+        let stored: [String] = shared.announcesAddresses ? [] : view.state.members[id]?.addresses ?? []
+        return shared.advertisedAddresses + stored + shared.serviceAddresses
+    }
+
+    /// Stops verifying tokens and leaves the log. The process keeps running, so that it can report the reason.
+    func supersede(by successor: String) async {
+        let reason: String =
+            "\(Self.supersededSummary): the cluster was recovered without this member, or restored from a backup, and "
+            + "continues on \(successor); stop this member, run `credence member wipe`, and join again"
+        await driver.supersede(reason)
+    }
+}

@@ -1,0 +1,56 @@
+import EventLoop
+import HashTreeCollections
+import Logging
+import Raft
+import Synchronization
+import TrustStore
+
+/// A running member of a cluster that this cluster has succeeded.
+package struct PreviousMember: Equatable, Sendable {
+    package let name: String
+    /// False if it may still accept tokens.
+    package let isSuperseded: Bool
+
+    package init(name: String, isSuperseded: Bool) {
+        self.name = name
+        self.isSuperseded = isSuperseded
+    }
+}
+
+/// The previous members that have recently contacted this member. Any thread may use it.
+final class PreviousMembers: Sendable {
+    static let countMax: Int = 64
+    /// This is longer than the interval at which a replica of the largest cluster sends its requests.
+    static let lifetime: Duration = .seconds(180)
+
+    private struct Contact {
+        let member: PreviousMember
+        let at: MonotonicInstant
+        /// The length of this cluster's log at that time.
+        let index: LogIndex
+    }
+
+    private let contacts = Mutex<[MemberID: Contact]>([:])
+
+    /// Records a contact, and logs it if it is the first one or the member's state has changed.
+    func note(_ member: PreviousMember, id: MemberID, index: LogIndex, now: MonotonicInstant, logger: Logger) {
+        let isNew: Bool = contacts.withLock { contacts in
+            contacts = contacts.filter { now - $0.value.at < Self.lifetime }
+            guard contacts[id] != nil || contacts.count < Self.countMax else { return false }
+            return contacts.updateValue(Contact(member: member, at: now, index: index), forKey: id)?.member != member
+        }
+        guard isNew else { return }
+        logger.warning(
+            "a member from before the restore or recovery is running; stop it, and run `credence member wipe` on it",
+            metadata: ["member": "\(member.name)", "stopped_verifying": "\(member.isSuperseded)"])
+    }
+
+    /// Returns them by name. A member is left out once a new member with its name has joined.
+    func recent(in state: TrustState, now: MonotonicInstant) -> [PreviousMember] {
+        let all: [Contact] = contacts.withLock { Array($0.values) }
+        return all.filter { contact in
+            now - contact.at < Self.lifetime
+                && !state.members.values.contains { $0.name == contact.member.name && $0.joinedIndex > contact.index }
+        }.map(\.member).sorted { $0.name < $1.name }
+    }
+}

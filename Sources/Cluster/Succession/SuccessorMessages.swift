@@ -1,0 +1,89 @@
+package import JOSE
+import Notation
+import Raft
+import TrustStore
+
+/// The body of `POST /1.0/cluster/successor`, with which a member asks whether another member belongs to the successor of
+/// its cluster. Unknown fields are ignored, so that later versions can add some.
+package struct SuccessorRequest: Equatable, Sendable {
+    package static let path: String = "/1.0/cluster/successor"
+
+    let member: MemberID
+    let name: String
+    /// The member certificate in DER.
+    let certificate: [UInt8]
+    /// See `SuccessionProof.ofRequest`.
+    let proof: [UInt8]
+    /// The address that the member dialed.
+    let address: String
+    let generation: Generation
+    /// True if the member has already stopped verifying tokens.
+    let isSuperseded: Bool
+}
+
+extension SuccessorRequest {
+    package init(json: JSON) throws(JSONFieldError) {
+        var reader = try JSONObjectReader(json)
+        guard let member = MemberID(try reader.string("member_id")) else {
+            throw reader.error("member_id", "must be 32 hexadecimal digits")
+        }
+        self.member = member
+        name = try reader.memberName()
+        certificate = try reader.base64URL("certificate", maxBytes: StateLimits.blobBytesMax)
+        proof = try reader.base64URL("proof", maxBytes: SuccessionProof.bytesMax)
+        address = try reader.string("address", max: MemberAddress.lengthMax)
+        guard MemberAddress.isValid(address) else { throw reader.error("address", "must be HOST:PORT") }
+        generation = Generation(rebuiltAt: try reader.integer("rebuilt_at"), index: try reader.integer("rebuilt_index"))
+        isSuperseded = try reader.bool("superseded")
+        try reader.finish(unknown: .ignore)
+    }
+
+    var json: JSON {
+        [
+            "member_id": .string(member.description), "server_name": .string(name),
+            "certificate": .string(Base64URL.encode(certificate)), "proof": .string(Base64URL.encode(proof)),
+            "address": .string(address), "rebuilt_at": .integer(generation.rebuiltAt),
+            "rebuilt_index": .integer(generation.index), "superseded": .bool(isSuperseded),
+        ]
+    }
+}
+
+/// The response to a `SuccessorRequest`.
+package struct SuccessorResponse: Equatable, Sendable {
+    static let proofsMax: Int = 8
+
+    let member: MemberID
+    let name: String
+    /// See `SuccessionProof.ofSuccessor`. Empty if the responder does not supersede the requester.
+    let proofs: [[UInt8]]
+}
+
+extension SuccessorResponse {
+    init(json: JSON) throws(JSONFieldError) {
+        var reader = try JSONObjectReader(json)
+        guard let member = MemberID(try reader.string("member_id")) else {
+            throw reader.error("member_id", "must be 32 hexadecimal digits")
+        }
+        self.member = member
+        name = try reader.memberName()
+        let texts: [String] = try reader.strings("proofs", max: Self.proofsMax, each: 2 * SuccessionProof.bytesMax)
+        proofs = texts.compactMap { Base64URL.decode($0) }
+        guard proofs.count == texts.count else { throw reader.error("proofs", "must be in unpadded base64url") }
+        try reader.finish(unknown: .ignore)
+    }
+
+    package var json: JSON {
+        [
+            "member_id": .string(member.description), "server_name": .string(name),
+            "proofs": .strings(proofs.map { Base64URL.encode($0) }),
+        ]
+    }
+}
+
+extension JSONObjectReader {
+    fileprivate mutating func memberName() throws(JSONFieldError) -> String {
+        let name: String = try string("server_name")
+        guard MemberName.isValid(name) else { throw error("server_name", "must be a valid member name") }
+        return name
+    }
+}

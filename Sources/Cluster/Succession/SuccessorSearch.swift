@@ -1,0 +1,126 @@
+import Crypto
+package import EventLoop
+import HTTP
+import HTTPTypes
+import HashTreeCollections
+import JOSE
+import Logging
+import Raft
+import TLS
+import TrustStore
+
+/// Looks for the successor of this member's cluster, and stops this member if it finds one.
+///
+/// A member queries only the addresses at which it expects its own cluster. A successor never announces itself, so a copy
+/// that runs elsewhere cannot affect the original.
+package actor SuccessorSearch {
+    /// The interval at which a voter queries the addresses of unreachable voters.
+    static let voterInterval: Duration = .seconds(1)
+    /// All addresses are queried in every tenth round. Replicas wait one more round for every ten members.
+    static let roundsPerSweep: Int = 10
+    /// The limit for addresses that are neither a voter's nor configured. Later sweeps continue with the others.
+    static let replicasPerSweepMax: Int = 16
+    static let queryTimeout: Duration = .seconds(3)
+    /// The limit for the first sweep, which delays the start.
+    static let startTimeout: Duration = .seconds(1)
+    static let responseBytesMax: Int = 16 * 1024
+
+    private let member: Member
+    private let loop: EventLoop
+    private var sweeps: Int = 0
+    /// The successor that this member has found, until that is on disk.
+    private var unsaved: String?
+
+    package init(for member: Member, on loop: EventLoop) {
+        self.member = member
+        self.loop = loop
+    }
+
+    /// Call this before the member serves clients, so that an old member accepts no token while its successor is running.
+    package func sweepAtStart() async { await search(isSweep: true, timeout: Self.startTimeout) }
+
+    /// Returns when the task is canceled.
+    package func run() async {
+        var rounds: Int = 0
+        while (try? await Task.sleep(for: Self.voterInterval)) != nil {
+            rounds += 1
+            let state: TrustState = member.view.state
+            let isSweep: Bool = rounds >= Self.roundsPerSweep + state.members.count / 10
+            if isSweep { rounds = 0 }
+            await search(isSweep: isSweep, timeout: Self.queryTimeout)
+        }
+    }
+
+    private func search(isSweep: Bool, timeout: Duration) async {
+        save()
+        let shared: SharedMemberState = member.shared
+        guard !member.isBeforeItsJoin(member.view), !shared.isTestCopy, isSweep || !member.isSuperseded else { return }
+        let peers: PeerReachability = await member.driver.ask { $0.peerReachability(at: $1) }
+        var addresses: [String] = isSweep || peers.isVoter ? peers.unreachableVoters : []
+        if isSweep {
+            let known = Set(peers.reachable + shared.advertisedAddresses)
+            addresses += (shared.seedAddresses + shared.serviceAddresses.prefix(1)).filter { !known.contains($0) }
+            addresses += Self.batch(sweeps, of: peers.isVoter ? peers.unreachableReplicas : [])
+            sweeps += 1
+        }
+        await withTaskGroup(of: Void.self) { group in
+            for address in Set(addresses) { group.addTask { await self.examine(address, timeout: timeout) } }
+        }
+    }
+
+    static func batch(_ number: Int, of addresses: [String]) -> [String] {
+        (0..<min(addresses.count, replicasPerSweepMax)).map {
+            addresses[(number * replicasPerSweepMax + $0) % addresses.count]
+        }
+    }
+
+    private func examine(_ address: String, timeout: Duration) async {
+        let wasSuperseded: Bool = member.isSuperseded
+        guard let name = await successor(at: address, timeout: timeout), !wasSuperseded else { return }
+        let successor: String = "\(name) (\(address))"
+        await member.supersede(by: successor)
+        unsaved = successor
+        save()
+        // The second request tells the successor that this member has stopped.
+        _ = await self.successor(at: address, timeout: timeout)
+    }
+
+    private func save() {
+        guard let successor = unsaved else { return }
+        do throws(FileError) {
+            try PrivateFile.write(Array("\(successor)\n".utf8), to: member.directory.supersededPath)
+            unsaved = nil
+        } catch {
+            member.logger.error(
+                "cannot record that this member was superseded; do not restart it", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    /// Returns the name of the member at this address if it proves that it belongs to the successor.
+    ///
+    /// Any certificate is accepted, because the response has its own proof.
+    private nonisolated func successor(at address: String, timeout: Duration) async -> String? {
+        guard let target = try? HostPort(parsing: address),
+            let context = try? TLSContext.client(identity: nil, alpn: ["http/1.1"], verification: .custom { _ in true })
+        else { return nil }
+        let (identity, state, name, isSuperseded) = (
+            member.identity, member.view.state, member.name, member.isSuperseded
+        )
+        let endpoint = HTTPEndpoint.tls(host: target.host, port: target.port, context, serverName: nil)
+        let client = HTTPClient(loop: loop, bodyBytesMax: Self.responseBytesMax)
+        let response: ClientResponse? = try? await client.send(to: endpoint, timeout: timeout) { channelBinding in
+            let body = SuccessorRequest(
+                member: identity.id, name: name, certificate: identity.certificate.der,
+                proof: SuccessionProof(identity, state, channelBinding: channelBinding)?.ofRequest ?? [],
+                address: address, generation: .latestPossible(of: state), isSuperseded: isSuperseded)
+            return ClientRequest(
+                method: .post, target: SuccessorRequest.path, fields: [.contentType: "application/json"],
+                body: .bytes(body.json.encoded()))
+        }
+        guard let response, response.status == .ok, let metadata = (try? JSON(parsing: response.body))?["metadata"],
+            let body = try? SuccessorResponse(json: metadata),
+            SuccessionProof(identity, member.view.state, channelBinding: response.channelBinding)?.accepts(body) == true
+        else { return nil }
+        return body.name
+    }
+}

@@ -1,0 +1,28 @@
+/// A condition of a member that is online, which the other members cannot observe themselves.
+package enum MemberTrouble: UInt8, CaseIterable, Sendable {
+    /// It cannot write its log, usually because its disk is full.
+    case storage = 1
+    /// Its disk lost acknowledged entries, and it does not vote until it has them again.
+    case recovering = 2
+    /// It is quarantined. It still replicates and votes.
+    case outOfService = 3
+
+    /// Members of a lower feature level reject a report with this field.
+    static let featureLevel: UInt32 = 4
+
+    /// Whether the member still counts toward a quorum.
+    var supportsQuorum: Bool { self == .outOfService }
+
+    /// Returns nil if this member has no trouble.
+    init?(_ context: MemberContext, isRecovering: Bool) {
+        if context.storageTrouble != nil {
+            self = .storage
+        } else if isRecovering {
+            self = .recovering
+        } else if context.lifecycle.isQuarantined {
+            self = .outOfService
+        } else {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,86 @@
+import Instants
+import Raft
+import Testing
+import TrustStore
+
+@testable import MemberCore
+
+@Suite("Members that are online but cannot serve")
+struct TroubleTests {
+    private func trouble(of member: Int, seenBy observer: Int, in cluster: TestCluster) -> MemberTrouble? {
+        cluster.call(.refreshReports, on: observer)
+        return cluster.cores[observer]?.status(judged: .zero, at: cluster.clocks).members
+            .first { $0.id == Fixtures.id(member) }?.trouble
+    }
+
+    @Test("voters and replicas learn that another member's disk is full, and that it has recovered", arguments: [2, 5])
+    func fullDisk(member: Int) throws {
+        let cluster = try TestCluster(members: 5)
+        cluster.send(.diskFull("no space"), to: member)
+        cluster.run(for: .seconds(2))
+        for observer in 1...5 { #expect(trouble(of: member, seenBy: observer, in: cluster) == .storage, "\(observer)") }
+        cluster.send(.diskRecovered, to: member)
+        cluster.run(for: .seconds(2))
+        for observer in 1...5 { #expect(trouble(of: member, seenBy: observer, in: cluster) == nil, "\(observer)") }
+    }
+
+    @Test("a healthy voter cannot be removed if the remaining quorum needs a voter whose disk is full")
+    func removal() throws {
+        let cluster = try TestCluster()
+        cluster.send(.diskFull("no space"), to: 3)
+        cluster.run(for: .seconds(1))
+        let core = try #require(cluster.cores[1])
+        #expect(core.obstacle(toRemoving: Fixtures.id(2), at: cluster.clocks)?.contains("m3 cannot commit") == true)
+        #expect(core.obstacle(toRemoving: Fixtures.id(3), at: cluster.clocks) == nil)
+    }
+
+    @Test("a member of feature level 3 receives no report with a trouble, directly or relayed")
+    func olderPeer() throws {
+        let cluster = try TestCluster(members: 4)
+        cluster.partitioned = [4]
+        cluster.run(for: .seconds(3))
+        let older = PeerReport(
+            appliedIndex: .zero, commitIndex: .zero, term: Term(1), isLeader: false, ageMilliseconds: nil,
+            wallClockMilliseconds: cluster.clocks.wallMilliseconds, version: "0.3.0", featureLevel: 3,
+            lineageCounter: 1, digest: nil)
+        cluster.send(.received(.status(older), from: Fixtures.id(4), asVerifier: false), to: 1)
+        for member in [1, 2] { cluster.send(.diskFull("no space"), to: member) }
+        cluster.run(for: .seconds(1))
+        cluster.send(.received(.relayAsked, from: Fixtures.id(4), asVerifier: false), to: 1)
+        func reports(to member: Int) -> [PeerReport] {
+            (cluster.effects[1] ?? []).flatMap { effect -> [PeerReport] in
+                switch effect {
+                case .send(.status(let report), to: Fixtures.id(member)): [report]
+                case .send(.relayed(let relayed), to: Fixtures.id(member)): relayed.map(\.report)
+                default: []
+                }
+            }
+        }
+        #expect(!reports(to: 4).isEmpty && reports(to: 4).allSatisfy { $0.trouble == nil })
+        #expect(reports(to: 3).last?.trouble == .storage)
+    }
+
+    @Test("a trouble survives the wire with and without the cluster's time", arguments: MemberTrouble.allCases, [true, false])
+    func wire(trouble: MemberTrouble, hasTime: Bool) throws {
+        var report: PeerReport = Fixtures.report(applied: 1)
+        report.trouble = trouble
+        if !hasTime { report.clusterTimeMilliseconds = nil }
+        var bytes: [UInt8] = []
+        PeerFrame.status(report).encode(into: &bytes)
+        #expect(try PeerFrame(decoding: Array(bytes.dropFirst(PeerFrame.lengthBytes))) == .status(report))
+    }
+
+    @Test("a superseded leader is stale immediately and stays so, and its process is not ended")
+    func superseded() throws {
+        let cluster = try TestCluster()
+        let member: Int = cluster.leader
+        cluster.send(.superseded("replaced"), to: member)
+        for _ in 0..<2 {
+            #expect(cluster.cores[member]?.freshness(at: cluster.clocks).ageMilliseconds == nil)
+            cluster.run(for: .seconds(10))
+        }
+        let call: CallID = cluster.revoke(1, through: member)
+        #expect(cluster.results[call] == .failed(.halted("replaced")))
+        #expect(cluster.effects[member]?.contains { if case .halt = $0 { true } else { false } } == false)
+    }
+}
