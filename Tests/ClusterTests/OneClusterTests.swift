@@ -9,7 +9,9 @@ extension ClusterTests {
         private static let superseded: String = "this member has been superseded"
 
         private func awaitLog(of member: Member, _ text: String) async throws {
-            _ = try await eventually("\(member.name) logs “\(text)”") { Files.text(member.log).contains(text) ? true : nil }
+            _ = try await eventually("\(member.name) logs “\(text)”") {
+                Files.text(member.log).contains(text) ? true : nil
+            }
         }
 
         private func awaitDoctor(of member: Member, _ text: String) async throws {
@@ -54,19 +56,24 @@ extension ClusterTests {
             try await withCluster { cluster in
                 let (members, admin) = (await cluster.members, await cluster.adminToken)
                 for member in members { try await cluster.kill(member) }
-                #expect(try await Command.run(Binary.path, ["member", "recover", "--data", members[0].data, "--yes"]).exitCode == 0)
+                #expect(
+                    try await Command.run(Binary.path, ["member", "recover", "--data", members[0].data, "--yes"])
+                        .exitCode == 0)
                 try await cluster.start(members[0])
                 for member in members[1...] { try await cluster.launch(member) }
                 for member in members[1...] {
                     try await awaitLog(of: member, Self.superseded)
                     try await expectSuperseded(member, admin)
-                    try await awaitDoctor(of: members[0], "\(member.name) from before the restore or recovery is running, and has stopped")
+                    try await awaitDoctor(
+                        of: members[0], "\(member.name) from before the restore or recovery is running, and has stopped"
+                    )
                 }
                 let doctor = try await members[0].operate("doctor", "--brief")
                 #expect(doctor.exitCode == 0 && doctor.output.contains("m3 from before"), "\(doctor.transcript)")
 
                 for member in members { try await cluster.kill(member) }
-                let again = try await Command.run(Binary.path, ["member", "recover", "--data", members[1].data, "--yes"])
+                let again = try await Command.run(
+                    Binary.path, ["member", "recover", "--data", members[1].data, "--yes"])
                 #expect(again.exitCode == 1 && again.errorOutput.contains("superseded by m1"), "\(again.transcript)")
                 for member in members[1...] { try await cluster.launch(member) }
                 for member in members[1...] { try await expectSuperseded(member, admin) }
@@ -97,7 +104,9 @@ extension ClusterTests {
                     try await expectSuperseded(member, admin)
                 }
                 try await cluster.kill(second)
-                #expect(try await Command.run(Binary.path, ["member", "wipe", "--data", second.data, "--yes"]).exitCode == 0)
+                #expect(
+                    try await Command.run(Binary.path, ["member", "wipe", "--data", second.data, "--yes"]).exitCode == 0
+                )
                 try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: restored))
                 try await cluster.awaitVoters(2, accordingTo: restored)
                 #expect(try await !restored.callLocally("GET", "/1.0/doctor").body.contains("m2 from before"))
@@ -137,7 +146,8 @@ extension ClusterTests {
                 let alone = try await Command.run(
                     Binary.path, empty.serveArguments(["--encrypt-keystore", "false", "--exit-after-init"]),
                     environment: ["CREDENCE_CREATE_CLUSTER": "false"])
-                #expect(alone.exitCode == 1 && alone.errorOutput.contains("forbids a new cluster"), "\(alone.transcript)")
+                #expect(
+                    alone.exitCode == 1 && alone.errorOutput.contains("forbids a new cluster"), "\(alone.transcript)")
                 try await cluster.kill(first)
                 try await cluster.launch(
                     empty,

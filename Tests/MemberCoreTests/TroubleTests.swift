@@ -60,7 +60,9 @@ struct TroubleTests {
         #expect(reports(to: 3).last?.trouble == .storage)
     }
 
-    @Test("a trouble survives the wire with and without the cluster's time", arguments: MemberTrouble.allCases, [true, false])
+    @Test(
+        "a trouble survives the wire with and without the cluster's time", arguments: MemberTrouble.allCases,
+        [true, false])
     func wire(trouble: MemberTrouble, hasTime: Bool) throws {
         var report: PeerReport = Fixtures.report(applied: 1)
         report.trouble = trouble

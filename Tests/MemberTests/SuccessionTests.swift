@@ -7,7 +7,6 @@ import Notation
 import Raft
 import Testing
 
-
 @testable import Cluster
 @testable import TrustStore
 
@@ -24,7 +23,8 @@ struct SuccessionTests {
         founded = try Self.applying(founding.command, to: TrustState())
     }
 
-    private static func applying(_ change: any Change, to state: TrustState, at time: Int64 = now) throws -> TrustState {
+    private static func applying(_ change: any Change, to state: TrustState, at time: Int64 = now) throws -> TrustState
+    {
         let proposal = TrustStore.Proposal(
             requestID: .random(), proposedAfter: state.lastCommandIndex, actor: .system, change: change)
         let transition = state.applying(
@@ -46,7 +46,8 @@ struct SuccessionTests {
     }
 
     private func accepts(
-        _ response: SuccessorResponse, _ state: TrustState, as identity: MemberIdentity? = nil, binding: [UInt8] = binding
+        _ response: SuccessorResponse, _ state: TrustState, as identity: MemberIdentity? = nil,
+        binding: [UInt8] = binding
     ) -> Bool {
         SuccessionProof(identity ?? founding.identity, state, channelBinding: binding)?.accepts(response) == true
     }
@@ -125,7 +126,8 @@ struct SuccessionTests {
         for (later, earlier) in [(first, founded), (sibling, first), (child, first), (sibling, child)] {
             #expect(succeeds(later, earlier) && !succeeds(earlier, later))
         }
-        var forgetful = try Self.applying(RaiseFeatureLevel(TrustState.featureLevel), to: sibling, at: Self.now + 400 * 86_400)
+        var forgetful = try Self.applying(
+            RaiseFeatureLevel(TrustState.featureLevel), to: sibling, at: Self.now + 400 * 86_400)
         forgetful.removedMembers = [:]
         #expect(!succeeds(first, forgetful))
     }
@@ -135,7 +137,8 @@ struct SuccessionTests {
         var random = SplitMix64(seed: seed)
         let request = request(proof: [1, 2])
         let response = SuccessorResponse(member: request.member, name: "m2", proofs: [[1], [2, 3]])
-        #expect(try SuccessorRequest(json: request.json) == request && SuccessorResponse(json: response.json) == response)
+        #expect(
+            try SuccessorRequest(json: request.json) == request && SuccessorResponse(json: response.json) == response)
         for _ in 0..<500 {
             var bytes: [UInt8] = (Bool.random(using: &random) ? request.json : response.json).encoded()
             bytes[Int.random(in: bytes.indices, using: &random)] = UInt8.random(in: 0x20...0x7E, using: &random)
