@@ -12,6 +12,8 @@ package struct Backup: Sendable {
     package let clusterName: String
     package let memberName: String
     package let index: UInt64
+    /// The hash of the audit log at `index`.
+    package let chain: [UInt8]
     /// Unix seconds.
     package let madeAt: Int64
     package let isCurrent: Bool
@@ -26,6 +28,7 @@ package struct Backup: Sendable {
         clusterName = manifest.clusterName
         memberName = manifest.memberName
         index = manifest.position.index.rawValue
+        chain = manifest.chain
         madeAt = manifest.madeAt
         isCurrent = manifest.isCurrent
         if case .inClear = manifest.key { holdsKeyInClear = true } else { holdsKeyInClear = false }

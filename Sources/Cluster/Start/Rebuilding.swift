@@ -35,7 +35,7 @@ struct Rebuilding {
     var hardState: HardState { HardState(term: term, vote: command.member.id) }
 
     /// Whoever may write the data directory.
-    private static let operatorOfMachine = TrustStore.Actor(id: "operator", method: "offline", address: nil)
+    static let operatorOfMachine = TrustStore.Actor(id: "operator", method: "offline", address: nil)
 
     static func isOne(_ entry: Entry) -> Bool {
         guard entry.kind == .command, let command = try? Command(decoding: entry.payload) else { return false }

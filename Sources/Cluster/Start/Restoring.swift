@@ -22,6 +22,8 @@ package struct Restoring: Sendable {
     package var isTestCopy: Bool = false
     /// Unix seconds; tokens issued then or earlier are revoked.
     package var revokeBefore: Int64?
+    /// The revocations and removals among these entries are applied again.
+    package var laterEntries: LaterEntries?
 
     package init(
         path: String, dataDirectory: String, name: String, advertise: [String], encryptsKeystore: Bool, passphrase: SecretBytes?,
@@ -39,7 +41,10 @@ package struct Restoring: Sendable {
 
     /// Blocks. Until everything has been checked that can be without a copy of the state, nothing is written; from then on a
     /// crash leaves a directory that serves nothing until this is run again, which begins anew.
-    package func run() throws(StartError) {
+    ///
+    /// - Returns: nil without `laterEntries`.
+    @discardableResult
+    package func run() throws(StartError) -> RepeatedRevocations? {
         guard MemberName.isValid(name) else { throw .nameInvalid(name) }
         guard !advertise.isEmpty else { throw .addressInvalid("") }
         for address in advertise where !MemberAddress.isValid(address) { throw .addressInvalid(address) }
@@ -51,7 +56,7 @@ package struct Restoring: Sendable {
             defer { directory.release() }
             try Self.checkIsUnused(directory)
             do {
-                try build(in: directory, manifest, dataKey, keystoreLock(directory))
+                return try build(in: directory, manifest, dataKey, keystoreLock(directory))
             } catch {
                 try? directory.clear()
                 throw error
@@ -78,7 +83,7 @@ package struct Restoring: Sendable {
 
     private func build(
         in directory: DataDirectory, _ manifest: BackupManifest, _ dataKey: SecretBytes, _ lock: KeystoreLock
-    ) throws {
+    ) throws -> RepeatedRevocations? {
         try directory.clear()
         let id = MemberStart.newMemberID()
         var file = MemberFile(
@@ -101,9 +106,10 @@ package struct Restoring: Sendable {
                 member: NewMember(
                     id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der),
                 revokeBefore: revokeBefore))
+        let repeated = try laterEntries.map { try RepeatedRevocations($0, after: state, rebuilding, dataKey: dataKey) }
         let identity = StoreIdentity(clusterID: cluster.id, memberID: id)
         let log = try LogStore.create(
-            path: directory.logPath, identity: identity, after: store.applied, entries: rebuilding.entries,
+            path: directory.logPath, identity: identity, after: store.applied, entries: rebuilding.entries + (repeated?.entries ?? []),
             hardState: rebuilding.hardState)
         var replay = Replay(state, in: store)
         try Rebuilding.check(try replay.run(through: log))
@@ -117,6 +123,7 @@ package struct Restoring: Sendable {
         file.caCertificate = authority.der
         file.phase = .ready
         try directory.write(file)
+        return repeated
     }
 
     /// The data key may open and still not be the one under which this state was sealed.

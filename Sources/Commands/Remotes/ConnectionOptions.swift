@@ -180,8 +180,21 @@ extension ConnectionOptions {
 /// Where a member keeps its data when nobody says.
 package enum DataDirectory {
     package static func choose(_ flag: String?) -> String {
-        flag ?? Terminal.environment("CREDENCE_DATA") ?? standard
+        occupied(flag ?? Terminal.environment("CREDENCE_DATA") ?? standard)
     }
+
+    /// The image keeps a member at the top of its volume, and the Helm chart keeps it in the subdirectory `data`. If only the
+    /// other place has a member, this returns that place. A second cluster would otherwise be created in the same volume.
+    package static func occupied(_ path: String) -> String {
+        guard !path.isEmpty, !holdsMember(path) else { return path }
+        var trimmed = path[...]
+        while trimmed.hasSuffix("/") { trimmed.removeLast() }
+        var places = ["\(trimmed)/data"]
+        if trimmed.hasSuffix("/data"), trimmed != "/data" { places.append(String(trimmed.dropLast("/data".count))) }
+        return places.first(where: holdsMember) ?? path
+    }
+
+    package static func holdsMember(_ path: String) -> Bool { PrivateFile.exists(path + "/member.json") }
 
     /// The XDG base directory specification names `~/.local/state` when the variable is not set.
     static var standard: String {

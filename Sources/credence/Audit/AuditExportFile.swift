@@ -37,7 +37,10 @@ enum AuditExportFile {
 
     // MARK: - Reading
 
-    static func check(_ path: String, into check: inout AuditCheck) throws(AuditFault) {
+    /// - Parameter each: receives every entry after it has been verified.
+    static func check(
+        _ path: String, into check: inout AuditCheck, each: (AuditItemText) throws(AuditFault) -> Void = { _ in }
+    ) throws(AuditFault) {
         guard let descriptor = Terminal.openForReading(path) else { throw .unreadable("cannot open \(path); check that it exists and is readable") }
         defer { Terminal.dismiss(descriptor) }
         var reader = Reader(check: check)
@@ -48,7 +51,7 @@ enum AuditExportFile {
             pending += chunk
             var lines = pending.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             let rest = lines.removeLast()
-            for line in lines { try reader.take(Array(line)) }
+            for line in lines { try reader.take(Array(line), each) }
             guard rest.count <= lineBytesMax else { throw reader.damaged("its line in the file is too long") }
             pending = Array(rest)
         }
@@ -65,7 +68,7 @@ enum AuditExportFile {
 
         func damaged(_ what: String) -> AuditFault { .entry(index: UInt64(max(0, check.index) + 1), what: what) }
 
-        mutating func take(_ line: [UInt8]) throws(AuditFault) {
+        mutating func take(_ line: [UInt8], _ each: (AuditItemText) throws(AuditFault) -> Void) throws(AuditFault) {
             guard hasBegun else {
                 guard line == Array(firstLine.utf8) else { throw .unreadable("the file does not start with an audit export header that this version supports") }
                 return hasBegun = true
@@ -79,6 +82,7 @@ enum AuditExportFile {
                 isAtEnd = true
             } else if let text = Self.entry(json), line == Array(AuditExportFile.line(text).utf8) {
                 try check.take(text)
+                try each(text)
             } else {
                 throw damaged("its line in the file is corrupt")
             }

@@ -130,58 +130,72 @@ extension SnapshotCommand {
             discussion: """
                 The new cluster has the CA, server certificate and keys from the backup, so existing tokens stay \
                 valid. The previous members are not part of it and must join as new members. All changes made \
-                after the backup are lost, including revocations.
+                after the backup are lost, including revocations, unless you pass --audit-export.
 
                 Example:
-                  credence snapshot restore credence.backup --data /var/lib/credence
+                  credence snapshot restore credence.backup --config /etc/credence/credence.yaml
                 """)
         @Argument(help: "Backup file, or - for standard input.", completion: .file()) var file: String
-        @Option(help: "Data directory of the new member. Default: the same as for `credence serve`.") var data: String?
+        @OptionGroup var member: StoppedMemberOptions
         @Option(help: "Name of the new member. Default: the host name.") var name: String?
-        @Option(help: "Address that the member will listen on, used to derive --advertise. Default: [::]:8443.") var listen = "[::]:8443"
+        @Option(help: "Address that the member will listen on, used to derive --advertise. Default: [::]:8443.") var listen = ListenOption()
         @Option(help: "HOST:PORT at which other members and clients reach the member. Can be repeated.") var advertise: [String] = []
         @Option(help: "Whether to encrypt the keystore with a passphrase: true (default) or false.") var encryptKeystore: String?
         @Option(help: "File with the passphrase for the new keystore.", completion: .file()) var keystorePassphraseFile: String?
         @Option(help: "File with the passphrase of the backup. Default: the passphrase of the new keystore.", completion: .file())
         var snapshotPassphraseFile: String?
         @Option(help: "Also revoke all tokens issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.") var revokeIssuedBefore: String?
+        @Option(help: "File from `credence audit export` that is newer than the backup. Its later revocations and removals are applied again.", completion: .file())
+        var auditExport: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
         @Flag(help: "Restore a copy for testing. The original members keep running, even if they reach this member at one of their addresses.")
         var testCopy = false
 
         func perform() async throws(CommandFailure) {
             let before = try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
-            try Offline.checkOwner(of: DataDirectory.choose(data), "snapshot restore")
-            try Passphrase.checkOneReadsStandardInput(file, keystorePassphraseFile, snapshotPassphraseFile)
-            try BackupSpool.reading(file) { (path) throws(CommandFailure) in try restore(path, before: before) }
+            let (directory, sources) = try member.resolve()
+            let settled = try settled(by: sources)
+            try Offline.checkOwner(of: directory, "snapshot restore")
+            try Passphrase.checkOneReadsStandardInput(file, settled.keystorePassphraseFile, snapshotPassphraseFile)
+            try BackupSpool.reading(file) { (path) throws(CommandFailure) in try settled.restore(path, into: directory, before: before) }
         }
 
-        private func restore(_ file: String, before: Int64?) throws(CommandFailure) {
+        /// Fills the omitted options from the configuration file and the environment.
+        private func settled(by sources: OptionSources) throws(CommandFailure) -> Restore {
+            var settled = self
+            let listening = AddressText.listening(try sources.value("listen", listen.given) ?? ListenOption.standard)
+            let port = AddressText.parse(listening)?.port ?? AddressText.defaultPort
+            let advertised = try sources.values("advertise", advertise).map { AddressText.normalized($0, defaultPort: port) }
+            settled.advertise = try ServeSettings.advertised(advertised, listen: listening)
+            settled.name = try sources.value("name", name)
+            settled.encryptKeystore = try sources.value("encrypt-keystore", encryptKeystore)
+            settled.keystorePassphraseFile = try sources.value("keystore-passphrase-file", keystorePassphraseFile)
+            return settled
+        }
+
+        private func restore(_ file: String, into directory: String, before: Int64?) throws(CommandFailure) {
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
             if let failure = RevokeBefore.slowClock(for: revokeIssuedBefore, behind: backup.madeAt) { throw failure }
-            let encrypts = try encryptsKeystore()
-            let directory = DataDirectory.choose(data)
+            let encrypts = try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true
+            let later = try auditExport.map { (path) throws(CommandFailure) in try LaterAuditExport.read(path, after: backup) }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
-            for line in explanation(backup, directory: directory, name: name, before: before) { Terminal.error(line) }
+            for line in explanation(backup, directory: directory, name: name, before: before, later: later) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
             guard yes || Terminal.ask("Restore?") else { throw .refused("cancelled; nothing was changed") }
             let passphrase = encrypts ? try Passphrase.find(file: keystorePassphraseFile) : nil
             var restoring = Restoring(
                 path: file, dataDirectory: directory, name: name,
-                advertise: try ServeSettings.advertised(advertise, listen: listen), encryptsKeystore: encrypts, passphrase: passphrase,
+                advertise: advertise, encryptsKeystore: encrypts, passphrase: passphrase,
                 backupPassphrase: try backupPassphrase(backup, in: file, keystore: passphrase), revokeBefore: before)
             restoring.isTestCopy = testCopy
-            try Offline.run { () throws(StartError) in try restoring.run() }
-            Terminal.error("restore complete; start the member with: credence serve --data \(ShellWord.quoted(directory))")
-        }
-
-        private func encryptsKeystore() throws(CommandFailure) -> Bool {
-            switch encryptKeystore {
-            case nil, "true": return true
-            case "false": return false
-            default: throw .usage("--encrypt-keystore must be true or false")
+            restoring.laterEntries = later
+            let repeated = try Offline.run { () throws(StartError) in try restoring.run() }
+            for line in repeated.map(LaterAuditExport.report) ?? [] { Terminal.error(line) }
+            guard repeated?.failures.isEmpty ?? true else {
+                throw .refused("the backup was restored in \(directory), but some later revocations were not; start the member, and repeat those in the warnings above")
             }
+            Terminal.error("restore complete; start the member with: \(member.serveCommand(directory))")
         }
 
         private func backupPassphrase(_ backup: Backup, in file: String, keystore: SecretBytes?) throws(CommandFailure) -> SecretBytes? {
@@ -193,14 +207,16 @@ extension SnapshotCommand {
             return Terminal.isInteractive ? Terminal.readSecret(prompt: "Backup passphrase: ") : nil
         }
 
-        private func explanation(_ backup: Backup, directory: String, name: String, before: Int64?) -> [String] {
+        private func explanation(_ backup: Backup, directory: String, name: String, before: Int64?, later: LaterEntries?) -> [String] {
             let (now, file) = (WallClock.nowSeconds(), StreamArgument.name(ofInput: file))
+            let revocations = later.map { "Revocations and removals up to entry \($0.lastIndex) will be applied again from the audit export. Credentials that were revoked after that entry will be ACCEPTED AGAIN." }
+                ?? "Tokens, keys, certificates and client secrets that were revoked or removed since then will be ACCEPTED AGAIN. To revoke them again, pass a newer audit export with --audit-export."
             return [
                 "\(file) was created by member \(Table.printable(backup.memberName)) of cluster \(Table.printable(backup.clusterName)) at \(RFC3339.text(backup.madeAt)) (\(BackupText.age(of: backup, now: now)) ago) and contains the entries up to \(backup.index).",
                 "A new cluster with the single member \(Table.printable(name)) will be created in \(directory). It has the same CA, server certificate and keys, so existing tokens stay valid.",
                 "The previous members are not part of the new cluster. Do not run them alongside it, or two independent clusters will share the same keys.",
-                "Changes after entry \(backup.index) will be LOST. Tokens, keys and certificates that were revoked or removed since then will be ACCEPTED AGAIN"
-                    + (before == nil ? ". To revoke all existing tokens, pass --revoke-issued-before now." : "."),
+                "Changes after entry \(backup.index) will be LOST: certificates, clients and keys that were added since then stop working, and edits of roles, issuers and settings are undone. Unused join and enrollment tokens stop working.",
+                revocations + (before == nil ? " To revoke all existing tokens, pass --revoke-issued-before now." : ""),
             ] + (before.map { ["Tokens issued up to \(RFC3339.text($0)) will be revoked. Certificates will not, so review the trust store afterwards."] } ?? [])
                 + BackupText.warnings(backup, file: file)
         }

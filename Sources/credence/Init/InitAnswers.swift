@@ -30,16 +30,19 @@ struct InitAnswers {
     init(_ flags: Init) throws(CommandFailure) {
         let preseed = try Self.preseed(flags.preseed)
         func answer(_ name: String, _ flag: String?) -> String? { flag ?? preseed[name]?.stringValue }
-        join = try answer("join", flags.join).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
+        // The environment of `serve` comes last. It counts here, because the written configuration would override it.
+        let environment = try OptionSources(file: nil)
+        join = try FirstStartOptions.value("join", answer("join", flags.join)).map { (text) throws(CommandFailure) in try TokenArgument.read(text) }
         isJoinDecided = join != nil || flags.preseed != nil
-        address = answer("advertise", flags.address) ?? preseed["address"]?.stringValue
-        listen = answer("listen", flags.listen)
-        listenLoopback = answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) }
-        name = answer("name", flags.name)
+        address = try environment.value("advertise", answer("advertise", flags.address) ?? preseed["address"]?.stringValue)
+        listen = try environment.value("listen", answer("listen", flags.listen))
+        listenLoopback = try environment.value("listen-loopback", answer("listen-loopback", flags.listenLoopback) ?? preseed["listen-loopback"]?.integerValue.map { String($0) })
+        name = try environment.value("name", answer("name", flags.name))
         data = FilePaths.absolute(DataDirectory.choose(answer("data", flags.data)))
         let said = try Self.keystore(flags)
         let answered = try Self.keystore(preseed)
         keystore = said ?? answered
+        if keystore == nil { keystore = try Self.keystore(environment, encrypts: flags.encryptKeystore) }
         if case .open = keystore, try Self.encrypts(flags.encryptKeystore) == true {
             throw .usage("--encrypt-keystore true needs a passphrase; pass --keystore-passphrase-file FILE, and omit --no-passphrase")
         }
@@ -59,6 +62,11 @@ struct InitAnswers {
         case (let file?, false): return .passphraseFile(file)
         case (_?, true): throw .usage("--keystore-passphrase-file cannot be combined with --encrypt-keystore false or --no-passphrase")
         }
+    }
+
+    private static func keystore(_ environment: OptionSources, encrypts flag: String?) throws(CommandFailure) -> Keystore? {
+        if try ServeSettings.flag("encrypt-keystore", try environment.value("encrypt-keystore", flag)) == false { return .open }
+        return try environment.value("keystore-passphrase-file", nil).map(Keystore.passphraseFile)
     }
 
     private static func keystore(_ preseed: JSONObject) throws(CommandFailure) -> Keystore? {

@@ -82,7 +82,7 @@ enum Surroundings {
         ("CREDENCE_CONFIG_DIR", "Directory for saved remotes and sign-ins. Default: $XDG_CONFIG_HOME/credence, or ~/.config/credence."),
         ("CREDENCE_DATA", "Data directory, like --data."),
         ("CREDENCE_KEYSTORE_PASSPHRASE", "Keystore passphrase for `credence serve`."),
-        ("CREDENCE_LISTEN and so on", "Options of `credence serve`. Flags and the --config file take precedence."),
+        ("CREDENCE_LISTEN and so on", "Options of `credence serve`, also read by the other commands that open a data directory. Flags and the --config file take precedence."),
         ("NO_COLOR", "Turns colored output off when set to a non-empty value. Output that does not go to a terminal is never colored."),
         ("NOTIFY_SOCKET, WATCHDOG_USEC, CREDENTIALS_DIRECTORY", "Set by systemd for `credence serve`."),
     ]

@@ -15,14 +15,14 @@ extension MemberCommand {
                 All other members are removed and are rejected if they return. To add one again, run `credence \
                 member wipe` on it and join it as a new member.
                 """)
-        @Option(help: "Data directory of the member. Default: the same as for `credence serve`.") var data: String?
+        @OptionGroup var member: StoppedMemberOptions
         @Option(help: "Also revoke all tokens issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.") var revokeIssuedBefore: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
 
         func perform() async throws(CommandFailure) {
             let before = try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
             try Terminal.requireConfirmable(yes: yes)
-            let directory = DataDirectory.choose(data)
+            let directory = try member.resolve().directory
             try Offline.checkOwner(of: directory, "member recover")
             var slowClock: CommandFailure?
             do throws(CommandFailure) {
@@ -37,7 +37,7 @@ extension MemberCommand {
             } catch {
                 throw slowClock ?? error
             }
-            Terminal.error("recovery complete; start the member with: credence serve --data \(ShellWord.quoted(directory))")
+            Terminal.error("recovery complete; start the member with: \(member.serveCommand(directory))")
         }
 
         private static func explanation(_ plan: Recovering.Plan, before: Int64?) -> [String] {
@@ -81,18 +81,22 @@ extension MemberCommand {
     struct Wipe: Verb {
         static let configuration = CommandConfiguration(
             abstract: "Delete a stopped member's data, keys first, so that the directory can be reused.")
-        @Option(help: "Data directory of the member. Default: the same as for `credence serve`.") var data: String?
+        @OptionGroup var member: StoppedMemberOptions
         @Flag(help: "Do not prompt for confirmation.") var yes = false
 
         func perform() async throws(CommandFailure) {
             try Terminal.requireConfirmable(yes: yes)
-            let directory = DataDirectory.choose(data)
+            let directory = try member.resolve().directory
             try Offline.checkOwner(of: directory, "member wipe")
             try Offline.run { () throws(StartError) in
                 try Wiping(dataDirectory: directory).run { plan in
                     for line in Self.explanation(plan, directory: directory) { Terminal.error(line) }
                     return yes || Terminal.answer("Type the member's name to confirm: ") == plan.name
                 }
+            }
+            let other = DataDirectory.occupied(directory)
+            guard other == directory else {
+                throw .refused("wiped \(directory), but \(other) contains another member, which `credence serve` would now start; run this command again to wipe it too")
             }
             Terminal.error("wiped")
         }
@@ -117,8 +121,8 @@ extension MemberCommand {
                 On a terminal, the command prompts for the current and the new passphrase. Existing backups keep \
                 the passphrase that they were created with.
                 """)
-        @Option(help: "Data directory of the member. Default: the same as for `credence serve`.") var data: String?
-        @Option(help: "File with the current passphrase. Default: $CREDENCE_KEYSTORE_PASSPHRASE, a systemd credential, or a prompt.", completion: .file())
+        @OptionGroup var member: StoppedMemberOptions
+        @Option(help: "File with the current passphrase. Default: the same as for `credence serve`.", completion: .file())
         var keystorePassphraseFile: String?
         @Option(help: "File with the new passphrase. Default: a prompt.", completion: .file()) var newPassphraseFile: String?
         @Option(help: "Set to false to remove the passphrase. The keystore is then protected only by its file mode (0600).") var encryptKeystore: String?
@@ -126,12 +130,13 @@ extension MemberCommand {
         func perform() async throws(CommandFailure) {
             let encrypts = try encryptsKeystore()
             guard encrypts || newPassphraseFile == nil else { throw .usage("--new-passphrase-file cannot be combined with --encrypt-keystore false") }
-            let directory = DataDirectory.choose(data)
+            let (directory, sources) = try member.resolve()
+            let passphraseFile = try sources.value("keystore-passphrase-file", keystorePassphraseFile)
             try Offline.checkOwner(of: directory, "member rekey")
             let rekeying = Rekeying(dataDirectory: directory)
             let isEncrypted = try Offline.run { () throws(StartError) in try rekeying.isEncrypted() }
             guard isEncrypted || encrypts else { return Terminal.error("the keystore is already unencrypted; nothing was changed") }
-            let old = isEncrypted ? try Passphrase.find(file: keystorePassphraseFile, opens: rekeying.isOpened) : nil
+            let old = isEncrypted ? try Passphrase.find(file: passphraseFile, opens: rekeying.isOpened) : nil
             let new = encrypts ? try newPassphrase() : nil
             try Offline.run { () throws(StartError) in try rekeying.run(from: old, to: new) }
             if !encrypts { Terminal.error("WARNING: anyone who can read the data directory can now read the cluster's keys") }

@@ -86,7 +86,7 @@ struct ServeSettings {
         console = try ConsoleOption(try sources.value("console", flags.console) ?? "on")
     }
 
-    private static func flag(_ option: String, _ text: String?) throws(CommandFailure) -> Bool? {
+    static func flag(_ option: String, _ text: String?) throws(CommandFailure) -> Bool? {
         switch text?.lowercased() {
         case nil: nil
         case "true", "yes", "on": true
