@@ -96,7 +96,7 @@ extension ClusterTests {
                 try await pods.awaitLog(3, "another cluster secret")
                 try await pods.expectWaiting(3)
                 try await pods.kill(3)
-                pods.containers[3].arguments.replace(["--name=credence-3"], with: ["--name=credence-1"])
+                pods.containers[3].environment["CREDENCE_NAME"] = "credence-1"
                 try await pods.start(3)
                 try await pods.awaitLog(3, "credence-1 is still reachable")
                 try await pods.expectWaiting(3)

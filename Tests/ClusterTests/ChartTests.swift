@@ -6,11 +6,8 @@ extension ClusterTests {
     struct ChartTests {
         private static let monitor = ["--set", "serviceMonitor.enabled=true,serviceMonitor.existingSecret=metrics"]
 
-        private func render(_ options: [String]) async throws -> [JSON] {
-            let rendered = try await Chart.helm(
-                ["template", "credence", Chart.path, "--namespace", "default"] + options)
-            try #require(rendered.exitCode == 0, "\(rendered.transcript)")
-            return try Chart.objects(rendered.output)
+        private func template(_ objects: [JSON]) throws -> JSON {
+            try #require(objects.first { $0["kind"] == "StatefulSet" }?["spec"]?["template"])
         }
 
         @Test("the plain manifest is the rendered chart")
@@ -27,10 +24,11 @@ extension ClusterTests {
         func values() async throws {
             let values =
                 "replicas=5,image.repository=registry.example/credence,image.tag=1,storage.size=1Gi,storage.className=fast"
-            let objects = try await render(["--set", values] + Self.monitor)
+            let objects = try await Chart.render(["--set", values] + Self.monitor)
             let set = try #require(objects.first { $0["kind"] == "StatefulSet" }?["spec"])
             let pod = try #require(set["template"]?["spec"])
-            #expect(try Container(pod: pod, named: "credence-0").arguments.count { $0.hasPrefix("--peer=") } == 5)
+            let pods = try Container.pods(in: objects, count: 5)
+            #expect(pods[0].environment["CREDENCE_PEER"] == pods.map(\.address).joined(separator: ","))
             #expect(pod["containers"]?.arrayValue?.first?["image"] == "registry.example/credence:1")
             let claim = set["volumeClaimTemplates"]?.arrayValue?.first?["spec"]
             #expect(claim?["storageClassName"] == "fast" && claim?["resources"]?["requests"]?["storage"] == "1Gi")
@@ -44,38 +42,92 @@ extension ClusterTests {
         }
 
         @Test(
-            "values that cannot work are rejected",
-            arguments: ["replicas=0", "replicas=17", "backup.enabled=true", "serviceMonitor.enabled=true"])
-        func invalid(value: String) async throws {
+            "values that are unknown or cannot work are rejected by name",
+            arguments: [
+                ("replicas=0", "replicas"), ("replicas=17", "replicas"), ("replicaCount=5", "replicaCount"),
+                ("image.tags=1", "tags"), ("voters=4", "voters"), ("createCluster=no", "createCluster"),
+                ("backup.keepDays=0", "keepDays"), ("backup.enabled=true", "backup.existingSecret is required"),
+                ("serviceMonitor.enabled=true", "serviceMonitor.existingSecret is required"),
+            ])
+        func invalid(value: String, message: String) async throws {
             let rendered = try await Chart.helm(["template", "credence", Chart.path, "--set", value])
-            #expect(
-                rendered.exitCode == 1 && rendered.errorOutput.contains(/is required|must be from/),
-                "\(rendered.transcript)")
+            #expect(rendered.exitCode == 1 && rendered.errorOutput.contains(message), "\(rendered.transcript)")
         }
 
-        @Test("the commands of the CronJobs save a backup and install a certificate")
+        @Test("scaling chooses the voters, and neither it nor forbidding a new cluster changes the pods")
+        func scaling() async throws {
+            let usual = try template(try await Chart.render())
+            for (values, voters, creates) in [
+                ("replicas=2", "1", "true"), ("replicas=5,createCluster=false", "5", "false"),
+                ("replicas=16", "7", "true"), ("replicas=5,voters=3", "3", "true"),
+            ] {
+                let objects = try await Chart.render(["--set", values])
+                let environment = try Container.pods(in: objects)[0].environment
+                #expect(environment["CREDENCE_VOTERS"] == voters, "\(values)")
+                #expect(environment["CREDENCE_CREATE_CLUSTER"] == creates, "\(values)")
+                #expect(try template(objects) == usual, "\(values)")
+            }
+        }
+
+        @Test("the pod values are added to the chart's own, and the image defaults to the chart's version")
+        func podValues() async throws {
+            let values = [
+                "priorityClassName=high", "podAnnotations.a=b", "podLabels.app=other", "podLabels.team=auth",
+                "tolerations[0].key=t", "nodeSelector.disk=ssd", "extraEnv[0].name=E", "extraEnv[0].value=v",
+                "extraVolumes[0].name=x", "extraVolumeMounts[0].name=x", "podSecurityContext.fsGroup=7",
+                "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=rack",
+            ]
+            let objects = try await Chart.render(["--set", values.joined(separator: ",")])
+            let (metadata, pod) = (try template(objects)["metadata"], try #require(try template(objects)["spec"]))
+            let container = try #require(pod["containers"]?.arrayValue?.first)
+            let version = try #require(Files.text("\(Chart.path)/Chart.yaml").firstMatch(of: /appVersion: (\S+)/)).1
+            #expect(container["image"]?.stringValue == "credence:\(version)")
+            #expect(metadata?["labels"]?["app"] == "credence" && metadata?["labels"]?["team"] == "auth")
+            #expect(metadata?["annotations"]?["a"] == "b")
+            #expect(pod["priorityClassName"] == "high" && pod["nodeSelector"]?["disk"] == "ssd")
+            #expect(pod["tolerations"]?.arrayValue?.count == 1)
+            #expect(pod["securityContext"]?["fsGroup"] == "7" && pod["securityContext"]?["runAsUser"] == "10001")
+            #expect(pod["volumes"]?.arrayValue?.last?["name"] == "x")
+            #expect(container["volumeMounts"]?.arrayValue?.last?["name"] == "x")
+            #expect(try Container.pods(in: objects)[0].environment["E"] == "v")
+            let rules = pod["affinity"]?["podAntiAffinity"]?["requiredDuringSchedulingIgnoredDuringExecution"]
+            let keys: [String]? = rules?.arrayValue?.compactMap { $0["topologyKey"]?.stringValue }
+            #expect(keys == ["rack", "kubernetes.io/hostname"])
+            let spread = pod["topologySpreadConstraints"]?.arrayValue?.first
+            #expect(spread?["labelSelector"]?["matchLabels"]?["app"] == "credence")
+        }
+
+        @Test("on OpenShift, no pod sets a user or group ID", arguments: [true, false])
+        func openShift(isSet: Bool) async throws {
+            let objects = try await Chart.render(Chart.jobs + ["--set", "maintenance=true,openshift=\(isSet)"])
+            let text = JSON.array(objects).encodedString
+            #expect(text.ranges(of: "runAsNonRoot").count == 4)
+            #expect(text.ranges(of: "10001").count == (isSet ? 0 : 12))
+        }
+
+        @Test("the commands of the CronJobs save a backup, export the audit log and install a certificate")
         func jobs() async throws {
-            let objects = try await render(Chart.jobs + ["--set", "replicas=1,backup.address=https://member:8443"])
-            func job(_ name: String, from list: String = "containers") throws -> Container {
+            let objects = try await Chart.render(
+                Chart.jobs + ["--set", "replicas=1,backup.address=https://member:8443"])
+            func job(_ name: String, container: JSON? = nil) throws -> Container {
                 let job = objects.first { $0["kind"] == "CronJob" && $0["metadata"]?["name"] == .string(name) }
                 return try Container(
                     pod: #require(job?["spec"]?["jobTemplate"]?["spec"]?["template"]?["spec"]),
-                    named: "\(name)-1-abcde", from: list
+                    named: "\(name)-1-abcde", container: container
                 )
             }
-            var pod = try Container(
-                pod: #require(objects.first { $0["kind"] == "StatefulSet" }?["spec"]?["template"]?["spec"]),
-                named: "credence-0")
-            pod.address = "credence-0.credence-members.default.svc:8443"
-            try await Deployment.with([pod]) { pods in
+            try await Deployment.with(Container.pods(in: objects, count: 1)) { pods in
                 try await pods.start(0)
-                let (member, token) = (pods.member(0), try await pods.issueToken(on: 0, scope: "admin"))
+                let member = pods.member(0)
+                _ = try await pods.issueToken(on: 0)
+                try #require(try await member.operate("role", "create", "job", "--allow", "backup,audit").exitCode == 0)
+                let token = try await pods.issueToken(on: 0, scope: "role:job")
                 try pods.write(
                     try await member.operate("cluster", "certificate", "--authority").output,
                     to: "/etc/credence/backup/ca.crt", in: 0)
                 let backups = pods.local("/backups", in: 0)
                 try Files.makeDirectory(backups)
-                let backup = try job("credence-backup", from: "initContainers")
+                let backup = try job("credence-backup", container: "backup")
                 #expect(backup.environment["CREDENCE_ADDRESS"] == "https://member:8443")
                 let saved = try await Command.run(
                     Binary.path, backup.arguments.map { pods.local($0, in: 0) },
@@ -91,10 +143,25 @@ extension ClusterTests {
                     _ = try await Command.run("touch", ["--date", age, "\(backups)/\(file).snapshot"])
                 }
                 _ = try await Command.run("find", job("credence-backup").arguments.map { pods.local($0, in: 0) })
-                let kept = ["credence-backup-1-abcde", "credence-backup-recent", "other"].map {
-                    "\(backups)/\($0).snapshot"
+                for (file, age) in [("credence-backup-old", "2 days ago"), ("credence-backup-recent", "1 hour ago")] {
+                    _ = try await Command.run("touch", ["--date", age, "\(backups)/\(file).audit"])
                 }
-                #expect(try Files.all(below: backups).sorted() == kept)
+                let script = try #require(try job("credence-backup", container: "audit-export").arguments.first)
+                func export(as token: String) async throws -> Command {
+                    try await Command.run(
+                        "sh", ["-ec", "credence() { \"$0\" \"$@\"; }\n" + pods.local(script, in: 0), Binary.path],
+                        environment: ["CREDENCE_ADDRESS": "https://\(member.address)", "CREDENCE_TOKEN": token])
+                }
+                let before = try Files.all(below: backups).sorted()
+                #expect(try await export(as: pods.issueToken(on: 0)).exitCode != 0)
+                #expect(try Files.all(below: backups).sorted() == before, "a failed export changes no file")
+                let exported = try await export(as: token)
+                #expect(exported.exitCode == 0, "\(exported.transcript)")
+                let kept = [
+                    "credence-backup-1-abcde.audit", "credence-backup-1-abcde.snapshot", "credence-backup-recent.audit",
+                    "credence-backup-recent.snapshot", "other.snapshot",
+                ]
+                #expect(try Files.all(below: backups).sorted() == kept.map { "\(backups)/\($0)" })
 
                 let tls = pods.local("/etc/credence/tls", in: 0)
                 try Files.makeDirectory(tls)

@@ -134,6 +134,52 @@ extension ClusterTests {
             }
         }
 
+        @Test(
+            "the chart of 0.3.0 upgrades in place, a rollback keeps a replaced secret, and unsafe upgrades are refused",
+            .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
+        func releasedChart() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let token = try await member.mint("alice", by: cluster.adminToken, ["audience": "kubernetes"])
+                try await withAPIServer(asking: member) { url in
+                    let release = ChartRelease(url: url, token: token, home: member.directory)
+                    let released = "\(PythonTool.repository)/Tests/Released/bc3687d/chart"
+                    try await release.awaitNamespace()
+                    try await release.helm(["install", "credence", released] + Chart.jobs)
+                    let (old, secret) = (try await release.statefulSet(), try await release.secret("cluster-secret"))
+                    let passphrase = try await release.secret("passphrase")
+
+                    try await release.setPods(ready: [false, true, true])
+                    #expect(try await release.refusal([]).contains("credence-0 is not ready"))
+                    try await release.setPods(ready: [true, true, false])
+                    try await release.upgrade([])
+                    let new = try await release.statefulSet()
+                    #expect(new["metadata"]?["uid"] == old["metadata"]?["uid"] && new["metadata"]?["generation"] == 2)
+                    let (oldPod, newPod) = (old["spec"]?["template"]?["spec"], new["spec"]?["template"]?["spec"])
+                    #expect(newPod?["securityContext"] == oldPod?["securityContext"])
+                    for pod in [oldPod, newPod] {
+                        let variables = pod?["containers"]?.arrayValue?.first?["env"]?.arrayValue
+                        let data = variables?.first { $0["name"] == "CREDENCE_DATA" }
+                        #expect(data?["value"] == "/var/lib/credence/data")
+                    }
+                    #expect(try await release.secret("cluster-secret") == secret)
+                    #expect(try await release.secret("passphrase") == passphrase)
+
+                    try await release.setPods(ready: [true, false, true])
+                    try await release.upgrade(["--set", "createCluster=false"])
+                    #expect(try await release.refusal(["--set", "image.tag=next"]).contains("credence-1 is not ready"))
+                    #expect(try await release.refusal(["--set", "replicas=2"]).contains("cluster remove credence-2"))
+                    try await release.replaceClusterSecret(with: "bmV3")
+                    try await release.helm(["rollback", "credence", "2"])
+                    #expect(try await release.secret("cluster-secret") == "bmV3")
+                    try await release.upgrade(["--set", "maintenance=true"])
+                    try await release.setPods(ready: [false, false, false])
+                    try await release.upgrade(["--set", "maintenance=false"])
+                    #expect(try await release.secret("cluster-secret") == "bmV3")
+                }
+            }
+        }
+
         @Test("the documented commands trust the tokens of one service account, and not those of another")
         func serviceAccounts() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -188,7 +234,7 @@ extension ClusterTests {
 
                     let manifests = Files.text("\(PythonTool.repository)/cluster/kubernetes/credence.yaml").split(
                         separator: "\n---\n")
-                    #expect(manifests.count == 4)
+                    #expect(manifests.count == 5)
                     for manifest in manifests {
                         let version = try #require(manifest.firstMatch(of: /apiVersion: (\S+)/)).1
                         let kind = try #require(manifest.firstMatch(of: /\nkind: (\S+)/)).1.lowercased()

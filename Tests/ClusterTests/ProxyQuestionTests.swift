@@ -67,7 +67,7 @@ extension ClusterTests {
             let folder = "\(PythonTool.repository)/cluster/kubernetes"
             let run = try await PythonTool.run(
                 "check_manifests.py", ["\(folder)/credence.yaml", "\(folder)/ingress.yaml"])
-            #expect(run.exitCode == 0 && run.line.hasSuffix(" 5"), "\(run.transcript)")
+            #expect(run.exitCode == 0 && run.line.hasSuffix(" 6"), "\(run.transcript)")
         }
     }
 }

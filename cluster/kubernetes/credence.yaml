@@ -13,6 +13,15 @@ spec:
   maxUnavailable: 1
   selector: { matchLabels: { app: credence } }
 ---
+# A member reads these settings when it starts. They are not part of the pod template, so changing them restarts no pod.
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: credence-settings, labels: { app: credence } }
+data:
+  # Set this to "false" once the cluster exists.
+  CREDENCE_CREATE_CLUSTER: "true"
+  CREDENCE_VOTERS: "3"
+---
 # Members find each other through this headless Service. It includes pods that are not ready, because readiness needs a quorum.
 apiVersion: v1
 kind: Service
@@ -28,55 +37,63 @@ apiVersion: v1
 kind: Service
 metadata: { name: credence, labels: { app: credence } }
 spec:
+  type: ClusterIP
   selector: { app: credence }
   ports: [{ name: https, port: 443, targetPort: https }]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: credence, labels: { app: credence } }
+metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "aea0b58825672bea" } }
 spec:
   serviceName: credence-members
   replicas: 3
-  # Start the pods in parallel, because none becomes ready alone. Updates still replace one pod at a time.
+  # Start the pods in parallel, because none becomes ready alone. A rollout replaces one pod at a time, but does not check
+  # that the others are ready. Start one only while all pods are ready.
   podManagementPolicy: Parallel
+  updateStrategy: { type: RollingUpdate, rollingUpdate: { partition: 0 } }
   minReadySeconds: 10
   selector: { matchLabels: { app: credence } }
   template:
-    metadata: { labels: { app: credence } }
+    metadata:
+      labels: {"app":"credence"}
     spec:
       # After the shutdown delay, a leader transfers leadership, and requests in progress get up to 10 more seconds.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # Service links would add variables that start with CREDENCE_, which is the prefix of the member's options.
       enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
-          - topologyKey: kubernetes.io/hostname
-            labelSelector: { matchLabels: { app: credence } }
+          - labelSelector:
+              matchLabels:
+                app: credence
+            topologyKey: kubernetes.io/hostname
+      topologySpreadConstraints:
+      - {"labelSelector":{"matchLabels":{"app":"credence"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: credence
-        image: "credence:latest"
+        image: "credence:0.4.0"
+        securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
         # A pod with an empty volume joins the cluster of its peers. It creates one only if all of them respond and are empty.
         args:
         - serve
-        - --name=$(POD)
-        - --advertise=$(POD).credence-members.$(NAMESPACE).svc:8443
         - --peer=credence-0.credence-members.$(NAMESPACE).svc:8443
         - --peer=credence-1.credence-members.$(NAMESPACE).svc:8443
         - --peer=credence-2.credence-members.$(NAMESPACE).svc:8443
         - --cluster-secret-file=/etc/credence/cluster-secret/cluster-secret
         - --shutdown-delay=5s
+        envFrom:
+        - configMapRef: { name: credence-settings }
+        # These are variables instead of arguments, so that commands under `kubectl exec` use them too.
         env:
         - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
         - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+        - { name: CREDENCE_NAME, value: $(POD) }
+        - { name: CREDENCE_ADVERTISE, value: "$(POD).credence-members.$(NAMESPACE).svc:8443" }
+        - name: CREDENCE_SERVICE_ADDRESS
+          value: credence.$(NAMESPACE).svc:443,credence:443,credence.$(NAMESPACE):443,credence.$(NAMESPACE).svc.cluster.local:443
         - { name: CREDENCE_DATA, value: /var/lib/credence/data }
         - { name: CREDENCE_KEYSTORE_PASSPHRASE_FILE, value: /etc/credence/passphrase/passphrase }
         - { name: CREDENCE_LOG_FORMAT, value: json }
@@ -92,7 +109,6 @@ spec:
           requests:
             cpu: 100m
             memory: 256Mi
-        securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
         volumeMounts:
         - { name: data, mountPath: /var/lib/credence }
         - { name: temporary, mountPath: /tmp }

@@ -154,6 +154,32 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, name: b }
             exp_annotations: { summary: "The CRL of b cannot be fetched", alarm: an-authoritys-crl }
+  - name: CredenceBackupMissed
+    interval: 1m
+    input_series:
+      - { series: "kube_cronjob_status_last_schedule_time{namespace=\"a\", cronjob=\"good-credence-backup\"}", values: "0+60x120" }
+      - { series: "kube_cronjob_status_last_successful_time{namespace=\"a\", cronjob=\"good-credence-backup\"}", values: "10+60x120" }
+      - { series: "kube_cronjob_next_schedule_time{namespace=\"a\", cronjob=\"good-credence-backup\"}", values: "60+60x120" }
+      - { series: "kube_cronjob_spec_suspend{namespace=\"a\", cronjob=\"good-credence-backup\"}", values: "0x120" }
+      - { series: "kube_cronjob_status_last_schedule_time{namespace=\"a\", cronjob=\"failed-credence-backup\"}", values: "60x120" }
+      - { series: "kube_cronjob_status_last_successful_time{namespace=\"a\", cronjob=\"failed-credence-backup\"}", values: "10x120" }
+      - { series: "kube_cronjob_status_last_schedule_time{namespace=\"a\", cronjob=\"never-credence-backup\"}", values: "0x120" }
+      - { series: "kube_cronjob_next_schedule_time{namespace=\"a\", cronjob=\"late-credence-backup\"}", values: "60x120" }
+      - { series: "kube_cronjob_spec_suspend{namespace=\"a\", cronjob=\"suspended-credence-backup\"}", values: "1x120" }
+      - { series: "kube_cronjob_status_last_schedule_time{namespace=\"a\", cronjob=\"other-backup\"}", values: "0x120" }
+    alert_rule_test:
+      - { eval_time: 80m, alertname: CredenceBackupMissed, exp_alerts: [] }
+      - eval_time: 100m
+        alertname: CredenceBackupMissed
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: a, cronjob: failed-credence-backup }
+            exp_annotations: { summary: "The job a/failed-credence-backup has missed a backup", alarm: a-backup-is-missing }
+          - exp_labels: { severity: warning, namespace: a, cronjob: never-credence-backup }
+            exp_annotations: { summary: "The job a/never-credence-backup has missed a backup", alarm: a-backup-is-missing }
+          - exp_labels: { severity: warning, namespace: a, cronjob: late-credence-backup }
+            exp_annotations: { summary: "The job a/late-credence-backup has missed a backup", alarm: a-backup-is-missing }
+          - exp_labels: { severity: warning, namespace: a, cronjob: suspended-credence-backup }
+            exp_annotations: { summary: "The job a/suspended-credence-backup has missed a backup", alarm: a-backup-is-missing }
   - name: CredenceDiskSlow
     interval: 1m
     input_series:

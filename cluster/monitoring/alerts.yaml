@@ -84,6 +84,20 @@ groups:
         annotations:
           summary: "The JWKS of issuer {{ $labels.issuer }} cannot be fetched: {{ $labels.fault }}"
           alarm: an-issuers-keys
+      # For the backup job of the Helm chart. It needs kube-state-metrics, and works with any schedule.
+      - alert: CredenceBackupMissed
+        expr: |
+          count by (namespace, cronjob) (
+            (kube_cronjob_status_last_schedule_time{cronjob=~".*credence.*-backup"}
+              unless kube_cronjob_status_last_successful_time >= kube_cronjob_status_last_schedule_time)
+            or kube_cronjob_next_schedule_time{cronjob=~".*credence.*-backup"} < time()
+            or kube_cronjob_spec_suspend{cronjob=~".*credence.*-backup"} == 1
+          )
+        for: 90m
+        labels: { severity: warning }
+        annotations:
+          summary: "The job {{ $labels.namespace }}/{{ $labels.cronjob }} has missed a backup"
+          alarm: a-backup-is-missing
       - alert: CredenceDiskSlow
         expr: histogram_quantile(0.99, rate(credence_fsync_seconds_bucket[5m])) > 0.5
         for: 10m

@@ -15,10 +15,16 @@ struct Container: Sendable {
 
     /// The pods of the plain manifest, which `ChartTests` compares with the rendered chart.
     static func pods(count: Int = 3) throws -> [Container] {
-        let objects = try Chart.objects(Files.text("\(PythonTool.repository)/cluster/kubernetes/credence.yaml"))
+        try pods(
+            in: Chart.objects(Files.text("\(PythonTool.repository)/cluster/kubernetes/credence.yaml")), count: count)
+    }
+
+    /// The first pods of the StatefulSet among these objects.
+    static func pods(in objects: [JSON], count: Int = 3) throws -> [Container] {
         let set = try #require(objects.first { $0["kind"] == "StatefulSet" }?["spec"])
         return try (0..<count).map { number in
-            var pod = try Container(pod: #require(set["template"]?["spec"]), named: "credence-\(number)")
+            var pod = try Container(
+                pod: #require(set["template"]?["spec"]), named: "credence-\(number)", among: objects)
             pod.address = "\(pod.name).\(try #require(set["serviceName"]?.stringValue)).default.svc:8443"
             return pod
         }
@@ -47,12 +53,23 @@ struct Container: Sendable {
 
 extension Container {
     /// Resolves the downward API and `$(VARIABLE)` references as a kubelet does.
-    init(pod: JSON, named name: String, from list: String = "containers") throws {
-        let container = try #require(pod[list]?.arrayValue?.first)
+    ///
+    /// - Parameter wanted: The name of the container. By default, it is the first one that is not an init container.
+    init(pod: JSON, named name: String, container wanted: JSON? = nil, among objects: [JSON] = []) throws {
+        let all = (pod["containers"]?.arrayValue ?? []) + (pod["initContainers"]?.arrayValue ?? [])
+        let container = try #require(all.first { wanted == nil || $0["name"] == wanted })
         let fields = ["metadata.name": name, "metadata.namespace": "default"]
         var environment: [String: String] = [:]
         func expanded(_ text: String) -> String {
             environment.reduce(text) { $0.replacing("$(\($1.key))", with: $1.value) }
+        }
+        for source in container["envFrom"]?.arrayValue ?? [] {
+            let map = objects.first {
+                $0["kind"] == "ConfigMap" && $0["metadata"]?["name"] == source["configMapRef"]?["name"]
+            }
+            for variable in try #require(map?["data"]?.objectValue).members {
+                environment[variable.name] = variable.value.stringValue
+            }
         }
         for variable in container["env"]?.arrayValue ?? [] {
             let field = variable["valueFrom"]?["fieldRef"]?["fieldPath"]?.stringValue
@@ -84,6 +101,13 @@ enum Chart {
         try await Command.run(
             #require(GuardProgram.path("helm")), arguments,
             environment: ["HOME": home, "KUBECONFIG": "\(home)/kubeconfig"])
+    }
+
+    /// The objects of the release `credence` in the namespace `default`.
+    static func render(_ options: [String] = []) async throws -> [JSON] {
+        let rendered = try await helm(["template", "credence", path, "--namespace", "default"] + options)
+        try #require(rendered.exitCode == 0, "\(rendered.transcript)")
+        return try objects(rendered.output)
     }
 
     /// Every scalar becomes a string.

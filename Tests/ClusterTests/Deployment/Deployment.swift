@@ -4,9 +4,13 @@ import Testing
 
 /// Runs containers as local processes. Their DNS names become loopback ports, and their mounts become directories.
 final class Deployment {
+    static let secret = "the cluster secret of these tests"
+
     let folder = "/tmp/credence-test-\(UInt32.random(in: .min ... .max))"
     var containers: [Container]
     private(set) var ports: [Int] = []
+    /// Stands for the Service for clients. Nothing listens there.
+    private var servicePort = 0
     private var servers: [Int: Server] = [:]
 
     private init(_ containers: [Container]) { self.containers = containers }
@@ -16,6 +20,7 @@ final class Deployment {
         try Files.makeDirectory(deployment.folder)
         defer { try? Files.remove(deployment.folder) }
         for _ in containers { deployment.ports.append(try await FreePorts.take()) }
+        deployment.servicePort = try await FreePorts.take()
         do {
             try await body(deployment)
         } catch {
@@ -30,6 +35,7 @@ final class Deployment {
     func local(_ text: String, in number: Int) -> String {
         var text = text
         for (container, port) in zip(containers, ports) { text.replace(container.address, with: "127.0.0.1:\(port)") }
+        text.replace("credence.default.svc:443", with: "127.0.0.1:\(servicePort)")
         for mount in ["/var/lib/credence", "/etc/credence", "/run/secrets", "/backups"] {
             text.replace(mount, with: "\(folder)/\(number)\(mount)")
         }
@@ -53,17 +59,23 @@ final class Deployment {
         try Files.write(text, to: file)
     }
 
-    func start(_ number: Int, secret: String = "the cluster secret of these tests") async throws {
+    /// Creates the container's mounts, and returns the environment of its processes.
+    func mount(_ number: Int, secret: String = Deployment.secret) throws -> [String: String] {
         let container = containers[number]
         for file in container.secretFiles {
             try write(file.hasSuffix("passphrase") ? "passphrase\n" : secret + "\n", to: file, in: number)
         }
         try Files.makeDirectory(local("/var/lib/credence", in: number))
-        var environment: [String: String?] = container.environment.mapValues { local($0, in: number) }
+        var environment = container.environment.mapValues { local($0, in: number) }
         environment["CREDENCE_LISTEN"] = "127.0.0.1:\(ports[number])"
         environment["CREDENCE_DISK_RESERVE"] = "0"
+        return environment
+    }
+
+    func start(_ number: Int, secret: String = Deployment.secret) async throws {
         servers[number] = try await Server.start(
-            container.arguments.map { local($0, in: number) }, log: logPath(number), environment: environment)
+            containers[number].arguments.map { local($0, in: number) }, log: logPath(number),
+            environment: try mount(number, secret: secret).mapValues { Optional($0) })
     }
 
     func kill(_ number: Int) async throws { try await servers.removeValue(forKey: number)?.end(by: .kill) }

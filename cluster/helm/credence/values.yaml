@@ -3,10 +3,31 @@
 # The number of members, from 1 to 16. Three members tolerate the loss of one.
 replicas: 3
 
+# How many members vote: 1, 3, 5 or 7. With 0, it is the highest of these that `replicas` allows.
+# This only raises the cluster setting voters_max, and takes effect when a pod starts.
+voters: 0
+
+# Whether pods with empty volumes may create a new cluster. Set to false once the cluster exists, so that losing all volumes
+# causes an outage instead of an empty cluster that looks ready. Changing it restarts no pod.
+createCluster: true
+
+# Runs the pods without starting their members, for a restore or a recovery (docs/operating/backups.md).
+maintenance: false
+
+# RollingUpdate or OnDelete. With OnDelete, a pod gets the changes of an upgrade only when you delete it.
+updateStrategy: RollingUpdate
+
+# Lists the peers in the pod template instead of a ConfigMap. The rendered manifest then works in any namespace, but changing
+# `replicas` restarts every pod.
+inlinePeers: false
+
 image:
   # Build cluster/Containerfile, and push the image to a registry that Kubernetes can pull from.
   repository: credence
-  tag: latest
+  # Default: the chart's appVersion.
+  tag: ""
+  # Always, IfNotPresent or Never.
+  pullPolicy: ""
   # For example, [{ name: registry }].
   pullSecrets: []
 
@@ -31,12 +52,46 @@ shutdownDelaySeconds: 5
 # Whether each member needs a node of its own. Set to false on a test cluster with a single node.
 requireSeparateNodes: true
 
+# A constraint without a labelSelector selects the members. With DoNotSchedule, a pod waits instead of sharing a zone unevenly.
+topologySpreadConstraints:
+- { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway }
+
+# For the pods of the members.
+affinity: {}
+priorityClassName: ""
+serviceAccountName: ""
+podAnnotations: {}
+podLabels: {}
+
+# For all pods, including those of the jobs.
+nodeSelector: {}
+tolerations: []
+
+# Set to true on OpenShift, which assigns the user and group IDs. Otherwise, the pods run as user and group 10001.
+openshift: false
+# These fields replace the chart's defaults, which meet the restricted Pod Security Standard.
+podSecurityContext: {}
+securityContext: {}
+
+# The Service for clients.
+service:
+  # ClusterIP, NodePort or LoadBalancer.
+  type: ClusterIP
+  annotations: {}
+
+# The DNS suffix of the Kubernetes cluster, for the names in the default server certificate.
+clusterDomain: cluster.local
+
 resources:
   requests: { cpu: 100m, memory: 256Mi }
   limits: { memory: 2Gi }
 
 # More options for `credence serve`, for example [--audit-keep=365d].
 extraArgs: []
+# More variables and volumes for the members, in the format of a pod, for example [{ name: HTTPS_PROXY, value: "http://proxy:3128" }].
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
 
 # Your own server certificate. A CronJob installs it, and installs it again after a renewal. To install it immediately, run
 # `kubectl create job --from=cronjob/credence-certificate first-certificate`. Each run adds an entry to the audit log.
@@ -60,13 +115,16 @@ serviceMonitor:
 # A CronJob that saves backups to a volume.
 backup:
   enabled: false
-  schedule: "17 3 * * *"
+  schedule: "17 * * * *"
   # After a successful backup, the job deletes its backups that are older than this.
   keepDays: 7
+  # Whether to also export the audit log. A restore of an older backup can apply the later revocations from it.
+  auditExport: true
   # The PersistentVolumeClaim to write to.
   existingClaim: ""
-  # A Secret with a token (`token`) and the CA of the server certificate (`ca.crt`). The token needs a role that allows backups
-  # (docs/operating/backups.md). Replace it before it expires. Restoring these backups needs the keystore passphrase.
+  # A Secret with a token (`token`) and the CA of the server certificate (`ca.crt`). The token needs a role that allows `backup`
+  # and `audit` (docs/operating/backups.md). Replace it before it expires.
+  # Restoring these backups needs the keystore passphrase.
   existingSecret: ""
   # Default: the Service for clients. With your own certificate, use an address that the certificate covers.
   address: ""

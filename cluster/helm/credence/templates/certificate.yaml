@@ -7,6 +7,7 @@ kind: CronJob
 metadata: { name: {{ $name }}-certificate, labels: { app: {{ $name }} } }
 spec:
   schedule: {{ quote .Values.tls.schedule }}
+  suspend: {{ .Values.maintenance | default false }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
@@ -17,11 +18,7 @@ spec:
         spec:
           restartPolicy: Never
           serviceAccountName: {{ $name }}-certificate
-          {{- with .Values.image.pullSecrets }}
-          imagePullSecrets: {{ toJson . }}
-          {{- end }}
-          securityContext:
-            {{- include "credence.podSecurity" . | nindent 12 }}
+          {{- include "credence.podSettings" . | nindent 10 }}
           containers:
           - name: kubectl
             image: {{ quote .Values.tls.kubectlImage }}

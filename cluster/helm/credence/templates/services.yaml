@@ -12,7 +12,11 @@ spec:
 # Clients use this Service to reach a ready member.
 apiVersion: v1
 kind: Service
-metadata: { name: {{ $name }}, labels: { app: {{ $name }} } }
+{{- $service := .Values.service | default dict }}
+metadata: { name: {{ $name }}, labels: { app: {{ $name }} }{{ with $service.annotations }}, annotations: {{ toJson . }}{{ end }} }
 spec:
+  {{- with $service.type }}
+  type: {{ . }}
+  {{- end }}
   selector: { app: {{ $name }} }
   ports: [{ name: https, port: 443, targetPort: https }]

@@ -1,0 +1,81 @@
+import JOSE
+import Testing
+
+extension ClusterTests {
+    @Suite("Recovery with the Helm chart", .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
+    struct ChartRecoveryTests {
+        /// Returns a token that is newer than the revocation of everything.
+        private func validToken(_ pods: Deployment) async throws -> String {
+            try await eventually("a new token is valid") {
+                let token = try await pods.issueToken(on: 0)
+                return try await pods.member(0).call("GET", "/auth/verify", token: token).status == 200 ? token : nil
+            }
+        }
+
+        private func operate(_ pods: Deployment, _ arguments: String...) async throws {
+            let done = try await pods.member(0).operate(arguments.map { pods.local($0, in: 0) })
+            try #require(done.exitCode == 0, "\(done.transcript)")
+        }
+
+        @Test(
+            "after the manual's procedure, no pod accepts a token that is revoked later",
+            arguments: ["Either restore a backup", "Or recover a survivor"], [[0], [0, 1, 2]])
+        func procedure(heading: String, reachable: [Int]) async throws {
+            let options = Chart.jobs + ["--set", "tls.existingSecret=,shutdownDelaySeconds=0"]
+            try await Deployment.with(Container.pods(in: Chart.render(options))) { pods in
+                for number in 0..<3 { try await pods.start(number) }
+                try await pods.awaitCluster()
+                let original = pods.clusters
+                try Files.makeDirectory(pods.local("/backups", in: 0))
+                try await operate(pods, "client", "create", "kept", "--scope", "read")
+                try await operate(pods, "client", "create", "removed", "--scope", "read")
+                try await operate(pods, "snapshot", "save", "/backups/BACKUP.snapshot")
+                try await operate(pods, "client", "remove", "removed")
+                try await operate(pods, "audit", "export", "/backups/EXPORT.audit")
+                let away = (0..<3).filter { !reachable.contains($0) }
+                for number in away { try await pods.kill(number) }
+
+                var procedure = ChartProcedure(pods, reachable: reachable, options: options)
+                for step in ["Enter maintenance mode", heading, "Leave maintenance mode"] {
+                    try await procedure.follow(step)
+                }
+                let token = try await validToken(pods)
+                let clients = try await pods.member(0).operate("client", "list").output
+                #expect(clients.contains("kept") && !clients.contains("removed"), "\(clients)")
+                if away.isEmpty { try await pods.awaitCluster() }
+
+                // The old pods are a majority of the old cluster.
+                for number in away { try await pods.start(number) }
+                try await operate(pods, "token", "revoke", token, "--wait", "everywhere")
+                for number in 0..<3 {
+                    let status: Int = try await eventually("pod \(number) responds") {
+                        let status = try await pods.member(number).call("GET", "/auth/verify", token: token).status
+                        return status == 0 ? nil : status
+                    }
+                    #expect(status == (away.contains(number) ? 503 : 401), "pod \(number)")
+                }
+                for number in away {
+                    try await pods.awaitLog(number, "superseded")
+                    #expect(try await pods.member(number).call("GET", "/readyz").status == 503)
+                    #expect(try await pods.member(number).call("GET", "/auth/verify", token: token).status == 503)
+                }
+
+                for number in away { try await pods.wipe(number) }
+                for number in away { try await pods.start(number) }
+                try await pods.awaitCluster()
+                #expect(pods.clusters == original)
+                try await pods.expectValidEverywhere(validToken(pods))
+            }
+        }
+
+        @Test("pods that may not create a cluster wait after all volumes are lost")
+        func lostVolumes() async throws {
+            let objects = try await Chart.render(["--set", "replicas=1,createCluster=false"])
+            try await Deployment.with(Container.pods(in: objects, count: 1)) { pods in
+                try await pods.start(0)
+                try await pods.awaitLog(0, "create-cluster")
+                try await pods.expectWaiting(0)
+            }
+        }
+    }
+}
