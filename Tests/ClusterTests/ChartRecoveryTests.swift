@@ -68,6 +68,31 @@ extension ClusterTests {
             }
         }
 
+        @Test("two more pods become voters while the others keep running, and the certificate has the Service's names")
+        func scaling() async throws {
+            let three = try Container.pods(in: await Chart.render())
+            let five = try Container.pods(in: await Chart.render(["--set", "replicas=5"]), count: 5)
+            try await Deployment.with(three + five.suffix(2)) { pods in
+                for number in 0..<3 { try await pods.start(number) }
+                try await pods.awaitCluster()
+                for number in 3..<5 { try await pods.start(number) }
+                _ = try await eventually("there are five voters") {
+                    let status = try await pods.member(0).callLocally("GET", "/1.0/cluster/status").metadata
+                    return status["members"]?.arrayValue?.count { $0["role"] == "voter" } == 5 ? true : nil
+                }
+                let authority = "\(pods.folder)/ca.crt"
+                try Files.write(
+                    try await pods.member(0).operate("cluster", "certificate", "--authority").output, to: authority)
+                for name in ["credence", "credence.default", "credence.default.svc.cluster.local"] {
+                    let answer = try await Member.curl([
+                        "--noproxy", "*", "--cacert", authority, "--connect-to", "::\(pods.member(0).address)",
+                        "https://\(name)/healthz",
+                    ])
+                    #expect(answer.status == 200, "\(name)")
+                }
+            }
+        }
+
         @Test("pods that may not create a cluster wait after all volumes are lost")
         func lostVolumes() async throws {
             let objects = try await Chart.render(["--set", "replicas=1,createCluster=false"])

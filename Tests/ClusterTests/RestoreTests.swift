@@ -54,7 +54,8 @@ extension ClusterTests {
                 for noun in ["trust", "client", "role"] {
                     let names = try await shell.run(
                         "credence \(noun) list --data \(restored.data) --format json | jq -r '.[].name'")
-                    #expect(names == "kept", "\(noun)")
+                    // The trust store also lists the member.
+                    #expect(names.split(separator: "\n").filter { $0 != "r1" } == ["kept"], "\(noun)")
                 }
                 for (file, status) in [("kept", "401"), ("rotated", "200")] {
                     let answered = try await shell.run(
@@ -75,6 +76,7 @@ extension ClusterTests {
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 try await shell.run(
                     """
+                    credence cluster rotate-encryption-key
                     credence snapshot save backup --key-in-clear
                     old=$(credence key list --format json | jq -r '.[0].id')
                     credence key rotate --activate-in 0
