@@ -79,7 +79,7 @@ extension ClusterTests {
             let page = Files.text("\(DocumentationPage.root)/docs/operating/alarms.md")
             let source = Files.text("\(DocumentationPage.root)/Sources/API/Standards/PublicEndpoints.swift")
             let reasons = source.matches(of: /\.unavailable\(\s*"([a-z_]+)/).map(\.1)
-            #expect(reasons.count == 3)
+            #expect(reasons.count == 4)
             for reason in reasons { #expect(page.contains("`\(reason)`"), "\(reason)") }
         }
     }
