@@ -89,6 +89,7 @@ let package = Package(
         .systemLibrary(name: "CredenceCSodium", path: "Sources/CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(name: "CredenceCSQLite", path: "Sources/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CredenceCYAML", path: "Sources/CYAML", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CredenceCLinux", path: "Sources/CLinux"),
         layer("Notation", []),
         layer("YAMLSyntax", ["CredenceCYAML"]),
         layer("Systemd", ["CredenceCUV"]),
@@ -111,7 +112,7 @@ let package = Package(
         layer("Health", ["Bodies", "Tokens", "JOSE", crypto, "EventLoop", "Notation"]),
         layer("SignIn", ["Bodies", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes]),
         layer("API", ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
-        layer("Commands", ["Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", httpTypes, arguments]),
+        layer("Commands", ["CredenceCLinux", "Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", httpTypes, arguments]),
         .executableTarget(
             name: "credence",
             dependencies: ["Commands", "Bodies", "API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", "Systemd", httpTypes, logging, arguments],

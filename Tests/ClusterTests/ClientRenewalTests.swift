@@ -77,7 +77,7 @@ private struct Run {
 
     private var shell: ClusterShell { proxy.shell }
 
-    /// The command's renames, in order: KEY.next, the certificate, the key, and the sync of the certificate's directory.
+    /// The command's steps, in order: the renames of KEY.next, the certificate and the key, and the removal of KEY.next.
     private static let crashes = ["crash1", "crash2", "crash3", "crash4"]
     private static let others = ["curl", "hook", "both", "fingerprint", "access", "remove", "leader"]
 
@@ -187,11 +187,12 @@ private struct Run {
         var crashes = [("hook", "\(renew("hook")) --then 'kill -9 $PPID'")]
         if GuardProgram.path("strace") != nil {
             for (position, name) in Self.crashes.enumerated() {
-                // strace counts for each thread, so the path selects the rename.
-                let path = ["\(name).key.next.staged", "\(name).crt.staged", "\(name).key.staged", "\(name).crt"][
+                // strace counts for each thread, so the path selects the call.
+                let path = ["\(name).key.next.staged", "\(name).crt.staged", "\(name).key.staged", "\(name).key.next"][
                     position]
-                let onlyRenames = "-e trace=/^rename -e inject=/^rename:signal=KILL"
-                crashes.append((name, "strace -f -o /dev/null -P \(path) \(onlyRenames) \(renew(name))"))
+                let call: String = path.hasSuffix(".staged") ? "rename" : "unlink"
+                let onlyThatCall = "-e trace=/^\(call) -e inject=/^\(call):signal=KILL"
+                crashes.append((name, "strace -f -o /dev/null -P \(path) \(onlyThatCall) \(renew(name))"))
             }
         }
         for (name, command) in crashes {

@@ -21,6 +21,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("CSodium"),
         LayerRule("CSQLite"),
         LayerRule("CYAML"),
+        LayerRule("CLinux"),
         LayerRule("Notation"),
         LayerRule("YAMLSyntax", imports: ["CYAML"], c: true),
         LayerRule("Systemd", imports: ["CUV"], c: true),
@@ -41,7 +42,7 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
         LayerRule("Bodies", imports: ["TrustStore", "Tokens", "JOSE", "Crypto", "Notation"]),
         LayerRule("Health", imports: ["Bodies", "Tokens", "JOSE", "Crypto", "EventLoop", "Notation"]),
         LayerRule("SignIn", imports: ["Bodies", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation"]),
-        LayerRule("Commands", imports: ["Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax"]),
+        LayerRule("Commands", imports: ["CLinux", "Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Notation", "YAMLSyntax"]),
         LayerRule("API", imports: ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", "Crypto", "EventLoop", "Raft", "Notation"]),
         LayerRule(
             "credence",
@@ -55,5 +56,6 @@ struct LayerRule: Sendable, CustomTestStringConvertible {
     static let filesThatMayImportC: Set = [
         "Commands/Terminal.swift", "credence/InheritedState.swift", "Commands/Arguments/StreamArgument.swift", "Notation/WordScan.swift",
         "Commands/Renewal/StagedFile.swift", "Commands/Renewal/RenewalLock.swift", "Commands/Renewal/RenewalHook.swift",
+        "Commands/Renewal/FileLocation.swift", "Commands/Renewal/FileAccess.swift",
     ]
 }

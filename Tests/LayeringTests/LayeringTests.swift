@@ -30,7 +30,7 @@ struct LayeringTests {
 
     @Test("only the layers that wrap a C library import C", arguments: LayerRule.bottomUp)
     func cIsWalledIn(layer: LayerRule) throws {
-        let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "CSQLite", "CYAML", "SwiftShims"]
+        let c: Set = ["CUV", "COpenSSL", "CSodium", "Glibc", "Musl", "SQLite3", "CSQLite", "CYAML", "CLinux", "SwiftShims"]
         for file in try sources.files(of: layer.name) where !LayerRule.filesThatMayImportC.contains(file.name) {
             let found = file.imports.intersection(c)
             #expect(found.isEmpty || layer.mayImportC, "\(file.name) imports \(found.sorted())")

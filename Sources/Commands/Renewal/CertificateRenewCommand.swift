@@ -63,6 +63,7 @@ struct CertificateRenewCommand: Verb {
         if case .unix = remote.endpoint {
             throw .usage("a renewal needs a TLS connection; pass --remote, or --address with --ca or --fingerprint")
         }
+        try files.checkReplaceable()
         let key: PrivateKey
         if let nextKey { key = nextKey } else { key = try files.createNextKey() }
         let response = try await remote.send(try Self.request(for: key))

@@ -5,18 +5,40 @@ internal import Glibc
 struct RenewalLock {
     private let descriptor: Int32
 
+    /// All paths that lead to one file share its lock.
     init(for path: String) throws(CommandFailure) {
-        let lockPath = path + ".lock"
-        descriptor = unsafe open(lockPath, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o600)
+        let file = try FileLocation(path)
+        let lock: FileLocation = file.appending(".lock")
+        let descriptor: Int32 = Self.open(lock, for: file)
         guard descriptor >= 0 else {
-            let reason = unsafe String(cString: strerror(errno))
-            throw .refused("cannot create \(lockPath): \(reason); the command needs write access to the directory")
+            throw .system("create", lock.path, advice: "the command needs write access to the directory")
         }
-        guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+        var opened = stat()
+        // Another run may have replaced the lock file since this one opened it.
+        guard flock(descriptor, LOCK_EX | LOCK_NB) == 0, unsafe fstat(descriptor, &opened) == 0,
+            opened.st_ino == lock.status?.st_ino
+        else {
             close(descriptor)
             throw .refused("another process is renewing \(path); nothing was changed")
         }
+        self.descriptor = descriptor
     }
 
     func release() { close(descriptor) }
+
+    /// The lock file belongs to the owner of `file`, even if root creates it.
+    private static func open(_ lock: FileLocation, for file: FileLocation) -> Int32 {
+        let existing: Int32 = lock.open(O_RDWR)
+        if existing >= 0 { return existing }
+        // The file got a new owner, or an earlier version left a lock file that belongs to root.
+        if errno == EACCES, lock.status?.st_uid != geteuid(), (file.status ?? file.directoryStatus).st_uid == geteuid()
+        {
+            lock.remove()
+        }
+        let created: Int32 = lock.open(O_RDWR | O_CREAT | O_EXCL)
+        guard created >= 0 else { return errno == EEXIST ? lock.open(O_RDWR) : created }
+        let owner: stat = file.status ?? file.directoryStatus
+        _ = fchown(created, owner.st_uid, owner.st_gid)
+        return created
+    }
 }

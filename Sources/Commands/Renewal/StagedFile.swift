@@ -1,49 +1,92 @@
+internal import CLinux
 internal import Glibc
 
-/// The new content of a credential file, written beside it. `commit` replaces the file atomically.
+/// The new content of a credential file, written beside it. `commit` replaces the file atomically. Creating a staged
+/// file checks everything that could prevent that, and one that is not committed removes itself.
 ///
-/// The temporary name is fixed, so the caller must hold a `RenewalLock`. The next run removes what a crash leaves.
-struct StagedFile {
-    private let path: String
-    private let temporary: String
+/// The temporary name is fixed, so the caller must hold a `RenewalLock` for the file. The next run removes what a crash
+/// leaves.
+final class StagedFile {
+    private let location: FileLocation
+    private let temporary: FileLocation
+    private var isCommitted: Bool = false
 
-    /// - Parameter model: the file whose owner and mode the new one gets, so that the application can still read it.
-    ///   If it does not exist, only the current user can read the new file.
-    init(_ text: String, for path: String, like model: String) throws(CommandFailure) {
-        self.path = path
-        temporary = path + ".staged"
-        Terminal.remove(temporary)
-        guard let file = Terminal.create(temporary) else { throw Self.failure("create", temporary) }
-        var information = stat()
-        var failure: CommandFailure?
-        if unsafe stat(model, &information) == 0,
-            fchown(file, information.st_uid, information.st_gid) != 0 || fchmod(file, information.st_mode & 0o777) != 0
-        {
-            failure = Self.failure("keep the owner and mode of", model)
+    /// - Parameter model: The file whose owner, mode and ACL the new one gets, so that the same users can read it. If it
+    ///   does not exist, the new file is private.
+    init(_ bytes: [UInt8], for location: FileLocation, like model: FileLocation) throws(CommandFailure) {
+        try Self.requireReplaceable(location)
+        let temporary: FileLocation = location.appending(".staged")
+        try Self.write(bytes, to: temporary, like: model)
+        (self.location, self.temporary) = (location, temporary)
+    }
+
+    /// Follows symbolic links in both paths.
+    convenience init(_ text: String, for path: String, like model: String) throws(CommandFailure) {
+        try self.init(Array(text.utf8), for: try FileLocation(path), like: try FileLocation(model))
+    }
+
+    deinit { if !isCommitted { temporary.remove() } }
+
+    /// Renames the files in order before it waits for the disk, so that readers rarely see only some of them replaced.
+    static func commit(_ files: [StagedFile]) throws(CommandFailure) {
+        for file in files {
+            let directory: Int32 = file.location.directory
+            guard unsafe renameat(directory, file.temporary.name, directory, file.location.name) == 0 else {
+                throw .system("replace", file.location.path)
+            }
+            file.isCommitted = true
         }
-        if failure == nil, !Terminal.writeWhole(text, to: file) { failure = Self.failure("write", temporary) }
-        if !Terminal.finish(file), failure == nil { failure = Self.failure("write", temporary) }
+        for file in files {
+            let directory: Int32 = unsafe openat(file.location.directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+            // A drop directory may be writable but not readable.
+            guard directory < 0 ? errno == EACCES : Terminal.finish(directory) else {
+                throw .system("replace", file.location.path)
+            }
+        }
+    }
+
+    private static func write(_ bytes: [UInt8], to temporary: FileLocation, like model: FileLocation)
+        throws(CommandFailure)
+    {
+        temporary.remove()
+        let file: Int32 = temporary.open(O_WRONLY | O_CREAT | O_EXCL)
+        guard file >= 0 else {
+            throw .system("create", temporary.path, advice: "the command needs write access to the directory")
+        }
+        var failure: CommandFailure?
+        do throws(CommandFailure) {
+            guard Terminal.writeWhole(bytes, to: file) else { throw .system("write", temporary.path) }
+            try FileAccess.copy(from: model, to: file)
+        } catch {
+            failure = error
+        }
+        if !Terminal.finish(file), failure == nil { failure = .system("write", temporary.path) }
         if let failure {
-            Terminal.remove(temporary)
+            temporary.remove()
             throw failure
         }
     }
 
-    /// Renames the files in order before it waits for the disk, so that readers rarely see only some of them replaced.
-    static func commit(_ files: [StagedFile]) throws(CommandFailure) {
-        for file in files.dropLast() {
-            guard unsafe rename(file.temporary, file.path) == 0 else { throw failure("replace", file.path) }
+    /// These files could only be overwritten in place, where a crash or a full disk would leave half a credential.
+    private static func requireReplaceable(_ location: FileLocation) throws(CommandFailure) {
+        func refusal(_ reason: String) -> CommandFailure {
+            .refused("cannot replace \(location.path), because \(reason)")
         }
-        guard let last = files.last else { return }
-        guard Terminal.name(last.temporary, as: last.path, replacing: true) else { throw failure("replace", last.path) }
-        // The other files may be in other directories.
-        for file in files.dropLast() where !Terminal.name(file.path, as: file.path, replacing: true) {
-            throw failure("replace", file.path)
+        let attributes: UInt64 = Self.attributes(of: location.name, in: location.directory)
+        guard attributes & UInt64(STATX_ATTR_MOUNT_ROOT) == 0 else {
+            throw refusal("it is a mount point; mount its directory instead of the file")
+        }
+        let protection = UInt64(STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND)
+        guard (attributes | Self.attributes(of: ".", in: location.directory)) & protection == 0 else {
+            throw refusal("it or its directory is immutable or append-only; change that with chattr")
+        }
+        guard location.status?.st_nlink ?? 1 <= 1 else {
+            throw refusal("its other hard links would keep the old content; use symbolic links instead")
         }
     }
 
-    private static func failure(_ action: String, _ path: String) -> CommandFailure {
-        let reason = unsafe String(cString: strerror(errno))
-        return .refused("cannot \(action) \(path): \(reason)")
+    private static func attributes(of name: String, in directory: Int32) -> UInt64 {
+        var result = statx()
+        return unsafe clinux_statx(directory, name, AT_SYMLINK_NOFOLLOW, &result) == 0 ? result.stx_attributes : 0
     }
 }

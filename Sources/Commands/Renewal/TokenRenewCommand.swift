@@ -19,7 +19,7 @@ struct TokenRenewCommand: Verb {
               credence token renew --remote prod --secret-file billing.client \\
                 --audience invoices --out billing.token
             """)
-    @Option(help: "File that holds the token. An existing file keeps its owner and mode.", completion: .file())
+    @Option(help: "File that holds the token. An existing file keeps its owner, mode and ACL.", completion: .file())
     var out: String
     @Option(
         help: "File with the output of `credence client create`, or with only the client secret.", completion: .file())
@@ -40,32 +40,35 @@ struct TokenRenewCommand: Verb {
     @OptionGroup var hook: RenewalHook
     @OptionGroup var connection: ConnectionOptions
 
-    private static let fileBytesMax = 64 << 10
+    /// More than any token that a renewal writes.
+    private static let tokenBytesMax: Int = 16 << 10
 
-    private var pendingPath: String { out + ".pending" }
     private var scopeNames: [String] { ClientCommand.names(scopes) }
 
     func perform() async throws(CommandFailure) {
         let client = try client()
-        if let outcome = current(of: client), !PrivateFile.exists(pendingPath) {
+        let file: FileLocation = try tokenFile()
+        let pending: FileLocation = file.appending(".pending")
+        if let outcome = current(of: client, in: file), pending.status == nil {
             return outcome.show(as: connection.format)
         }
         let lock = try RenewalLock(for: out)
         defer { lock.release() }
         var outcome: RenewalOutcome
-        if let current = current(of: client) { outcome = current } else { outcome = try await replace(as: client) }
-        if PrivateFile.exists(pendingPath) {
+        if let current = current(of: client, in: file) {
+            outcome = current
+        } else {
+            outcome = try await replace(file, marking: pending, as: client)
+        }
+        if pending.status != nil {
             try hook.run()
-            Terminal.remove(pendingPath)
+            pending.remove()
             outcome.isRenewed = true
         }
         outcome.show(as: connection.format)
     }
 
     private func client() throws(CommandFailure) -> TokenClient {
-        guard out != "-", ![secretFile, connection.clientCertificate, connection.clientKey].contains(out) else {
-            throw .usage("--out must be a file that holds only the token")
-        }
         if let secretFile { return try TokenClient(secretFile: try TextFile.read(secretFile), id: clientID) }
         guard let certificate = connection.clientCertificate else {
             throw .usage("pass the client's credentials with --secret-file, or with --cert and --key")
@@ -73,24 +76,47 @@ struct TokenRenewCommand: Verb {
         return TokenClient(id: try FileArgument.fingerprint(certificate), secret: nil)
     }
 
+    private func tokenFile() throws(CommandFailure) -> FileLocation {
+        let misuse: CommandFailure = .usage("--out must be a file that holds only the token")
+        guard out != "-" else { throw misuse }
+        let file = try FileLocation(out)
+        for case let path? in [secretFile, connection.clientCertificate, connection.clientKey, connection.ca] {
+            guard (try? FileLocation(path)) != file else { throw misuse }
+        }
+        return file
+    }
+
+    private func document(in file: FileLocation) throws(CommandFailure) -> TokenDocument {
+        guard let document = TokenDocument(try file.read()) else {
+            throw .refused(
+                "\(out) has several tokens, or other content and no token; pass an empty or new file in --out")
+        }
+        return document
+    }
+
     /// Nil if the file needs a new token.
-    private func current(of client: TokenClient) -> RenewalOutcome? {
-        guard !force, let bytes = try? PrivateFile.read(out, bytesMax: Self.fileBytesMax),
-            let claims = Self.claims(of: bytes), claims.subject == client.id,
+    private func current(of client: TokenClient, in file: FileLocation) -> RenewalOutcome? {
+        guard !force, let claims = try? document(in: file).claims, claims.subject == client.id,
             Set(scopeNames).isSubset(of: claims.scope ?? []), Set(audience).isSubset(of: claims.audiences ?? []),
             (claims.object["cnf"] != nil) == certificateBound, let outcome = outcome(claims)
         else { return nil }
         return WallClock.nowSeconds() < outcome.dueAt ? outcome : nil
     }
 
-    private func replace(as client: TokenClient) async throws(CommandFailure) -> RenewalOutcome {
+    private func replace(_ file: FileLocation, marking pending: FileLocation, as client: TokenClient)
+        async throws(CommandFailure) -> RenewalOutcome
+    {
+        func stage(_ token: String) throws(CommandFailure) -> [StagedFile] {
+            let content = try StagedFile(try document(in: file).replacingToken(with: token), for: file, like: file)
+            return [try StagedFile([], for: pending, like: file), content]
+        }
+        // No token is requested unless it can be saved.
+        _ = try stage(String(repeating: "A", count: Self.tokenBytesMax))
         let token = try await requestToken(as: client)
-        guard let outcome = Self.claims(of: Array(token.utf8)).flatMap(outcome) else {
+        guard let outcome = TokenDocument.claims(of: Array(token.utf8)).flatMap(outcome) else {
             throw .refused("the response does not contain a token with a lifetime; nothing was changed")
         }
-        try StagedFile.commit([
-            try StagedFile("", for: pendingPath, like: out), try StagedFile(token, for: out, like: out),
-        ])
+        try StagedFile.commit(try stage(token))
         return outcome
     }
 
@@ -126,12 +152,6 @@ struct TokenRenewCommand: Verb {
     private func outcome(_ claims: JWTClaims) -> RenewalOutcome? {
         guard let start = claims.issuedAt, let end = claims.expiresAt, start >= 0, start < end else { return nil }
         return RenewalOutcome(path: out, isRenewed: false, expiresAt: end, dueAt: end - (end - start) / 3)
-    }
-
-    /// The signature is not checked. The claims only decide when to request the next token.
-    private static func claims(of token: [UInt8]) -> JWTClaims? {
-        guard let jws = try? JWSCompact(parsing: token.span) else { return nil }
-        return try? JWTClaims(parsing: jws.payload)
     }
 }
 
