@@ -71,6 +71,7 @@ internal import Notation
 
     package var dnsNames: [String] { names.dnsNames }
     package var uriNames: [String] { names.uriNames }
+    package var emailNames: [String] { names.emailNames }
     /// 4 or 16 bytes each, in network order.
     package var ipAddresses: [[UInt8]] { names.addresses }
 
@@ -83,7 +84,7 @@ internal import Notation
         get throws(CryptoError) { try PublicKey(spki: subjectPublicKeyInfo) }
     }
 
-    /// The first common name of the subject; nil when there is none or it is not text.
+    /// The most specific common name of the subject; nil when there is none or it is not text.
     package var subjectCommonName: String? {
         guard let subject = unsafe X509_get_subject_name(x509) else { return nil }
         return unsafe DistinguishedName.commonName(of: subject)

@@ -4,6 +4,8 @@ internal import COpenSSL
 struct CertificateNames: Equatable, Sendable {
     var dnsNames: [String] = []
     var uriNames: [String] = []
+    /// These are only read. `encoded` does not write them.
+    var emailNames: [String] = []
     /// 4 or 16 bytes each, in network order.
     var addresses: [[UInt8]] = []
 
@@ -20,6 +22,7 @@ struct CertificateNames: Equatable, Sendable {
             switch kind {
             case GEN_DNS: unsafe Self.printable(value).map { dnsNames.append($0) }
             case GEN_URI: unsafe Self.printable(value).map { uriNames.append($0) }
+            case GEN_EMAIL: unsafe Self.printable(value).map { emailNames.append($0) }
             case GEN_IPADD:
                 let address = unsafe Self.bytes(value)
                 if address.count == 4 || address.count == 16 { addresses.append(address) }

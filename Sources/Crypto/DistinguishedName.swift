@@ -5,9 +5,17 @@ enum DistinguishedName {
     /// RFC 5280 appendix A: ub-common-name.
     static let commonNameCharactersMax = 64
 
+    /// The most specific common name, such as `alice` in DC=corp, CN=Users, CN=alice.
     static func commonName(of name: OpaquePointer) -> String? {
-        let index = unsafe X509_NAME_get_index_by_NID(name, NID_commonName, -1)
-        guard index >= 0, let entry = unsafe X509_NAME_get_entry(name, index),
+        let kinds: [CInt] = (0..<(unsafe X509_NAME_entry_count(name))).map { index in
+            unsafe OBJ_obj2nid(X509_NAME_ENTRY_get_object(X509_NAME_get_entry(name, index)))
+        }
+        // A name starts at the root of the directory. Some CAs encode it in the opposite order, in which LDAP prints it.
+        let roots: [CInt?] = [NID_domainComponent, NID_countryName]
+        let isReversed: Bool = roots.contains(kinds.last) && !roots.contains(kinds.first)
+        guard let position = isReversed ? kinds.firstIndex(of: NID_commonName) : kinds.lastIndex(of: NID_commonName) else { return nil }
+        let index = CInt(position)
+        guard let entry = unsafe X509_NAME_get_entry(name, index),
             let data = unsafe X509_NAME_ENTRY_get_data(entry)
         else { return nil }
         var utf8: UnsafeMutablePointer<UInt8>?

@@ -55,6 +55,7 @@ struct CertificateAuthTests {
                         "x-auth-subject": certificate.fingerprint, "x-auth-name": "sensor%207",
                         "x-auth-projects": "plant lab",
                         "x-auth-authority": "", "x-auth-method": "certificate", "x-auth-restricted": "true",
+                        "x-auth-uri": "", "x-auth-dns": "", "x-auth-email": "",
                     ])
             }
             #expect(

@@ -46,7 +46,7 @@ extension ClusterTests {
                 #expect(answers.map { $0["status"] } == [200, 403, 401], "\(run.transcript)")
                 #expect(
                     answers.first?["fields"]?["x-auth-name"] == "plant"
-                        && answers.first?["fields"]?.objectValue?.members.count == 6)
+                        && answers.first?["fields"]?.objectValue?.members.count == 9)
             }
         }
 
@@ -55,6 +55,8 @@ extension ClusterTests {
                 try await CertificateProxy.with(kind, in: cluster) { proxy in
                     try await proxy.shell.run(Self.setup + "\n" + ClusterShell.settle)
                     try await expectVerdicts(proxy)
+                    try await expectAlternativeNames(proxy)
+                    try await expectEveryKindOfClient(proxy)
                     try await expectNoForgery(proxy)
                     if kind != .envoy { try await expectBoundTokens(proxy) }
                     try await expectRevocations(proxy)
@@ -81,6 +83,18 @@ extension ClusterTests {
                 cat $name-ca.crt >> $name.crt
                 credence authority add $name-ca.crt --name $name-ca --restricted --projects plant
             done
+            names=subjectAltName=critical,URI:spiffe://example.org/billing,DNS:a.example,DNS:b.example,email:ann@example.org
+            openssl req -x509 $NEW_KEY -subj / -CA below-ca.crt -CAkey below-ca.key -days 2 -keyout mesh.key -out mesh.crt \\
+                -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth -addext $names
+            openssl req -x509 $NEW_KEY -subj /CN=claimant -addext $names -keyout claimant.key -out claimant.crt
+            credence trust add-certificate claimant.crt --restricted --projects plant
+            request() { openssl req -new -nodes -subj /CN=x -keyout $1.key -out $1.csr -newkey "${@:2}"; }
+            request ed25519 ed25519
+            request rsa rsa:2048
+            for bits in 384 521; do request p$bits ec -pkeyopt ec_paramgen_curve:P-$bits; done
+            for name in ed25519 rsa p384 p521; do
+                credence trust issue --name $name --csr $name.csr --out $name.crt --restricted --projects plant
+            done
             touch index
             echo 01 > number
             printf '[ca]\\ndefault_ca=c\\n[c]\\ndatabase=index\\ncrlnumber=number\\ndefault_md=sha256\\ndefault_crl_days=2\\n' > ca.cnf
@@ -104,6 +118,28 @@ extension ClusterTests {
             }
         }
 
+        /// Both certificates have the same names, but `claimant` signed its own.
+        private func expectAlternativeNames(_ proxy: CertificateProxy) async throws {
+            let results: [CertificateProxy.Result] = try await proxy.send([
+                ["certificate": "mesh"], ["certificate": "claimant"],
+            ])
+            let names: [[String]] = results.map { result in
+                ["uri", "dns", "email"].map { result.seen["x-auth-\($0)"].joined() }
+            }
+            #expect(results.map(\.status) == [200, 200])
+            #expect(
+                names == [["spiffe://example.org/billing", "a.example b.example", "ann@example.org"], ["", "", ""]])
+        }
+
+        private func expectEveryKindOfClient(_ proxy: CertificateProxy) async throws {
+            var steps: [JSON] = [["certificate": "own", "by_address": true]]
+            for name in ["ed25519", "rsa", "p384", "p521"] {
+                steps += [["certificate": .string(name)], ["certificate": .string(name), "tls12": true]]
+            }
+            #expect(try await proxy.send(steps).map(\.status) == steps.map { _ in 200 })
+            #expect(try await proxy.send([["certificate": "unknown", "by_address": true]]).map(\.status) == [401])
+        }
+
         private func expectNoForgery(_ proxy: CertificateProxy) async throws {
             let base64 = try await proxy.shell.run("openssl x509 -in admin.crt -outform DER | base64 -w0")
             let pem = try await proxy.shell.run(
@@ -119,6 +155,7 @@ extension ClusterTests {
 
             let names = [
                 "subject", "name", "restricted", "projects", "authority", "method", "scopes", "token-id", "claims",
+                "uri", "dns", "email",
             ].map {
                 "x-auth-\($0)"
             }

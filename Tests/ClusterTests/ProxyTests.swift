@@ -174,6 +174,7 @@ extension ClusterTests.ProxyTests {
             #expect(seen["x-auth-token-id"].count == 1 && seen["x-auth-token-id"] != ["mallory"], "\(answer.body)")
             #expect(seen["x-auth-projects"].joined().isEmpty && seen["x-auth-claims"] == [], "\(answer.body)")
             #expect(seen["x-auth-method"] == ["cluster"] || seen["x-auth-method"] == [], "\(answer.body)")
+            #expect(GuardedPages.certificateHeaders.flatMap { seen[$0] } == [], "\(answer.body)")
             #expect(seen["authorization"] == [], "the application needs no token: \(answer.body)")
             #expect(!answer.body.contains(token), "not under another name either")
         }

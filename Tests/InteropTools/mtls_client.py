@@ -2,7 +2,7 @@
 
 Reads {"port", "directory", "steps"} and prints one result for each request. A step is one of:
   {"run": SHELL_COMMAND}
-  {"connection": NAME, "certificate": BASE, "resume": NAME, "target": TEXT, "headers": {NAME: VALUE}}
+  {"connection": NAME, "certificate": BASE, "resume": NAME, "by_address": true, "tls12": true, "target": TEXT, "headers": {NAME: VALUE}}
 A request opens its connection unless one of that name exists. It never reconnects."""
 import http.client
 import json
@@ -23,10 +23,13 @@ def connect(step):
         context, session = earlier.context, earlier.session
     else:
         context, session = ssl.create_default_context(cafile="server.crt"), None
+        context.check_hostname = "by_address" not in step
+        if "tls12" in step:
+            context.maximum_version = ssl.TLSVersion.TLSv1_2
         if "certificate" in step:
             context.load_cert_chain(step["certificate"] + ".crt", step["certificate"] + ".key")
     plain = socket.create_connection(("127.0.0.1", given["port"]), timeout=30)
-    return context.wrap_socket(plain, server_hostname="localhost", session=session)
+    return context.wrap_socket(plain, server_hostname=None if "by_address" in step else "localhost", session=session)
 
 
 results = []
@@ -38,7 +41,8 @@ for number, step in enumerate(given["steps"]):
     if name not in connections:
         connections[name] = connect(step)
     connection = connections[name]
-    lines = [f"GET {step.get('target', '/page')} HTTP/1.1", f"Host: localhost:{given['port']}"]
+    host = "127.0.0.1" if "by_address" in step else "localhost"
+    lines = [f"GET {step.get('target', '/page')} HTTP/1.1", f"Host: {host}:{given['port']}"]
     lines += [f"{header}: {value}" for header, value in step.get("headers", {}).items()]
     connection.sendall("\r\n".join(lines + ["", ""]).encode())
     response = http.client.HTTPResponse(connection)

@@ -19,6 +19,20 @@ static_resources:
         typed_config:
           "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.DownstreamTlsContext
           common_tls_context:
+            # Envoy's defaults reject client certificates with Ed25519 or P-521 keys.
+            tls_params:
+              ecdh_curves: [X25519, P-256, P-384, P-521]
+              signature_algorithms:
+              - ecdsa_secp256r1_sha256
+              - ecdsa_secp384r1_sha384
+              - ecdsa_secp521r1_sha512
+              - ed25519
+              - rsa_pss_rsae_sha256
+              - rsa_pss_rsae_sha384
+              - rsa_pss_rsae_sha512
+              - rsa_pkcs1_sha256
+              - rsa_pkcs1_sha384
+              - rsa_pkcs1_sha512
             tls_certificates:
             - certificate_chain: { filename: /etc/proxy/server.crt }
               private_key: { filename: /etc/proxy/server.key }
@@ -66,7 +80,7 @@ static_resources:
                   - { key: Client-Cert, value: "%DOWNSTREAM_PEER_CERT%" }
                   - { key: Credence-Project, value: plant }
                 authorization_response:
-                  # These replace any headers of the same name from the client. Every 200 response contains all six.
+                  # These replace any headers of the same name from the client. Every 200 response contains all of them.
                   allowed_upstream_headers:
                     patterns:
                     - { exact: x-auth-subject }
@@ -75,6 +89,9 @@ static_resources:
                     - { exact: x-auth-projects }
                     - { exact: x-auth-method }
                     - { exact: x-auth-authority }
+                    - { exact: x-auth-uri }
+                    - { exact: x-auth-dns }
+                    - { exact: x-auth-email }
                   allowed_client_headers: { patterns: [{ exact: retry-after }] }
           - name: envoy.filters.http.router
             typed_config:

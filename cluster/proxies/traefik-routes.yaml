@@ -30,7 +30,7 @@ http:
         # Do not forward client headers that change how the member handles the request.
         authRequestHeaders: [Authorization]
         # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.
-        authResponseHeadersRegex: "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims)$"
+        authResponseHeadersRegex: "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims|name|restricted|authority|uri|dns|email)$"
     # Do not pass the token to the application, so that it cannot leak from there.
     without-token: { headers: { customRequestHeaders: { Authorization: "" } } }
   services:

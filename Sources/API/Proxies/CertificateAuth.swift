@@ -92,6 +92,7 @@ struct CertificateAuth {
         handler.vouched.addAlone(.now() - request.requestStart)
         var fields = handler.commonFields(view, label: label, verdict.freshness)
         Self.appendFields(record, authority: verdict.authority, to: &fields)
+        Self.appendAlternativeNames(of: verdict.authority == nil ? nil : certificate, to: &fields)
         if let warning = StalenessWarning(verdict.freshness) { fields += warning.line }
         return OutgoingResponse(status: .ok, preencodedFields: fields)
     }
@@ -118,6 +119,22 @@ struct CertificateAuth {
         bytes += "\r\nX-Auth-Authority: ".utf8
         bytes += (authority ?? "").utf8
         bytes += "\r\nX-Auth-Method: certificate\r\n".utf8
+    }
+
+    /// - Parameter certificate: Nil unless a trusted CA vouches for the names. A client with a trust store entry may have
+    ///   signed its own certificate, with any names.
+    private static func appendAlternativeNames(of certificate: Certificate?, to bytes: inout [UInt8]) {
+        func append(_ prefix: String, _ names: [String]?) {
+            bytes += prefix.utf8
+            for (position, name) in (names ?? []).enumerated() {
+                if position > 0 { bytes.append(UInt8(ascii: " ")) }
+                HeaderText.append(name, to: &bytes)
+            }
+            bytes += "\r\n".utf8
+        }
+        append("X-Auth-Uri: ", certificate?.uriNames)
+        append("X-Auth-Dns: ", certificate?.dnsNames)
+        append("X-Auth-Email: ", certificate?.emailNames)
     }
 
     private func refusal(_ reason: RejectionReason, _ certificate: Certificate, _ why: String) -> Problem {

@@ -182,10 +182,23 @@ private struct CertificateWalk {
             add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: reason, depth: depth))
             skip([.validity, .revocation, .crl])
         case nil:
-            add(.authority, .pass, "issued by \(issuer), and the chain leads to a trusted CA")
+            acceptChain()
             checkValidity()
             checkPath()
         }
+    }
+
+    /// Most proxies forward only the client's own certificate, so the routes for proxies read no intermediates.
+    private mutating func acceptChain() {
+        let detail: String = "issued by \(issuer), and the chain leads to a trusted CA"
+        guard !sent.isEmpty, view.keys.authorities.flaw(of: certificate, sent: [], at: now) != nil else {
+            return add(.authority, .pass, detail)
+        }
+        add(
+            .authority, .pass, detail + ", but only on a direct connection: behind a proxy, the client gets 401",
+            hint:
+                "the routes for proxies read no intermediate certificates; add each intermediate CA with `credence authority add FILE`, and give it the same restrictions as its root"
+        )
     }
 
     /// Runs the verifier on the whole certification path and reports its result.
@@ -228,7 +241,7 @@ private struct CertificateWalk {
         let known: [(String, String)] = [
             (
                 "issuer certificate",
-                "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file"
+                "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
             ),
             ("first certificate", "\(issuer) is not a trusted CA; add it with `credence authority add FILE`"),
             (

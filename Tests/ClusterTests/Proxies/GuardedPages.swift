@@ -15,6 +15,10 @@ struct GuardedPages: Sendable {
         var arguments = ["http://\(address):\(port)/page?x=1"] + options
         if let token { arguments += ["--header", "Authorization: Bearer \(token)"] }
         for name in Self.claimedNames { arguments += ["--header", "\(name): mallory"] }
+        // These get only two spellings, because several proxies allow 100 headers.
+        for name in Self.certificateHeaders {
+            arguments += ["--header", "\(name): mallory", "--header", "\(name.replacing("x-auth-", with: "X_Auth.")): mallory"]
+        }
         if method == "HEAD" { arguments.append("--head") }
         if body != nil { arguments += ["--data-binary", "@-"] }
         return try await Member.curl(arguments, input: body)
@@ -28,6 +32,9 @@ extension GuardedPages {
             spellings.flatMap { ["\($0)-\(part)", "\($0)_\(part)", "\($0).\(part)"] }
         }
     }
+
+    /// These describe a client certificate, so a request with a token must arrive without them.
+    static let certificateHeaders: [String] = ["x-auth-name", "x-auth-restricted", "x-auth-authority", "x-auth-uri", "x-auth-dns", "x-auth-email"]
 
     /// What the examples demand of a token.
     static let scope = "reports", audience = "reports.example"
