@@ -18,6 +18,8 @@ package struct CommandFailure: Error, Equatable {
     package let message: String
     /// The cause, if a member rejected the request.
     package var code: ErrorCode?
+    /// True if a server responded, but its certificate was not trusted.
+    var isServerUntrusted: Bool = false
 
     package init(status: ExitStatus, message: String, code: ErrorCode? = nil) {
         (self.status, self.message, self.code) = (status, message, code)

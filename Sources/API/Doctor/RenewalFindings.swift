@@ -7,9 +7,9 @@ import TrustStore
 
 /// Whether a client certificate renews itself or needs an administrator.
 extension RenewalStatus {
-    init(_ record: TrustedCertificateRecord, expiresAt: Int64, at now: Int64) {
+    init(_ record: TrustedCertificateRecord, in state: TrustState, expiresAt: Int64, at now: Int64) {
         self.init(
-            lifetime: record.renewsForSeconds, hasConflict: record.history?.conflictAt != nil, expiresAt: expiresAt,
+            lifetime: CertificateRenewalRules.lifetime(of: record, in: state), hasConflict: record.history?.conflictAt != nil, expiresAt: expiresAt,
             at: now)
     }
 
@@ -38,7 +38,7 @@ enum RenewalFindings {
         var expiring: [String] = []
         for record in view.state.certificates.values where !view.isRevoked(record) {
             guard let expiresAt = CertificateEnd.seconds(ofDER: record.certificate) else { continue }
-            let status = RenewalStatus(record, expiresAt: expiresAt, at: now)
+            let status = RenewalStatus(record, in: view.state, expiresAt: expiresAt, at: now)
             guard status != .manual || expiresAt >= now else { continue }
             names[status, default: []].append(record.name)
             if status == .manual, expiresAt - now < expiryWarningSeconds { expiring.append(record.name) }

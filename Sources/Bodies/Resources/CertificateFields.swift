@@ -18,7 +18,7 @@ package struct CertificateFields: Fields {
     package let renewable = OptionalField(
         "renewable", .boolean, "Whether the holder can renew it. Absent for the certificate of a member.")
     package let renewsForSeconds = NullableField(
-        "renews_for_seconds", .integer, "The lifetime of each renewed certificate.", mayBeOmitted: true)
+        "renews_for_seconds", .integer, "The lifetime of each renewed certificate. Null if it is not renewable, or if its role no longer allows it.", mayBeOmitted: true)
     package let formerFingerprints = OptionalField(
         "former_fingerprints", .strings,
         "Certificates that the holder has replaced or renewed, as far as the cluster remembers them.")
@@ -101,7 +101,7 @@ package struct IssueRequestFields: Fields {
         "expires_in", .integer(CertificateRenewalRules.lifetimeSecondsRange),
         "Validity in seconds, from \(CertificateRenewalRules.lifetimeSecondsRange.lowerBound). Use it instead of days.")
     package let renewable = Field(
-        "renewable", .boolean, "If true, the holder can renew the certificate. Requires the admin scope.", absent: false
+        "renewable", .boolean, "If true, the holder can renew the certificate. If a role issues it, it renews only while the role allows it.", absent: false
     )
     package let restricted = OptionalField(
         "restricted", .boolean, "If true, the certificate has no administrative access.")
@@ -127,6 +127,10 @@ package struct IssuedCertificateFields: Fields {
     package let serial = NullableField("serial", .string)
     package let expiresAt = NullableField("expires_at", .time)
     package let authority = Field("authority", .string, "The certificate of the cluster CA in PEM.")
+    package let recoveryCertificate = OptionalField(
+        "recovery_certificate", .string,
+        "Only from a renewal during a CA rotation: a certificate in PEM for the same key. If a backup from before the rotation is restored, present it for the next renewal."
+    )
 
     package init() {}
 }

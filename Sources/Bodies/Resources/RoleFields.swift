@@ -82,6 +82,8 @@ package struct RoleEffectFields: Fields {
     package let invalidatedEnrollmentTokens = OptionalField(
         "invalidated_enrollment_tokens", .integer, "The number of usable enrollment tokens that the change invalidates."
     )
+    package let stoppedRenewals = OptionalField(
+        "stopped_renewals", .integer, "The number of certificates that can no longer be renewed. Absent if there are none.")
 
     package init() {}
 }

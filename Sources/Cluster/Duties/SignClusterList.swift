@@ -92,14 +92,14 @@ enum ClusterList {
         return entries.sorted { $0.serial.lexicographicallyPrecedes($1.serial) }
     }
 
-    /// Revoking any certificate of a renewed entry revokes its current and its previous one.
+    /// Revoking any certificate of a renewed entry revokes all of its unexpired ones.
     private static func renewalEntries(of state: TrustState) -> [RevocationListDraft.Entry] {
         var times: [[UInt8]: Int64] = [:]
         for record in state.certificateRevocations {
             guard case .certificate(let fingerprint) = record.target, let entry = state.certificateEntry(everNamed: fingerprint),
                 let history = entry.history
             else { continue }
-            for issued in [entry.fingerprint, history.previousFingerprint].compactMap({ state.issuedCertificates[$0] }) {
+            for issued in ([entry.fingerprint] + history.recentFingerprints).compactMap({ state.issuedCertificates[$0] }) {
                 times[issued.serial] = min(times[issued.serial] ?? .max, record.createdAt)
             }
         }

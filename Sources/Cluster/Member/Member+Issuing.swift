@@ -1,6 +1,7 @@
 package import Crypto
 import EventLoop
 import HashTreeCollections
+package import Tokens
 package import TrustStore
 
 extension Member {
@@ -24,25 +25,36 @@ extension Member {
 
     /// Signs the next certificate of a renewable entry. The caller has authenticated the holder of the current one.
     package func renewCertificate(
-        _ record: TrustedCertificateRecord, for key: PublicKey, by actor: TrustStore.Actor, timeout: Duration
+        _ permit: RenewalPermit, for publicKey: PublicKey, by actor: TrustStore.Actor, timeout: Duration
     ) async throws(ProposeError) -> TrustedCertificateRecord {
         let state = view.state
-        guard let cluster = state.cluster, let lifetime = record.renewsForSeconds, let issued = state.issuedCertificates[record.fingerprint] else {
-            throw .refused(CommandRefusal(.certificateChanged, "the certificate cannot be renewed in its current state"))
+        guard let cluster = state.cluster else { throw .noLeader }
+        let certificate: Certificate
+        let authority: Certificate
+        do {
+            authority = try Certificate(der: cluster.caCertificate)
+            let key = try PrivateKey(pkcs8: identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
+            certificate = try permit.certificate(
+                for: publicKey, authority: authority, key: key, random: SecureRandom.bytes(16), at: time.roughSeconds)
+        } catch {
+            throw .keyUnavailable("cannot issue the certificate: \(error)")
         }
-        // An entry can be renamed to a text that is too long for a common name.
-        let name = (1...Self.commonNameBytesMax).contains(record.name.utf8.count) ? record.name : issued.subject
-        let certificate = try sign(key, name: name, lifetimeSeconds: lifetime, isRenewable: true, cluster)
-        guard certificate.notAfterAt > issued.expiresAt else {
+        let expiresAt: Int64 = state.issuedCertificates[permit.record.fingerprint]?.expiresAt ?? time.roughSeconds
+        guard authority.notAfterAt > (permit.terms == RenewalTerms() ? expiresAt : time.roughSeconds) else {
             throw .keyUnavailable("the cluster CA expires no later than this certificate; an administrator must run `credence cluster rotate-authority`")
         }
-        let change = RenewCertificate(
-            fingerprint: record.fingerprint, newFingerprint: certificate.fingerprint, certificate: certificate.der,
-            serial: certificate.serial, expiresAt: certificate.notAfterAt)
-        return try issuedEntry(try await propose(change, by: actor, timeout: timeout))
+        return try issuedEntry(try await propose(permit.change(to: certificate), by: actor, timeout: timeout))
     }
 
-    private static let commonNameBytesMax = 64
+    /// See `RenewalPermit.recoveryCertificate`. Nil unless a CA rotation is in progress.
+    package func recoveryCertificate(for record: TrustedCertificateRecord) -> Certificate? {
+        guard let former = view.state.cluster?.formerAuthority, let renewed = try? Certificate(der: record.certificate),
+            RenewalSerial(renewed.serial) != nil
+        else { return nil }
+        return try? RenewalPermit.recoveryCertificate(
+            for: renewed, formerAuthority: Certificate(der: former.certificate),
+            key: PrivateKey(pkcs8: identity.custody.open(former.sealedKey, for: .authorityKey)))
+    }
 
     private func issuedEntry(_ committed: Committed) throws(ProposeError) -> TrustedCertificateRecord {
         guard let record = view.state.certificateEntry(presented: committed.result.id) else {

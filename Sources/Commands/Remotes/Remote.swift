@@ -138,7 +138,11 @@ package struct Remote {
             next.fallbacks = Array(fallbacks.dropFirst())
             return try await next.send(unauthorized, timeout: timeout)
         }
-        if usesSystemAuthorities, case .tls(.peerNotTrusted) = failure { throw .usage(describe(failure, timeout)) }
+        if case .tls(.peerNotTrusted) = failure {
+            var untrusted = CommandFailure(status: usesSystemAuthorities ? .usage : .unreachable, message: describe(failure, timeout))
+            untrusted.isServerUntrusted = true
+            throw untrusted
+        }
         throw .unreachable(describe(failure, timeout))
     }
 

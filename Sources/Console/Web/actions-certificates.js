@@ -9,7 +9,6 @@ import { encodeInvitation } from './invitations.js';
 import { lifetimeMax, limitHint } from './permissions.js';
 import { renewableField } from './renewal-status.js';
 import { presentSecret } from './secret.js';
-import { hasScope } from './session.js';
 import { cleared, cli, fileName } from './shell.js';
 import { copyable } from './widgets.js';
 
@@ -34,7 +33,7 @@ export const issueCertificate = () => openDialog({
     limitedNameField(),
     { name: 'request', label: 'Certificate signing request (PEM)', type: 'textarea', required: true },
     { name: 'days', label: 'Lifetime in days', value: String(usualDays()), required: true },
-    { ...renewableField(false), when: () => hasScope('admin') },
+    renewableField(false),
     ...accessFields(),
   ],
   command: values => cli('trust issue', { name: values.name, csr: 'FILE', 'expires-in': `${values.days}d`, renewable: values.renewable, ...accessOptions(values) }),

@@ -5,6 +5,8 @@ package import TrustStore
 package struct RoleEffect: Sendable, Equatable {
     package let tokenCount: Int
     package let enrollmentTokenCount: Int
+    /// The certificates that stay trusted, but can no longer be renewed.
+    package let renewalCount: Int
 
     /// - Parameters:
     ///   - changed: the role after the change, or nil if it is removed.
@@ -18,6 +20,11 @@ package struct RoleEffect: Sendable, Equatable {
         enrollmentTokenCount = before.state.addTokens.values.count { token in
             token.roleID == id && !token.isExpired(at: now) && Self.allows(before.state.roles[id], token)
                 && !Self.allows(changed, token)
+        }
+        renewalCount = before.state.certificates.values.count { record in
+            record.roleID == id && record.isRenewedThroughRole && !before.isRevoked(record)
+                && CertificateRenewalRules.lifetime(of: record, in: before.state) != nil
+                && CertificateRenewalRules.lifetime(of: record, through: changed) == nil
         }
     }
 

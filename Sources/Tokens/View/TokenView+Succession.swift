@@ -26,7 +26,7 @@ extension TokenView {
         guard record.isRenewable || record.history != nil, version.map({ $0 == record.version }) ?? true else {
             return []
         }
-        return [record.fingerprint, record.history?.previousFingerprint].compactMap(\.self).map {
+        return ([record.fingerprint] + (record.history?.recentFingerprints ?? [])).map {
             Revoke(.certificate(fingerprint: $0), reason: "its renewable entry was removed from the trust store")
         }
     }

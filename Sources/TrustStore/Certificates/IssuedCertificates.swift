@@ -47,6 +47,7 @@ package struct IssueCertificate: AppliedChange {
         let result = try entry.apply(to: &step)
         if let renewsForSeconds, var record = step.state.certificates[entry.fingerprint] {
             record.renewsForSeconds = renewsForSeconds
+            record.isRenewedThroughRole = step.roleID != nil
             step.put(record)
         }
         step.put(

@@ -6,6 +6,10 @@ package enum CertificateRenewalRules {
     package static let lifetimeSecondsRange: ClosedRange<Int64> = 30...825 * 86_400
     /// How long the previous certificate stays trusted, unless it expires sooner.
     package static let overlapSeconds: Int64 = 86_400
+    /// A renewal cannot be forced while the entry has this many superseded certificates that have not expired.
+    package static let forcedRenewalsMax: Int = 5
+    /// The feature level that introduced `RenewalTerms`, `RenewalSerial` and renewal through roles.
+    package static let termsLevel: Int64 = 4
 
     private static let backdatedSecondsMax: Int64 = 300
 
@@ -19,26 +23,74 @@ package enum CertificateRenewalRules {
         return notAfter - (span - min(span / 11, backdatedSecondsMax)) / 3
     }
 
-    package enum Obstacle: Sendable, Equatable {
-        case notRenewable, revoked, expired
-        /// Less than half of the lifetime has passed. An entry therefore has at most two unexpired certificates.
+    package enum Obstacle: Error, Equatable {
+        case unknown, notRenewable, revoked, expired
+        /// The role through which the certificate was issued has been removed, or no longer allows it.
+        case roleForbids
+        /// Less than half of the lifetime has passed. This limits the number of unexpired certificates of an entry.
         case tooEarly(earliestAt: Int64)
+        /// A forced renewal would exceed `forcedRenewalsMax`.
+        case tooOften
     }
 
-    /// Why the entry's current certificate cannot be renewed now, or nil if it can.
-    package static func obstacle(to record: TrustedCertificateRecord, in state: TrustState, at now: Int64) -> Obstacle?
-    {
-        let fingerprints = [record.fingerprint] + (record.history?.fingerprints ?? []) + (record.renewal?.former ?? [])
+    /// Why the entry cannot be renewed now, or nil if it can.
+    package static func obstacle(
+        to record: TrustedCertificateRecord, on terms: RenewalTerms, in state: TrustState, at now: Int64
+    ) -> Obstacle? {
+        var fingerprints = [record.fingerprint] + (record.history?.fingerprints ?? []) + (record.renewal?.former ?? [])
+        let lost: UnrecordedCertificate? = terms.lostCertificate(of: record)
+        if let lost {
+            guard state.isLost(lost, of: record) else { return .unknown }
+            fingerprints.append(lost.fingerprint)
+        }
         let isRevoked = fingerprints.contains {
             state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil
         }
         guard !isRevoked, state.revocation(covering: record.trace) == nil else { return .revoked }
         guard record.isRenewable else { return .notRenewable }
-        guard let issued = state.issuedCertificates[record.fingerprint], now <= issued.expiresAt else {
-            return .expired
+        guard lifetime(of: record, in: state) != nil else { return .roleForbids }
+        let issued: IssuedCertificateRecord? = lost == nil ? state.issuedCertificates[record.fingerprint] : nil
+        guard let expiresAt: Int64 = issued?.expiresAt ?? terms.unrecorded?.expiresAt,
+            now <= expiresAt + state.settings.renewAfterExpirySeconds
+        else { return .expired }
+        if terms.isForced {
+            let count: Int = record.history?.unexpiredFingerprints(in: state, at: now).count ?? 0
+            return count < forcedRenewalsMax ? nil : .tooOften
         }
+        guard let issued, !terms.isForNewAuthority else { return nil }
         let earliestAt = issued.issuedAt + (issued.expiresAt - issued.issuedAt + 1) / 2
         return now < earliestAt ? .tooEarly(earliestAt: earliestAt) : nil
+    }
+
+    /// The lifetime of the entry's next certificate. Nil if it is not renewable, or if its role no longer allows it.
+    package static func lifetime(of record: TrustedCertificateRecord, in state: TrustState) -> Int64? {
+        guard record.isRenewedThroughRole else { return record.renewsForSeconds }
+        return lifetime(of: record, through: record.roleID.flatMap { state.roles[$0] })
+    }
+
+    /// The same for an entry that renews through `role`, which is nil if it has been removed.
+    package static func lifetime(of record: TrustedCertificateRecord, through role: RoleRecord?) -> Int64? {
+        guard let role, let seconds: Int64 = record.renewsForSeconds.map(role.lifetime(default:)),
+            lifetimeSecondsRange.contains(seconds),
+            (try? role.checkCertificate(name: record.name, isRestricted: record.isRestricted, projects: record.projects))
+                != nil
+        else { return nil }
+        return seconds
+    }
+}
+
+/// How a renewal differs from an ordinary one.
+package struct RenewalTerms: Sendable, Equatable {
+    /// The key may have leaked, so the previous certificate gets no overlap.
+    package var isForced: Bool = false
+    /// The proposer found that the current cluster CA did not sign the certificate.
+    package var isForNewAuthority: Bool = false
+    package var unrecorded: UnrecordedCertificate?
+
+    package init() {}
+
+    func lostCertificate(of record: TrustedCertificateRecord) -> UnrecordedCertificate? {
+        unrecorded?.fingerprint == record.fingerprint ? nil : unrecorded
     }
 }
 
@@ -53,6 +105,7 @@ package struct RenewCertificate: AppliedChange {
     var certificate: [UInt8] = []
     var serial: [UInt8] = []
     var expiresAt: Int64 = 0
+    package var terms = RenewalTerms()
 
     init() {}
 
@@ -70,6 +123,16 @@ package struct RenewCertificate: AppliedChange {
         visit("certificate", &certificate, .blob)
         visit("serial", &serial)
         visit("expires_at", &expiresAt, .time, shown: true)
+        let level: Int64 = CertificateRenewalRules.termsLevel
+        visit("is_forced", &terms.isForced, absent: false, since: level)
+        visit("is_for_new_authority", &terms.isForNewAuthority, absent: false, since: level)
+        visit("unrecorded", &terms.unrecorded, since: level)
+    }
+
+    func summarize(to writer: inout RecordWriter) {
+        if terms.isForced { writer.put("forced", true) }
+        if terms.isForNewAuthority { writer.put("new_authority", true) }
+        if let lost = terms.unrecorded?.fingerprint, lost != fingerprint { writer.put("recovered", lost) }
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -82,8 +145,8 @@ package struct RenewCertificate: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let old = step.state.certificates[fingerprint],
-            CertificateRenewalRules.obstacle(to: old, in: step.state, at: step.now) == nil,
-            var superseded = step.state.issuedCertificates[fingerprint]
+            CertificateRenewalRules.obstacle(to: old, on: terms, in: step.state, at: step.now) == nil,
+            var superseded = presentedRecord(of: old, in: step)
         else {
             throw CommandRefusal(.certificateChanged, "the certificate cannot be renewed in its current state")
         }
@@ -91,17 +154,13 @@ package struct RenewCertificate: AppliedChange {
             throw CommandRefusal(.certificateExists, "this certificate was issued before")
         }
         try step.checkMayBeTrusted(newFingerprint)
-        forgetExpiredPredecessor(of: old, in: &step)
+        forgetExpiredPredecessors(of: old, in: &step)
         try step.checkRoom(
             step.state.issuedCertificates.count, below: StateLimits.issuedCertificatesMax,
             "certificates issued by the cluster that have not expired")
+        try checkRole(of: old, in: step)
 
-        let history = RenewalHistory(
-            firstFingerprint: old.firstFingerprint, previousFingerprint: fingerprint,
-            previousCertificate: old.certificate,
-            previousTrustedUntil: min(step.now + CertificateRenewalRules.overlapSeconds, superseded.expiresAt),
-            conflictAt: old.history?.conflictAt,
-            earlierPrefixes: old.history?.prefixesAfterRenewal(in: step.state) ?? [])
+        let history: RenewalHistory = history(of: old, replacing: superseded, in: step)
         var record = old
         record.entry.fingerprint = newFingerprint
         record.entry.certificate = certificate
@@ -120,15 +179,62 @@ package struct RenewCertificate: AppliedChange {
                 roleID: step.shareOwner(old.roleID)))
         superseded.isSuperseded = true
         step.put(superseded)
+        if superseded.fingerprint != fingerprint, var displaced = step.state.issuedCertificates[fingerprint] {
+            displaced.isSuperseded = true
+            step.put(displaced)
+        }
         return step.done(newFingerprint)
     }
 
-    /// It expired without being revoked, so no CRL needs it. Short lifetimes would otherwise fill the table.
-    private func forgetExpiredPredecessor(of record: TrustedCertificateRecord, in step: inout Step) {
-        guard let fingerprint = record.history?.previousFingerprint,
-            let issued = step.state.issuedCertificates[fingerprint], issued.expiresAt < step.now
-        else { return }
-        step.remove(IssuedCertificateRecord.self, fingerprint)
+    /// The record of the certificate that the client presented.
+    private func presentedRecord(of record: TrustedCertificateRecord, in step: Step) -> IssuedCertificateRecord? {
+        guard let unrecorded = terms.unrecorded else { return step.state.issuedCertificates[fingerprint] }
+        return IssuedCertificateRecord(
+            fingerprint: unrecorded.fingerprint, serial: unrecorded.serial, subject: record.name,
+            expiresAt: unrecorded.expiresAt, issuedAt: step.now, issuedBy: step.author, trace: record.trace,
+            roleID: record.roleID)
+    }
+
+    /// The role may have changed since the proposer signed the certificate.
+    private func checkRole(of record: TrustedCertificateRecord, in step: Step) throws(CommandRefusal) {
+        guard let roleID = record.roleID, record.isRenewedThroughRole || terms.isForced else { return }
+        if record.isRenewedThroughRole {
+            try step.state.roles[roleID]?.checkCertificate(record.entry, expiresAt: expiresAt, at: step.now)
+        }
+        try RoleQuota.Table.issuedCertificates.checkRoom(of: roleID, in: step.state, at: step.now)
+    }
+
+    private func history(of old: TrustedCertificateRecord, replacing presented: IssuedCertificateRecord, in step: Step)
+        -> RenewalHistory
+    {
+        let lost: UnrecordedCertificate? = terms.lostCertificate(of: old)
+        let overlapEndsAt: Int64 = terms.isForced ? step.now - 1 : step.now + CertificateRenewalRules.overlapSeconds
+        var history = RenewalHistory(
+            firstFingerprint: old.firstFingerprint, previousFingerprint: presented.fingerprint,
+            previousCertificate: lost?.certificate ?? old.certificate,
+            previousTrustedUntil: min(overlapEndsAt, presented.expiresAt), conflictAt: old.history?.conflictAt,
+            earlierPrefixes: old.history?.prefixesAfterRenewal(in: step.state) ?? [])
+        guard step.state.featureLevel >= CertificateRenewalRules.termsLevel else { return history }
+
+        history.position = RenewalSerial(serial)?.position ?? old.history?.position
+        history.continuedFrom = old.position.epoch < step.state.epoch ? old.position : old.history?.continuedFrom
+        var displaced: [String] = old.history?.unexpiredFingerprints(in: step.state, at: step.now) ?? []
+        if let lost {
+            history.continuedFrom = RenewalSerial(lost.serial)?.position
+            displaced.append(fingerprint)
+            // Another party has renewed this entry since the rebuild.
+            if old.position.epoch == step.state.epoch { history.conflictAt = history.conflictAt ?? step.now }
+        }
+        history.displacedFingerprints = displaced.suffix(RenewalHistory.displacedMax)
+        return history
+    }
+
+    /// They expired without being revoked, so no CRL needs them. Short lifetimes would otherwise fill the table.
+    private func forgetExpiredPredecessors(of record: TrustedCertificateRecord, in step: inout Step) {
+        for fingerprint in record.history?.recentFingerprints ?? [] {
+            guard let issued = step.state.issuedCertificates[fingerprint], issued.expiresAt < step.now else { continue }
+            step.remove(IssuedCertificateRecord.self, fingerprint)
+        }
     }
 }
 
@@ -166,12 +272,17 @@ extension TrustedCertificateRecord {
     mutating func setRenewable(_ isRenewable: Bool, in state: TrustState) throws(CommandRefusal) {
         guard isRenewable else {
             renewsForSeconds = nil
+            isRenewedThroughRole = false
             history?.conflictAt = nil
             return
         }
         guard renewsForSeconds == nil else { return }
         guard let issued = state.issuedCertificates[fingerprint] else {
             throw .invalid("renewable", "can be true only for a certificate that the cluster CA issued")
+        }
+        // Its successors would count as lost renewals of the new entry.
+        guard !issued.isSuperseded || state.featureLevel < CertificateRenewalRules.termsLevel else {
+            throw CommandRefusal(.certificateSuperseded, arguments: [])
         }
         let range = CertificateRenewalRules.lifetimeSecondsRange
         renewsForSeconds = min(max(issued.expiresAt - issued.issuedAt, range.lowerBound), range.upperBound)

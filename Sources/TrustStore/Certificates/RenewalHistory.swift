@@ -13,7 +13,15 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     package var conflictAt: Int64?
     /// The first digits of the most recent fingerprints before the previous one. Operators find them in old logs.
     package var earlierPrefixes: [String] = []
+    /// The certificates before the previous one that had not expired at the last renewal, oldest first. They are not
+    /// trusted, but the CRL must list them when the entry is revoked.
+    var displacedFingerprints: [String] = []
+    /// The position of the current certificate. Nil if its serial number is not a `RenewalSerial`.
+    var position: RenewalPosition?
+    /// The position of the last certificate from an earlier epoch that was renewed.
+    var continuedFrom: RenewalPosition?
 
+    static let displacedMax: Int = 16
     package static let prefixDigitsCount: Int = 16
     static let prefixesMax: Int = 64
     private static let prefixesLevel: Int64 = 4
@@ -25,7 +33,15 @@ package struct RenewalHistory: Sendable, Equatable, Record {
 
     /// The superseded certificates that still identify the entry.
     package var fingerprints: [String] {
-        firstFingerprint == previousFingerprint ? [previousFingerprint] : [previousFingerprint, firstFingerprint]
+        let recent: [String] = recentFingerprints
+        return recent.contains(firstFingerprint) ? recent : recent + [firstFingerprint]
+    }
+
+    /// The superseded certificates that may not have expired, oldest first.
+    package var recentFingerprints: [String] { displacedFingerprints + [previousFingerprint] }
+
+    func unexpiredFingerprints(in state: TrustState, at now: Int64) -> [String] {
+        recentFingerprints.filter { (state.issuedCertificates[$0]?.expiresAt ?? .min) >= now }
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -35,6 +51,9 @@ package struct RenewalHistory: Sendable, Equatable, Record {
         visit("previous_trusted_until", &previousTrustedUntil)
         visit("conflict_at", &conflictAt)
         visit("earlier_prefixes", &earlierPrefixes, absent: [], max: Self.prefixesMax)
+        visit("displaced_fingerprints", &displacedFingerprints, absent: [], max: Self.displacedMax)
+        visit("position", &position)
+        visit("continued_from", &continuedFrom)
     }
 }
 

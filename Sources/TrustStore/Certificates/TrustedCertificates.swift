@@ -94,6 +94,8 @@ package struct TrustedCertificateRecord: Sendable, Equatable {
     package var lastUsedOn: UTCDay?
     /// The lifetime of each certificate that the owner may get from the cluster CA. Nil if the owner may get none.
     package var renewsForSeconds: Int64?
+    /// True if the role in `roleID` made the certificate renewable. It then renews only while that role allows it.
+    package var isRenewedThroughRole: Bool = false
     /// Nil until the cluster CA has renewed the certificate.
     package var history: RenewalHistory?
     /// The entry's current fingerprint, if this record represents its previous certificate. Not stored.
@@ -146,6 +148,7 @@ extension TrustedCertificateRecord: TableRow {
         visit("renews_for_seconds", &renewsForSeconds)
         visit("history", &history)
         visit("role_id", &roleID)
+        visit("is_renewed_through_role", &isRenewedThroughRole, absent: false)
     }
 }
 
@@ -240,7 +243,7 @@ package struct ChangeCertificate: AppliedChange {
                     "cannot be replaced by its holder, because the cluster CA renews it; use credence trust renew")
             }
             step.unlinkSupersededCertificates(of: former)
-            (record.renewsForSeconds, record.history) = (nil, nil)
+            (record.renewsForSeconds, record.history, record.isRenewedThroughRole) = (nil, nil, false)
             // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
             if replacement.allowance == nil { (record.trace, record.roleID) = (step.trace, nil) }
             try step.checkMayBeTrusted(replacement.fingerprint)

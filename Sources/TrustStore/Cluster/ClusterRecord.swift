@@ -33,6 +33,8 @@ package struct ClusterRecord: Sendable, Equatable {
     package var formerIssuers: [FormerIssuerRecord] = []
     /// The first issuer URL. Nil until the issuer URL is changed.
     package var foundingIssuer: String?
+    /// Nil until the cluster is restored or recovered.
+    package var rebuild: RebuildRecord?
 }
 
 extension ClusterRecord {
@@ -67,5 +69,6 @@ extension ClusterRecord: Row {
         visit("former_authority", &formerAuthority)
         visit("former_issuers", &formerIssuers, absent: [], max: StateLimits.formerIssuersMax)
         visit("founding_issuer", &foundingIssuer)
+        visit("rebuild", &rebuild)
     }
 }

@@ -20,6 +20,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case auditTokens = "audit_tokens"
     case trackUse = "track_use"
     case useReportSeconds = "use_report_seconds"
+    case renewAfterExpirySeconds = "renew_after_expiry_seconds"
     /// Stored in `ClusterRecord` and not in `ClusterSettings`, because each cluster gets its own value at bootstrap.
     case issuer
 
@@ -101,6 +102,11 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
                 .range(1...86_400),
                 "Interval at which members report used credentials to the leader, and at which the leader records them"
             )
+        case .renewAfterExpirySeconds:
+            (
+                .range(0...31_536_000),
+                "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time"
+            )
         case .issuer:
             (
                 .issuer,
@@ -113,6 +119,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     fileprivate var featureLevel: Int64 {
         switch self {
         case .clientAudiences: ClientAudiences.featureLevel
+        case .renewAfterExpirySeconds: CertificateRenewalRules.termsLevel
         case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
         case .forgetAfterSeconds, .tokenAlgorithm, .issuer: 2
         default: 1
@@ -186,6 +193,7 @@ extension ClusterSettings {
         case .auditTokens: .string(auditTokens)
         case .trackUse: .bool(trackUse)
         case .useReportSeconds: .integer(useReportSeconds)
+        case .renewAfterExpirySeconds: .integer(renewAfterExpirySeconds)
         case .forgetAfterSeconds: .integer(forgetAfterSeconds)
         default: json[setting.rawValue] ?? .null
         }

@@ -18,6 +18,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var auditTokens = auditStored
     package var trackUse: Bool = true
     package var useReportSeconds: Int64 = 600
+    package var renewAfterExpirySeconds: Int64 = 0
 
     package init() {}
 
@@ -59,6 +60,7 @@ extension ClusterSettings: Record {
         visit("track_use", &trackUse, absent: true)
         visit("use_report_seconds", &useReportSeconds, absent: 600)
         visit("client_audiences", &clientAudiences, absent: Self.audienceOptional)
+        visit("renew_after_expiry_seconds", &renewAfterExpirySeconds, absent: 0)
     }
 
     func checkWhole() throws(CommandRefusal) {

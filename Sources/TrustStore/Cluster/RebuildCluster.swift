@@ -59,6 +59,7 @@ package struct RebuildCluster: AppliedChange {
         step.put(record)
         step.putMeta { $0.statusIndexesUsed += Self.statusIndexesSkipped }
         step.restartUseTracking()
+        step.recordRebuild()
         if let revokeBefore {
             _ = try Revoke(
                 .everything(before: revokeBefore), reason: "the cluster was rebuilt; later revocations may be lost"

@@ -16,7 +16,7 @@ extension OAuthClientRecord {
 }
 
 extension TrustedCertificateRecord {
-    static let indexes: [TableIndex<Self>] = [byFingerprint, byName, byRole]
+    static let indexes: [TableIndex<Self>] = [byFingerprint, byName, byRole, byRenewalPrefix]
     static let byRole = TableIndex<Self>("certificates by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let byFingerprint = TableIndex<Self>("certificates by fingerprint") { _ in IndexRank(0) }
     static let byName = TableIndex<Self>("certificates by name") { IndexRank(hashing: $0.name) }

@@ -34,6 +34,7 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case certificateExists = "certificate_exists"
     case certificateRevoked = "certificate_revoked"
     case certificateChanged = "certificate_changed"
+    case certificateSuperseded = "certificate_superseded"
     case addTokenUnknown = "add_token_unknown"
     case addTokenExists = "add_token_exists"
     case addTokenExpired = "add_token_expired"
@@ -68,6 +69,7 @@ extension RefusalCode {
         switch self {
         case .exchangeNeedsAudiences: "a client with exchange_from needs audiences, which limit what it can exchange a token for"
         case .secretRevoked: "this secret was revoked; generate a new secret and import that"
+        case .certificateSuperseded: "a renewal has replaced this certificate, so it cannot be made renewable; issue a new one"
         case .roleShareFull where arguments.count == 2:
             "the role has used its share of \(arguments[1]) \(arguments[0]), and the part that all roles have in common is full; remove entries that the role no longer needs"
         case .roleReserveReached where arguments.count == 2:

@@ -20,8 +20,8 @@ extension RoleRecord {
             try checkToken(subject: token.subject, scopes: token.scopes, audiences: token.audiences, seconds: 0)
         case let issued as IssueCertificate:
             try checkCertificate(issued.entry, expiresAt: issued.expiresAt, at: now)
-            // Renewals would extend the certificate beyond any lifetime that the role may give.
-            guard issued.renewsForSeconds == nil else {
+            // Older members would renew the certificate regardless of the role.
+            guard issued.renewsForSeconds == nil || state.featureLevel >= CertificateRenewalRules.termsLevel else {
                 throw refusal("a renewable certificate requires the admin scope")
             }
         case let token as NewAddToken:
@@ -79,7 +79,7 @@ extension RoleRecord {
     }
 
     private func checkRevocation(_ revocation: Revoke, in state: TrustState, by author: String) throws(CommandRefusal) {
-        // Removing an entry that an administrator made renewable revokes its certificates first.
+        // Removing a renewable entry revokes its certificates first.
         if case .certificate(let fingerprint) = revocation.target,
             let entry = state.certificateEntry(everNamed: fingerprint),
             entry.isRenewable || entry.history != nil, entry.roleID == id, entry.isRestricted,

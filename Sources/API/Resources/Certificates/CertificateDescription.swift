@@ -24,6 +24,7 @@ struct CertificateDescription: Sendable {
     /// The role through which it was issued, while that role exists.
     private(set) var roleName: String?
     private var lastUse: LastUse?
+    private var renewalSeconds: Int64?
 
     init(_ record: TrustedCertificateRecord, in view: TokenView) {
         owner = .entry(record)
@@ -31,6 +32,7 @@ struct CertificateDescription: Sendable {
         isRevoked = view.isRevoked(record)
         roleName = record.roleID.flatMap { view.state.roles[$0]?.name }
         lastUse = UseTracking(view.state)?.lastUse(of: record)
+        renewalSeconds = CertificateRenewalRules.lifetime(of: record, in: view.state)
     }
 
     init(_ member: MemberRecord) {
@@ -68,7 +70,7 @@ struct CertificateDescription: Sendable {
             body.revoked = isRevoked
             body.use = Body(lastUse)
             body.renewable = record.isRenewable
-            body.renewsForSeconds = record.renewsForSeconds
+            body.renewsForSeconds = renewalSeconds
             body.firstFingerprint = record.firstFingerprint
             body.formerFingerprints = (record.renewal?.former ?? []) + (record.history?.fingerprints ?? [])
             body.previous = record.history.map { history in Body { ($0.fingerprint, $0.trustedUntil) = (history.previousFingerprint, history.previousTrustedUntil) } }

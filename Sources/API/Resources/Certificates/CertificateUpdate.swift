@@ -64,10 +64,10 @@ struct CertificateUpdate {
         return .sync(.object([:]))
     }
 
-    /// A replacement drops the entry's history, through which one revocation covers both of its certificates.
+    /// A replacement drops the entry's history, through which one revocation covers all of its certificates.
     private func keepRevoked(_ record: TrustedCertificateRecord) async throws(Problem) {
         guard let history = record.history, exchange.view.tokens.isRevoked(record) else { return }
-        for fingerprint in [record.fingerprint, history.previousFingerprint] {
+        for fingerprint in [record.fingerprint] + history.recentFingerprints {
             _ = try await exchange.proposeNext(
                 Revoke(
                     .certificate(fingerprint: fingerprint), reason: "its revoked entry was given another certificate"))

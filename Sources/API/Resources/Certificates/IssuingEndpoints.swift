@@ -94,13 +94,14 @@ struct IssuingResponses {
         Answer(status: .ok, body: .plain(der, contentType: "application/pkix-crl")).tagged()
     }
 
-    func describe(issued record: TrustedCertificateRecord) -> JSON {
+    func describe(issued record: TrustedCertificateRecord, recovery: Certificate? = nil) -> JSON {
         // Of the newest view: this exchange's is older than the entry.
         let issued = exchange.member.view.state.issuedCertificates[record.fingerprint]
         return Body<IssuedCertificateFields> {
             $0.fingerprint = record.fingerprint
             $0.certificate = PEM.encode(label: "CERTIFICATE", record.certificate)
             $0.name = record.name
+            $0.recoveryCertificate = recovery?.pem
             $0.serial = issued.map { Hex.encode($0.serial) }
             $0.expiresAt = issued?.expiresAt
             $0.authority = exchange.state.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) } ?? ""

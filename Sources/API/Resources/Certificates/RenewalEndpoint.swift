@@ -9,7 +9,8 @@ import Notation
 import Tokens
 import TrustStore
 
-/// `POST /1.0/certificates/renew`: the holder of a renewable certificate gets the next one from the cluster CA.
+/// `POST /1.0/certificates/renew`: the holder of a renewable certificate gets the next one from the cluster CA. `GET`
+/// on the same path reports when that is due.
 ///
 /// Only the certificate of the TLS connection counts. A token signed with its key could have been made long ago.
 struct RenewalEndpoint {
@@ -17,7 +18,12 @@ struct RenewalEndpoint {
         Endpoint(
             method: .post, path: PathPattern("/1.0/certificates/renew"), document: document,
             work: .waiting { (exchange) async throws(Problem) in try await RenewalEndpoint(exchange: exchange).answer()
-            })
+            }),
+        Endpoint(
+            method: .get, path: PathPattern("/1.0/certificates/renew"), document: scheduleDocument,
+            work: .waiting { (exchange) async throws(Problem) in
+                try await RenewalEndpoint(exchange: exchange).schedule()
+            }),
     ]
 
     private static let attemptsMax = 2
@@ -29,27 +35,72 @@ struct RenewalEndpoint {
         result: IssuedCertificateFields.schema,
         summary:
             "Renew the client certificate of this TLS connection. The body may also be the request itself (\(requestType)). With Accept: \(chainType), the response is the certificate in PEM",
-        body: RenewalRequestFields.requestProperties, statuses: [200, 409, 429], alternativeType: chainType)
+        body: CertificateRenewalRequestFields.requestProperties, statuses: [200, 409, 429], alternativeType: chainType)
+
+    private static let scheduleDocument = EndpointDocument(
+        id: "getCertificateRenewal", tag: .certificates, access: .proof(.renewableCertificate),
+        result: RenewalScheduleFields.schema,
+        summary:
+            "Get the time at which the client certificate of this TLS connection should be renewed. The status is 403 if it cannot be renewed",
+        statuses: [200, 429])
 
     let exchange: Exchange
 
     private var member: Member { exchange.member }
 
-    private func answer() async throws(Problem) -> Answer {
+    private func presentedCertificate() throws(Problem) -> Certificate {
         try exchange.limitStrangers()
         guard let presented = exchange.request.connection.clientCertificate else {
             throw Problem(
                 .forbidden, "not authorized: a renewal requires the current certificate on the TLS connection")
         }
-        // Unknown clients must not cause work for the leader.
-        guard exchange.state.certificateEntry(presented: presented.fingerprint) != nil else {
-            throw member.freshness(of: exchange.view).isFresh ? Self.unknown : .memberStale
+        guard RenewalPermit.mayConcernCluster(presented, in: exchange.state) else {
+            throw member.freshness(of: exchange.view).isFresh ? Self.problem(.unknown, at: 0) : .memberStale
         }
+        return presented
+    }
+
+    /// Every client calls this every few minutes, so it writes nothing, and consults the leader only before a rejection.
+    private func schedule() async throws(Problem) -> Answer {
+        let presented: Certificate = try presentedCertificate()
+        guard member.freshness(of: exchange.view).isFresh else { throw .memberStale }
+        // Another member may just have issued the certificate.
+        if (try? permit(for: presented, isForced: false)) == nil { try await catchUp() }
+        let (permit, now): (RenewalPermit, Int64) = try self.permit(for: presented, isForced: false)
+        let cluster: ClusterRecord? = member.view.state.cluster
+        let authorities: [[UInt8]] = [cluster?.caCertificate, cluster?.formerAuthority?.certificate].compactMap(\.self)
+        var body = Body<RenewalScheduleFields>()
+        body.time = now
+        body.renewAt = permit.dueAt
+        body.cause = permit.cause.rawValue
+        body.authorities = authorities.map { PEM.encode(label: "CERTIFICATE", $0) }
+        return .sync(body.json)
+    }
+
+    private func catchUp() async throws(Problem) {
+        do throws(ProposeError) { _ = try await member.readBarrier(timeout: exchange.conditions.timeout) } catch {
+            throw Problem(error)
+        }
+    }
+
+    private func permit(for presented: Certificate, isForced: Bool) throws(Problem) -> (RenewalPermit, now: Int64) {
+        guard let now = member.time.seconds else { throw .clockUnsure }
+        do throws(CertificateRenewalRules.Obstacle) {
+            return (try RenewalPermit(for: presented, isForced: isForced, in: member.view.tokens, at: now), now)
+        } catch {
+            throw Self.problem(error, at: now)
+        }
+    }
+
+    private func answer() async throws(Problem) -> Answer {
+        let presented: Certificate = try presentedCertificate()
         let record = try await renewWithRetry(presented)
         member.recordUse(of: record)
         let accepted = exchange.request.head.values(of: .accept).flatMap { $0.split(separator: ",") }
         guard accepted.contains(where: { Self.mediaType($0) == Self.chainType }) else {
-            return .sync(IssuingResponses(exchange: exchange).describe(issued: record))
+            return .sync(
+                IssuingResponses(exchange: exchange).describe(
+                    issued: record, recovery: member.recoveryCertificate(for: record)))
         }
         let pem = PEM.encode(label: "CERTIFICATE", record.certificate)
         return Answer(status: .ok, body: .plain(Array(pem.utf8), contentType: Self.chainType))
@@ -68,27 +119,22 @@ struct RenewalEndpoint {
     }
 
     private func renew(_ presented: Certificate) async throws(Problem) -> TrustedCertificateRecord {
-        do throws(ProposeError) { _ = try await member.readBarrier(timeout: exchange.conditions.timeout) } catch {
-            throw Problem(error)
-        }
-        let view = member.view.tokens
-        guard let now = member.time.seconds else { throw .clockUnsure }
-        guard let held = view.state.certificateEntry(presented: presented.fingerprint),
-            held.certificate == presented.der,
-            let record = view.state.certificates[held.successor ?? held.fingerprint]
-        else { throw Self.unknown }
-        guard !view.isRevoked(record) else { throw Self.problem(.revoked, at: now) }
+        try await catchUp()
+        // A malformed body is reported only to a client that may renew.
+        let isForced: Bool = !isRaw && (try? exchange.body(CertificateRenewalRequestFields.self).force) == true
+        let (permit, now): (RenewalPermit, Int64) = try self.permit(for: presented, isForced: isForced)
         let actor = Actor(
             id: presented.fingerprint, method: "certificate", address: exchange.request.connection.peerText)
-        if held.successor != nil {
-            return try await repeated(record, by: presented, for: try requestedKey(), actor, at: now)
+        if permit.cause == .superseded {
+            return try await repeated(permit.record, by: presented, for: try requestedKey(), actor, at: now)
         }
-        if let obstacle = CertificateRenewalRules.obstacle(to: record, in: view.state, at: now) {
-            throw Self.problem(obstacle, at: now)
-        }
+        if let earliestAt = permit.earliestAt { throw Self.problem(.tooEarly(earliestAt: earliestAt), at: now) }
         let key = try requestedKey()
+        guard !isForced || (try? presented.publicKey) != key else {
+            throw .field("certificate_request", "must have a new key for a forced renewal")
+        }
         do throws(ProposeError) {
-            return try await member.renewCertificate(record, for: key, by: actor, timeout: exchange.conditions.timeout)
+            return try await member.renewCertificate(permit, for: key, by: actor, timeout: exchange.conditions.timeout)
         } catch {
             throw Problem(error)
         }
@@ -116,13 +162,16 @@ struct RenewalEndpoint {
         )
     }
 
+    private var isRaw: Bool {
+        exchange.request.head.value(of: .contentType).map { Self.mediaType($0[...]) } == Self.requestType
+    }
+
     private func requestedKey() throws(Problem) -> PublicKey {
         let body = exchange.request.body
-        let isRaw = exchange.request.head.value(of: .contentType).map { Self.mediaType($0[...]) } == Self.requestType
         let text =
             isRaw
             ? String(decoding: body, as: UTF8.self)
-            : try exchange.body(RenewalRequestFields.self).certificateRequest
+            : try exchange.body(CertificateRenewalRequestFields.self).request.certificateRequest
         let request: CertificateRequest
         do throws(CryptoError) {
             // RFC 5967 defines this media type as DER, which begins with a SEQUENCE. openssl writes PEM by default.
@@ -139,12 +188,21 @@ struct RenewalEndpoint {
         value.prefix { $0 != ";" }.trimmingSpaces.lowercased()
     }
 
-    private static let unknown = Problem(
-        .forbidden,
-        "not authorized: this certificate has no trust store entry; ask an administrator for a new certificate")
-
     private static func problem(_ obstacle: CertificateRenewalRules.Obstacle, at now: Int64) -> Problem {
         switch obstacle {
+        case .unknown:
+            return Problem(
+                .forbidden,
+                "not authorized: this certificate has no trust store entry; ask an administrator for a new certificate")
+        case .roleForbids:
+            return Problem(
+                .forbidden,
+                "the role that issued this certificate was removed or no longer allows it; ask an administrator for a new certificate"
+            )
+        case .tooOften:
+            return conflict(
+                "this certificate has \(CertificateRenewalRules.forcedRenewalsMax) predecessors that have not expired, so a renewal cannot be forced; ask an administrator to revoke it and issue a new one"
+            )
         case .notRenewable:
             return Problem(
                 .forbidden,
@@ -158,7 +216,7 @@ struct RenewalEndpoint {
         case .expired:
             return Problem(
                 .forbidden,
-                "this certificate has expired and cannot be renewed; ask an administrator for a new certificate")
+                "this certificate has expired and cannot be renewed; ask an administrator for a new certificate, or to raise the setting renew_after_expiry_seconds")
         case .tooEarly(let earliestAt):
             var problem = conflict(
                 "less than half of the certificate's lifetime has passed; it can be renewed from \(RFC3339.text(earliestAt))"

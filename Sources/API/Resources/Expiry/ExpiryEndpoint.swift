@@ -218,8 +218,8 @@ final class ExpiryCache: Sendable {
                 kind: .certificate, id: record.fingerprint, name: record.name,
                 may: may(record.type, isRestricted: record.isRestricted),
                 endsAt: CertificateEnd.seconds(ofDER: record.certificate),
-                isRenewed: record.renewal != nil || record.isRenewable,
-                renewal: (record.renewsForSeconds, record.history?.conflictAt != nil))
+                isRenewed: record.renewal != nil || CertificateRenewalRules.lifetime(of: record, in: state) != nil,
+                renewal: (CertificateRenewalRules.lifetime(of: record, in: state), record.history?.conflictAt != nil))
         }
     }
 

@@ -163,6 +163,7 @@ enum RoleEndpoints {
         var body = Body<RoleEffectFields>()
         body.invalidatedTokens = Int64(effect.tokenCount)
         body.invalidatedEnrollmentTokens = Int64(effect.enrollmentTokenCount)
+        if effect.renewalCount > 0 { body.stoppedRenewals = Int64(effect.renewalCount) }
         return body
     }
 

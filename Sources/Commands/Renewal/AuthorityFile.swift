@@ -1,0 +1,70 @@
+import Crypto
+import Intake
+
+/// The file in `--ca`. It follows rotations of the cluster CA, and keeps all other content.
+struct AuthorityFile {
+    private let path: String
+    /// The cluster's CAs, the current one first.
+    private let authorities: [Certificate]
+    private let missing: [Certificate]
+    private let retired: [Certificate]
+
+    /// Nil if the file needs no change. A file without a CA of this cluster is never changed, because it may be the
+    /// system's bundle or a pinned server certificate.
+    init?(outdated path: String?, authorities: [Certificate]) {
+        guard let path, let current: Certificate = authorities.first,
+            let present: [Certificate] = try? FileArgument.trustedCertificates(path),
+            present.contains(where: authorities.contains)
+        else { return nil }
+        self.path = path
+        self.authorities = authorities
+        missing = present.contains(current) ? [] : [current]
+        // A later CA stays, because the member that responded may not have seen its rotation yet.
+        retired = present.filter { candidate in
+            !authorities.contains(candidate) && candidate.notAfterAt <= current.notAfterAt
+                && Self.cluster(of: candidate).map { $0 == Self.cluster(of: current) } == true
+        }
+        if missing.isEmpty, retired.isEmpty { return nil }
+    }
+
+    /// Several certificates may share the file, so another run may be making the same change.
+    func update() throws(CommandFailure) {
+        var reason: String = "it is not a PEM file"
+        do throws(CommandFailure) { try replace() } catch { reason = error.message }
+        guard AuthorityFile(outdated: path, authorities: authorities) == nil else {
+            throw .refused(
+                "the cluster CA has changed, but \(path) was not updated: \(reason); replace it with the output of `credence cluster certificate --authority`"
+            )
+        }
+        Terminal.error("updated \(path) with the cluster's current CA")
+    }
+
+    private func replace() throws(CommandFailure) {
+        let lock = try RenewalLock(for: path)
+        defer { lock.release() }
+        guard let latest = AuthorityFile(outdated: path, authorities: authorities) else { return }
+        let file = try FileLocation(path)
+        var unwritten: String = latest.missing.map(\.pem).joined()
+        let bytes: [UInt8] = PEMDocument.replacingBlocks(in: try file.read()) { block in
+            guard let found: Certificate = Self.certificate(in: block) else { return nil }
+            if latest.retired.contains(found) { return "" }
+            guard authorities.contains(found), !unwritten.isEmpty else { return nil }
+            defer { unwritten = "" }
+            return found.pem + unwritten
+        }
+        try StagedFile.commit([try StagedFile(bytes, for: file, like: file)])
+    }
+
+    private static func certificate(in block: [UInt8]) -> Certificate? {
+        guard let found: [Certificate] = try? CertificateFile(block).certificates, found.count == 1 else { return nil }
+        return found[0]
+    }
+
+    /// Every CA of a cluster is named "Credence cluster ID CA", with a suffix after the first rotation.
+    private static func cluster(of certificate: Certificate) -> Substring? {
+        let words: [Substring] = (certificate.subjectCommonName ?? "").split(separator: " ")
+        guard certificate.isAuthority, words.count >= 4, words[0] == "Credence", words[1] == "cluster", words[3] == "CA"
+        else { return nil }
+        return words[2]
+    }
+}
