@@ -36,7 +36,7 @@ enum PermissionPage {
         - `join-token` and `add-token` are secrets that are consumed when they are redeemed.
         - `cluster-secret` is a proof that the caller knows the secret in `--cluster-secret-file`.
         - `member-key` is a proof that the caller has the key of a current or previous member.
-        - `renewable-certificate` is the certificate of the TLS connection, if an administrator made it renewable.
+        - `renewable-certificate` is the certificate of the TLS connection, if it is renewable.
         - `that-token` is the token that the request revokes.
         - `console-cookie` is the session cookie of a browser that is signed in to the console.
         - `client-certificate` can also be a client assertion signed with the certificate's key.

@@ -9,7 +9,7 @@ import TrustStore
 @testable import API
 @testable import Health
 
-/// Renewals that succeed need time to pass. `ClusterRenewalTests` and `ClientRenewalTests` cover them.
+/// Ordinary renewals need time to pass. `ClusterRenewalTests` and `ClientRenewalTests` cover them.
 @Suite("Renewable certificates in the API", .timeLimit(.minutes(5)))
 struct RenewalEndpointTests {
     private static let path = "/1.0/certificates/renew"
@@ -69,6 +69,45 @@ struct RenewalEndpointTests {
             _ = try await served.operate("POST", "/1.0/revocations", ["certificate": .string(certificate.fingerprint)])
             let revoked = try await renew()
             #expect(revoked.status == 403 && revoked.error.contains("revoked"), "\(revoked)")
+        }
+    }
+
+    @Test("a forced renewal needs a new key, and ends the trust in the previous certificate")
+    func forced() async throws {
+        try await ServedMember.with { served async throws in
+            let request: JSON = try Self.request()
+            let first = try await Self.certificate(served, ["renewable": true, "certificate_request": request])
+            let schedule = try await served.send("GET", Self.path, over: .tlsWith(first))
+            #expect(schedule.metadata["cause"] == "age" && schedule.metadata["authorities"]?.arrayValue?.count == 1)
+
+            let sameKey: JSON = ["certificate_request": request, "force": true]
+            #expect(try await served.send("POST", Self.path, sameKey, over: .tlsWith(first)).status == 400)
+            let newKey: JSON = ["certificate_request": try Self.request(), "force": true]
+            let renewed = try await served.send("POST", Self.path, newKey, over: .tlsWith(first))
+            #expect(renewed.status == 200, "\(renewed)")
+            #expect(try await served.send("GET", "/1.0/cluster", over: .tlsWith(first)).status == 403)
+            let repeated = try await served.send("POST", Self.path, newKey, over: .tlsWith(first))
+            #expect(repeated.metadata["certificate"] == renewed.metadata["certificate"])
+            let thief: JSON = ["certificate_request": try Self.request(), "force": true]
+            #expect(try await served.send("POST", Self.path, thief, over: .tlsWith(first)).status == 409)
+        }
+    }
+
+    @Test("a certificate that a role made renewable stays trusted, but stops renewing when the role is removed")
+    func role() async throws {
+        try await ServedMember.with { served async throws in
+            let kit = RoleKit(served: served)
+            let issued = try await kit.issueCertificate(
+                by: try await kit.holder(of: RoleKit.plant), ["renewable": true])
+            let certificate = try Certificate(pem: try #require(issued.metadata["certificate"]?.stringValue))
+            #expect(try await served.send("GET", Self.path, over: .tlsWith(certificate)).status == 200)
+
+            #expect(try await served.operate("DELETE", "/1.0/roles/plant")["stopped_renewals"] == 1)
+            let stopped = try await served.send("GET", Self.path, over: .tlsWith(certificate))
+            #expect(stopped.status == 403 && stopped.error.contains("role"), "\(stopped)")
+            #expect(try await served.send("GET", "/1.0/cluster", over: .tlsWith(certificate)).status == 200)
+            let items = try await served.operate("GET", "/1.0/expiries?kind=certificate")["items"]?.arrayValue ?? []
+            #expect(items.map { $0["renewal_status"] } == ["manual"])
         }
     }
 

@@ -262,7 +262,7 @@ struct RoleHolderTests {
             let holder: String = try await kit.holder(of: RoleKit.plant)
             let refused: [JSONObject] = [
                 ["restricted": false], ["restricted": .null], ["projects": ["plant", "office"]], ["name": "laptop"],
-                ["days": 11], ["renewable": true],
+                ["days": 11], ["days": 11, "renewable": true],
             ]
             for changes in refused {
                 #expect(try await kit.issueCertificate(by: holder, changes).status == 403, "\(changes)")

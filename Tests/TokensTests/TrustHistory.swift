@@ -31,12 +31,12 @@ struct TrustHistory {
     /// Unix seconds.
     var now: Int64
 
-    init(now: Int64, signing key: JWSSigningKey, featureLevel: Int64) {
+    init(now: Int64, signing key: JWSSigningKey, featureLevel: Int64, authority: [UInt8] = [7]) {
         self.now = now
         apply(
             FoundCluster(
                 id: "0123456789abcdef0123456789abcdef", name: "test", issuer: "https://credence.test",
-                caCertificate: [7], sealedCAKey: [8],
+                caCertificate: authority, sealedCAKey: [8],
                 serverCertificate: [[9]], sealedServerKey: [11],
                 member: NewMember(
                     id: MemberID(high: 1, low: 1), name: "m1", addresses: ["10.0.0.1:8443"], publicKey: [1],

@@ -9,7 +9,8 @@ import TrustStore
 extension RenewalStatus {
     init(_ record: TrustedCertificateRecord, in state: TrustState, expiresAt: Int64, at now: Int64) {
         self.init(
-            lifetime: CertificateRenewalRules.lifetime(of: record, in: state), hasConflict: record.history?.conflictAt != nil, expiresAt: expiresAt,
+            lifetime: CertificateRenewalRules.lifetime(of: record, in: state),
+            hasConflict: record.history?.conflictAt != nil, expiresAt: expiresAt,
             at: now)
     }
 

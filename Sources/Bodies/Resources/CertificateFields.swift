@@ -18,7 +18,9 @@ package struct CertificateFields: Fields {
     package let renewable = OptionalField(
         "renewable", .boolean, "Whether the holder can renew it. Absent for the certificate of a member.")
     package let renewsForSeconds = NullableField(
-        "renews_for_seconds", .integer, "The lifetime of each renewed certificate. Null if it is not renewable, or if its role no longer allows it.", mayBeOmitted: true)
+        "renews_for_seconds", .integer,
+        "The lifetime of each renewed certificate. Null if it is not renewable, or if its role no longer allows it.",
+        mayBeOmitted: true)
     package let formerFingerprints = OptionalField(
         "former_fingerprints", .strings,
         "Certificates that the holder has replaced or renewed, as far as the cluster remembers them.")
@@ -101,7 +103,9 @@ package struct IssueRequestFields: Fields {
         "expires_in", .integer(CertificateRenewalRules.lifetimeSecondsRange),
         "Validity in seconds, from \(CertificateRenewalRules.lifetimeSecondsRange.lowerBound). Use it instead of days.")
     package let renewable = Field(
-        "renewable", .boolean, "If true, the holder can renew the certificate. If a role issues it, it renews only while the role allows it.", absent: false
+        "renewable", .boolean,
+        "If true, the holder can renew the certificate. If a role issues it, it renews only while the role allows it.",
+        absent: false
     )
     package let restricted = OptionalField(
         "restricted", .boolean, "If true, the certificate has no administrative access.")

@@ -83,7 +83,8 @@ package struct RoleEffectFields: Fields {
         "invalidated_enrollment_tokens", .integer, "The number of usable enrollment tokens that the change invalidates."
     )
     package let stoppedRenewals = OptionalField(
-        "stopped_renewals", .integer, "The number of certificates that can no longer be renewed. Absent if there are none.")
+        "stopped_renewals", .integer,
+        "The number of certificates that can no longer be renewed. Absent if there are none.")
 
     package init() {}
 }

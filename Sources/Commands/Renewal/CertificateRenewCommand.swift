@@ -16,14 +16,20 @@ struct CertificateRenewCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "renew", abstract: "Renew the client certificate in --cert when a third of its lifetime is left.",
         discussion: """
-            The certificate must have been issued with --renewable. If it is not due yet, the command does nothing and \
-            exits with code 0. Otherwise it generates a new key, replaces both files and runs --then. Run it from a \
-            timer, such as credence-renew@.timer.
+            The certificate must have been issued with --renewable. The command asks the cluster whether it is due, \
+            which is also the case after a CA rotation or a restore. If so, it generates a new key, replaces both \
+            files and runs --then. It also keeps the file in --ca current. Run it from a timer, such as \
+            credence-renew@.timer.
+
+            It fails if the cluster will not renew the certificate. An unreachable cluster is only a warning while \
+            the certificate is not due.
 
             Example:
               credence trust renew --remote prod --cert sensor7.crt --key sensor7.key \\
                 --then 'systemctl reload app'
             """)
+    @Flag(help: "Renew now, and stop trusting the current certificate immediately. Use it if the key may have leaked.")
+    var force: Bool = false
     @OptionGroup var hook: RenewalHook
     @OptionGroup var connection: ConnectionOptions
 
@@ -33,91 +39,113 @@ struct CertificateRenewCommand: Verb {
         }
         let files = try RenewableFiles(
             certificatePath: certificatePath, keyPath: connection.clientKey ?? certificatePath)
-        var outcome = self.outcome(try files.certificate(), isRenewed: false)
-        if outcome.dueAt <= WallClock.nowSeconds() || PrivateFile.exists(files.nextKeyPath) {
-            let lock = try RenewalLock(for: files.keyPath)
-            defer { lock.release() }
-            outcome = try await renew(files)
+        var schedule: RenewalSchedule?
+        if !force, !PrivateFile.exists(files.nextKeyPath) {
+            schedule = try await RenewalSchedule(of: files, connection)
         }
-        outcome.show(as: connection.format)
+        if let schedule, !schedule.isDue {
+            try updateAuthorities(from: schedule)
+            return outcome(schedule.certificate, dueAt: schedule.dueAt, isRenewed: false).show(as: connection.format)
+        }
+        let lock = try RenewalLock(for: files.keyPath)
+        defer { lock.release() }
+        try await renew(files, knowing: schedule).show(as: connection.format)
     }
 
-    private func renew(_ files: RenewableFiles) async throws(CommandFailure) -> RenewalOutcome {
-        let current = try files.certificate()
-        var outcome = self.outcome(current, isRenewed: false)
-        let isDue = outcome.dueAt <= WallClock.nowSeconds()
-        var nextKey = try files.nextKey()
+    /// - Parameter earlier: The schedule from before the lock was taken.
+    private func renew(_ files: RenewableFiles, knowing earlier: RenewalSchedule?) async throws(CommandFailure)
+        -> RenewalOutcome
+    {
+        let current: Certificate = try files.certificate()
+        var nextKey: PrivateKey? = try files.nextKey()
+        var isRenewed: Bool = false
         if let key = nextKey, Self.belongs(key, to: current) {
             try files.install(current, key)
-            // A hook that keeps failing must not prevent the next renewal.
-            if !isDue { try hook.run() }
-            outcome.isRenewed = true
-            nextKey = nil
+            (nextKey, isRenewed) = (nil, true)
         }
-        guard isDue else {
-            Terminal.remove(files.nextKeyPath)
-            return outcome
+        var schedule: RenewalSchedule
+        if let earlier, earlier.certificate == current {
+            schedule = earlier
+        } else {
+            schedule = try await RenewalSchedule(of: files, connection)
         }
+        // The hook must see the new CA file, but a file that cannot be written must not prevent the renewal.
+        var authorityFailure: CommandFailure?
+        do throws(CommandFailure) { try updateAuthorities(from: schedule) } catch { authorityFailure = error }
 
-        let remote = try connection.remote()
-        if case .unix = remote.endpoint {
-            throw .usage("a renewal needs a TLS connection; pass --remote, or --address with --ca or --fingerprint")
+        var result: RenewalOutcome = outcome(current, dueAt: schedule.dueAt, isRenewed: false)
+        // The cluster may have granted the request of an earlier run, so its key is never dropped without asking.
+        if nextKey != nil || (schedule.isDue && !force) {
+            result = try await exchange(files, for: nextKey, at: schedule.remote, isForced: false)
+            isRenewed = isRenewed || result.isRenewed
         }
+        if force {
+            if isRenewed { try? hook.run() }
+            if result.isRenewed { schedule = try await RenewalSchedule(of: files, connection) }
+            result = try await exchange(files, for: nil, at: schedule.remote, isForced: true)
+        }
+        result.isRenewed = result.isRenewed || isRenewed
+        if result.isRenewed { try hook.run() }
+        Terminal.remove(files.nextKeyPath)
+        if let authorityFailure { throw authorityFailure }
+        return result
+    }
+
+    /// Requests the next certificate and installs it.
+    ///
+    /// - Parameter nextKey: Nil generates a new key.
+    private func exchange(_ files: RenewableFiles, for nextKey: PrivateKey?, at remote: Remote, isForced: Bool)
+        async throws(CommandFailure) -> RenewalOutcome
+    {
         try files.checkReplaceable()
         let key: PrivateKey
         if let nextKey { key = nextKey } else { key = try files.createNextKey() }
-        let response = try await remote.send(try Self.request(for: key))
-        if response.status == .conflict, let wait = response.fields[.retryAfter].flatMap({ Int32($0) }) {
-            // The cluster's clock decides. Also, a certificate that was made renewable later does not show its lifetime.
-            Terminal.remove(files.nextKeyPath)
-            return RenewalOutcome(
-                path: files.certificatePath, isRenewed: false, expiresAt: current.notAfterAt,
-                dueAt: WallClock.nowSeconds() + Int64(wait))
+        let response = try await remote.send(try Self.request(for: key, isForced: isForced))
+        if !isForced, response.status == .conflict, let wait = response.fields[.retryAfter].flatMap({ Int32($0) }) {
+            return outcome(try files.certificate(), dueAt: WallClock.nowSeconds() + Int64(wait), isRenewed: false)
         }
-        let renewed = try Self.certificate(in: response, from: remote)
-        guard Self.belongs(key, to: renewed) else {
-            throw .refused("the certificate from \(remote.name) does not match the new key; nothing was changed")
+        if let rejection: CommandFailure = RenewalSchedule.rejection(in: response) { throw rejection }
+        let issued = try remote.metadata(of: response).decoded(as: IssuedCertificateFields.self)
+        guard let renewed = try? Certificate(pem: issued.certificate), Self.belongs(key, to: renewed) else {
+            throw .refused("the response from \(remote.name) has no certificate for the new key; nothing was changed")
         }
         try files.install(renewed, key)
-        try hook.run()
-        Terminal.remove(files.nextKeyPath)
-        return self.outcome(renewed, isRenewed: true)
+        RecoveryCertificate(files).save(issued.recoveryCertificate)
+        let dueAt: Int64 = CertificateRenewalRules.dueAt(notBefore: renewed.notBeforeAt, notAfter: renewed.notAfterAt)
+        return outcome(renewed, dueAt: dueAt, isRenewed: true)
     }
 
-    private func outcome(_ certificate: Certificate, isRenewed: Bool) -> RenewalOutcome {
+    private func updateAuthorities(from schedule: RenewalSchedule) throws(CommandFailure) {
+        if connection.ca == nil, schedule.authorities.count > 1, !schedule.remote.usesSystemAuthorities {
+            Terminal.error(
+                "WARNING: the cluster CA is being rotated, and only a file in --ca is updated; a fingerprint or a saved remote may stop working when the overlap ends"
+            )
+        }
+        try AuthorityFile(outdated: connection.ca, authorities: schedule.authorities)?.update()
+    }
+
+    private func outcome(_ certificate: Certificate, dueAt: Int64, isRenewed: Bool) -> RenewalOutcome {
         RenewalOutcome(
             path: connection.clientCertificate ?? "", isRenewed: isRenewed, expiresAt: certificate.notAfterAt,
-            dueAt: CertificateRenewalRules.dueAt(notBefore: certificate.notBeforeAt, notAfter: certificate.notAfterAt))
+            dueAt: dueAt)
     }
 
     private static func belongs(_ key: PrivateKey, to certificate: Certificate) -> Bool {
         (try? certificate.publicKey) == key.publicKey
     }
 
-    private static func request(for key: PrivateKey) throws(CommandFailure) -> ClientRequest {
+    private static func request(for key: PrivateKey, isForced: Bool) throws(CommandFailure) -> ClientRequest {
         let der: [UInt8]
         do throws(CryptoError) {
             der = try CertificateRequest.make(commonName: "renewal", uriNames: [], key: key)
         } catch {
             throw .refused("cannot create a certificate request: \(error)")
         }
-        let body = Body<RenewalRequestFields> { $0.certificateRequest = PEM.encode(label: "CERTIFICATE REQUEST", der) }
-            .json
+        var body = Body<CertificateRenewalRequestFields>()
+        body.request.certificateRequest = PEM.encode(label: "CERTIFICATE REQUEST", der)
+        if isForced { body.force = true }
         return ClientRequest(
             method: .post, target: "/1.0/certificates/renew",
-            fields: [.userAgent: "credence", .contentType: "application/json"], body: .bytes(body.encoded()))
-    }
-
-    private static func certificate(in response: ClientResponse, from remote: Remote) throws(CommandFailure)
-        -> Certificate
-    {
-        // The usual advice for a 403 is to pass a token, which does not help here.
-        if response.status == .forbidden, let reason = (try? JSON(trusting: response.body))?["error"]?.stringValue {
-            throw .refused(Table.printable(reason))
-        }
-        let pem = try remote.metadata(of: response).decoded(as: IssuedCertificateFields.self).certificate
-        guard let certificate = try? Certificate(pem: pem)
-        else { throw .refused("the response from \(remote.name) does not contain a certificate; nothing was changed") }
-        return certificate
+            fields: [.userAgent: "credence", .contentType: "application/json"], body: .bytes(body.json.encoded()))
     }
 }

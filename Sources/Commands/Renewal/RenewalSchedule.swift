@@ -40,7 +40,8 @@ struct RenewalSchedule {
             response = try await Self.ask(remote)
         } catch {
             guard error.isServerUntrusted || isDue else {
-                return try useLocalClock(because: error.message, at: now)
+                try useLocalClock(because: error.message, at: now)
+                return
             }
             guard now < certificate.notBeforeAt else { throw error }
             throw CommandFailure(status: error.status, message: "\(error.message); also, \(slowClock(at: now))")

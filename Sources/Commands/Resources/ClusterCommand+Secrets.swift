@@ -128,7 +128,7 @@ extension ClusterCommand {
             let authority = try answer.decoded(as: ClusterAuthorityFields.self)
             if let until = authority.former.map({ RFC3339.text($0.overlapEndsAt) }) {
                 Terminal.error(
-                    "give clients the output of `credence cluster certificate --authority` before \(until). Members then switch to a server certificate from the new CA, which has this fingerprint:"
+                    "give clients the output of `credence cluster certificate --authority` before \(until). Software that verifies client certificates needs it now, because renewable ones move to the new CA within minutes. After the overlap, members switch to a server certificate from the new CA, which has this fingerprint:"
                 )
             } else {
                 Terminal.error("members now present a server certificate from the new CA, which has this fingerprint:")

@@ -51,7 +51,9 @@ struct RoleCommand: Noun {
         func counted(_ count: Int64, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
         let counts: String = "\(counted(tokens, "stored token")) and \(counted(enrollments, "enrollment token"))"
         let renewals: String =
-            effect.stoppedRenewals.map { ", and \(isDryRun ? "stop" : "stopped") the renewal of \(counted($0, "certificate"))" } ?? ""
+            effect.stoppedRenewals.map {
+                ", and \(isDryRun ? "stop" : "stopped") the renewal of \(counted($0, "certificate"))"
+            } ?? ""
         return (isDryRun ? "nothing was changed; this would invalidate " : "invalidated ") + counts + renewals
             + "; tokens without a name are not counted"
     }

@@ -216,7 +216,8 @@ struct RenewalEndpoint {
         case .expired:
             return Problem(
                 .forbidden,
-                "this certificate has expired and cannot be renewed; ask an administrator for a new certificate, or to raise the setting renew_after_expiry_seconds")
+                "this certificate has expired and cannot be renewed; ask an administrator for a new certificate, or to raise the setting renew_after_expiry_seconds"
+            )
         case .tooEarly(let earliestAt):
             var problem = conflict(
                 "less than half of the certificate's lifetime has passed; it can be renewed from \(RFC3339.text(earliestAt))"
