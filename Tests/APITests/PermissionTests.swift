@@ -273,6 +273,7 @@ struct PermissionTests {
             ]),
             "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],
             "backup": ["GET /1.0/snapshot"],
+            "introspect": ["POST /oauth2/introspect"],
         ]
         #expect(opened == expected.mapValues(common.union))
     }

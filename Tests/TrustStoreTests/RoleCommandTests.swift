@@ -8,8 +8,8 @@ import Testing
 @Suite("Roles in the log")
 struct RoleCommandTests {
     private static let limits = RoleLimits(
-        allow: RolePermission.allCases, subjects: ["shop/*"], scopes: ["shop:*"], audiences: ["shop"], projects: ["p*"],
-        secondsMax: Fixtures.hour)
+        allow: [.tokens, .certificates, .revoke, .audit, .backup], subjects: ["shop/*"], scopes: ["shop:*"],
+        audiences: ["shop"], projects: ["p*"], secondsMax: Fixtures.hour)
 
     /// A cluster with the role `shop`, and an actor that acts through it.
     private func withRole(_ limits: RoleLimits = Self.limits) throws -> (log: Log, holder: Actor) {

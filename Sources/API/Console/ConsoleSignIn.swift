@@ -215,7 +215,8 @@ struct ConsoleSessions {
         guard case .accepted(let session) = verdict else { return verdict }
         // A session that has only roles ends when the last of them is removed.
         let hasAccess: Bool = !ConsoleSession.scopes(of: .token(session), in: view.tokens).isEmpty
-        return hasAccess ? verdict : .rejected(.insufficientScope, session)
+        guard !hasAccess else { return verdict }
+        return .rejected(exchange.member.freshness(of: view).isFresh ? .insufficientScope : .memberStale, session)
     }
 
     /// Returns the short-lived access token and the session details that the page uses.

@@ -86,6 +86,7 @@ extension APIHandler {
         do throws(Problem) {
             try require(endpoint.access, orRole: endpoint.document.role, of: exchange)
         } catch {
+            if exchange.caller.mayHaveGainedPermissions, !member.freshness(of: exchange.view).isFresh { throw .memberStale }
             // A member that cannot vouch refuses nobody.
             if error.status == .forbidden || error.status == .unauthorized { settings.counters.refusedCall() }
             throw error

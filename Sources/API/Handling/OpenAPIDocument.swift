@@ -22,6 +22,8 @@ package enum OpenAPIDocument {
             "securitySchemes": .object([
                 "bearer": .object(["type": "http", "scheme": "bearer", "bearerFormat": "JWT"])
             ]),
+            "parameters": .object(OperationHeaders.parameterComponents),
+            "headers": .object(OperationHeaders.headerComponents),
             "schemas": .object(schemas),
         ]),
     ])
@@ -78,7 +80,10 @@ package enum OpenAPIDocument {
         if let body = endpoint.document.body { operation["requestBody"] = requestBody(body, endpoint.document) }
         var responses = JSONObject()
         let declared = OperationResponses(endpoint: endpoint)
-        for status in declared.statuses.sorted() { responses[String(status)] = response(status, declared.bodies(of: status)) }
+        let headers: JSONObject = OperationHeaders(endpoint: endpoint).responseHeaders
+        for status in declared.statuses.sorted() {
+            responses[String(status)] = response(status, declared.bodies(of: status), headers: (200...202).contains(status) ? headers : [:])
+        }
         operation["responses"] = .object(responses)
         return .object(operation)
     }
@@ -96,14 +101,19 @@ package enum OpenAPIDocument {
         let inPath = endpoint.path.parameterNames.map { name -> JSON in
             .object(["name": .string(name), "in": "path", "required": true, "schema": .object(["type": "string"])])
         }
-        let inQuery = endpoint.document.query.map { parameter -> JSON in
+        let headers = OperationHeaders(endpoint: endpoint)
+        let isRead: Bool = endpoint.method == .get && headers.takesConditions
+        let inQuery = (endpoint.document.query + (isRead ? [consistency] : [])).map { parameter -> JSON in
             .object([
                 "name": .string(parameter.name), "in": "query", "description": .string(parameter.summary),
                 "schema": .object(parameter.schema.json),
             ])
         }
-        return inPath + inQuery
+        return inPath + inQuery + headers.parameters
     }
+
+    private static let consistency = EndpointDocument.Parameter(
+        name: "consistency", schema: .values(["local", "linearizable"]), summary: "With linearizable, the response reflects every acknowledged change.")
 
     private static func requestBody(_ fields: [Schema.Property], _ document: EndpointDocument) -> JSON {
         var properties = JSONObject()
@@ -131,8 +141,9 @@ package enum OpenAPIDocument {
         return schema
     }
 
-    private static func response(_ status: Int, _ bodies: [OperationResponses.Body]) -> JSON {
+    private static func response(_ status: Int, _ bodies: [OperationResponses.Body], headers: JSONObject) -> JSON {
         var response: JSONObject = ["description": .string(meanings[status] ?? "Error")]
+        if !headers.isEmpty { response["headers"] = .object(headers) }
         var content = JSONObject()
         for body in bodies {
             var schema: JSONObject = body.schema == .noJSON ? ["type": "string"] : body.schema.json

@@ -85,14 +85,19 @@ struct CertificateAuth {
         }
         if cached == nil { workspace.forwardedCertificates.insert(certificate, for: value) }
         let record = verdict.record
-        guard record.type == .client else { throw refusal(.insufficientScope, certificate, "it may only read metrics") }
+        // A stale member may have missed a change to the certificate's type or projects.
+        let denial: RejectionReason = verdict.freshness.isFresh ? .insufficientScope : .memberStale
+        guard record.type == .client else { throw refusal(denial, certificate, "it may only read metrics") }
         if let project, record.isRestricted, !record.projects.contains(where: { $0.utf8.elementsEqual(project.utf8) }) {
-            throw refusal(.insufficientScope, certificate, "it is restricted to other projects")
+            throw refusal(denial, certificate, "it is restricted to other projects")
         }
         handler.vouched.addAlone(.now() - request.requestStart)
         var fields = handler.commonFields(view, label: label, verdict.freshness)
         Self.appendFields(record, authority: verdict.authority, to: &fields)
         Self.appendAlternativeNames(of: verdict.authority == nil ? nil : certificate, to: &fields)
+        let expiresAt: Int64 = min(certificate.notAfterAt, record.trustedUntil ?? .max)
+        Validity(expiresAt: expiresAt, verdict.freshness, in: view, time: handler.member.time, judgedAt: .now())
+            .appendField(to: &fields)
         if let warning = StalenessWarning(verdict.freshness) { fields += warning.line }
         return OutgoingResponse(status: .ok, preencodedFields: fields)
     }

@@ -129,12 +129,13 @@ extension APIHandler {
             var fields = commonFields(view, label: label, freshness)
             ForwardAuth.appendFields(accepted, to: &fields)
             CallerDetails.appendFields(accepted, in: view.tokens, claims: question.claims, to: &fields)
+            Validity(of: accepted, freshness, in: view, time: member.time, judgedAt: judgedAt).appendField(to: &fields)
             if let warning = StalenessWarning(freshness) { fields += warning.line }
             return OutgoingResponse(status: .ok, preencodedFields: fields)
         case .rejected(let reason, _):
             settings.counters.refused(reason, since: request.requestStart)
             var problem = Self.problem(reason, question.expectation)
-            // A member with a newer state may decide differently.
+            // The client libraries of 0.3.0 try another member after a rejection with this header.
             if !freshness.vouches { problem.fields[.credenceStale] = "true" }
             throw problem
         }

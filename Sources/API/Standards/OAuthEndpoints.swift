@@ -25,58 +25,16 @@ enum OAuthEndpoints {
         .get(authorizationPath, EndpointDocument(
             id: "authorize", tag: .oauth, access: .open, result: .noJSON,
             summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow", statuses: [400]), authorize),
-        .postForm(introspectionPath, introspection) { (exchange, form) throws(Problem) in
-            try introspect(exchange, token: try form.required(\OAuthRevocationRequestFields.token), claims: try RequestedClaims(try form.value(\IntrospectionRequestFields.claims)))
-        },
+        IntrospectionEndpoint.endpoint,
         .postFormWaiting(revocationPath, revocation) { (exchange, form) async throws(Problem) in
             try await revoke(exchange, token: try form.required(\OAuthRevocationRequestFields.token))
         },
     ]
 
-    private static let introspection = EndpointDocument(
-        id: "introspectToken", tag: .oauth, access: .read, availability: .onVerifier, result: IntrospectionFields.schema,
-        summary: "Introspect a token: whether it is active, and its claims (RFC 7662)",
-        body: IntrospectionRequestFields.requestProperties, bodyType: .form, statuses: [200, 401, 503])
-
     private static let revocation = EndpointDocument(
         id: "revokeOAuthToken", tag: .oauth, access: .scopeOrProof(.admin, .thatToken), role: .revoke, result: .noJSON,
         summary: "Revoke a token (RFC 7009) as an administrator, as its bearer, or as the client it was issued to. Revoking an invalid token is not an error",
         body: OAuthRevocationRequestFields.requestProperties, bodyType: .form, statuses: [200, 401, 403, 503])
-
-    // MARK: Introspection
-
-    /// The caller asks for somebody else's token, which may be bound to a certificate that only he has seen: then `cnf`
-    /// tells him which (RFC 8705 §3.2).
-    private static func introspect(_ exchange: Exchange, token: String, claims: RequestedClaims?) throws(Problem) -> Answer {
-        var expectation = Expectation()
-        expectation.isBindingAsked = false
-        let verdict = exchange.member.verify(
-            Array(token.utf8).span, in: exchange.view, expecting: expectation, cache: exchange.workspace.value.signatures)
-        let freshness = exchange.member.freshness(of: exchange.view)
-        let good: VerifiedToken
-        switch verdict {
-        case .accepted(let token): good = token
-        // `active: false` would make the caller throw a good token away.
-        case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
-        case .rejected: return .json(Body<IntrospectionFields> { $0.active = false }.json)
-        }
-        var answer = Body<IntrospectionFields>()
-        (answer.active, answer.tokenType) = (true, "Bearer")
-        answer.scope = good.scopes.text
-        answer.sub = good.subject
-        answer.jti = good.tokenID
-        answer.exp = good.expiresAt
-        answer.clientID = good.client
-        answer.iss = good.issuer
-        answer.iat = good.issuedAt
-        answer.nbf = good.notBeforeAt
-        answer.aud = good.claims["aud"]
-        answer.projects = CallerDetails.projects(of: good, in: exchange.view.tokens).unlessEmpty
-        answer.claims = claims?.values(in: good).objectValue
-        answer.cnf = good.claims["cnf"]
-        let reply = Answer.json(answer.json)
-        return StalenessWarning(freshness).map { reply.with(.warning, $0.value) } ?? reply
-    }
 
     // MARK: Revocation
 

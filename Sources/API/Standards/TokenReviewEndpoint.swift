@@ -31,9 +31,10 @@ enum TokenReviewEndpoint {
         case .accepted(let token):
             let audiences = review.spec.audiences.filter { wanted in token.audiences?.contains { $0.hasSameBytes(as: wanted) } ?? false }
             guard review.spec.audiences.isEmpty || !audiences.isEmpty else {
+                guard token.hasFixedAudiences || exchange.member.freshness(of: exchange.view).isFresh else { throw .memberStale }
                 return refusal(review, .audienceMismatch)
             }
-            let answer = reply(review, token, audiences: audiences)
+            let answer = reply(review, token, audiences: audiences).valid(for: exchange.validity(of: token))
             return StalenessWarning(exchange.member.freshness(of: exchange.view)).map { answer.with(.warning, $0.value) } ?? answer
         }
     }

@@ -29,7 +29,8 @@ package struct RoleLimitFields: Fields {
         "scopes", .patterns, "Patterns for the scopes of tokens. A wildcard must follow text and a colon, as in shop:*."
     )
     package let audiences = OptionalField(
-        "audiences", .patterns, "Patterns for the audiences of tokens. Required for tokens.")
+        "audiences", .patterns,
+        "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens.")
     package let projects = OptionalField("projects", .patterns, "Patterns for the projects of certificates.")
     package let expiresInMax = OptionalField(
         "expires_in_max", .duration,

@@ -28,8 +28,7 @@ extension Member {
             uses.record(record, in: view.tokens, now: time.roughSeconds)
             return record
         } catch {
-            guard error == .unknownCertificate, !freshness(of: view).isFresh else { throw error }
-            throw .memberStale
+            throw reported(error, about: certificate, in: view)
         }
     }
 
@@ -48,8 +47,7 @@ extension Member {
             guard freshness(of: view).isFresh else { throw .memberStale }
             return record
         } catch {
-            guard error == .unknownCertificate, !freshness(of: view).isFresh else { throw error }
-            throw .memberStale
+            throw reported(error, about: certificate, in: view)
         }
     }
 
@@ -63,9 +61,15 @@ extension Member {
             uses.record(verified.client, in: view.tokens, now: time.roughSeconds)
             return verified
         } catch {
-            guard error == .unknownCertificate, !freshness(of: view).isFresh else { throw error }
+            guard !error.isOfMember, !FinalRejection.applies(toAssertion: error), !freshness(of: view).isFresh else { throw error }
             throw .memberStale
         }
+    }
+
+    /// The reason to report for a rejected client certificate. A stale member reports only a `FinalRejection`.
+    func reported(_ reason: RejectionReason, about certificate: Certificate, in view: MemberView) -> RejectionReason {
+        guard !reason.isOfMember, !freshness(of: view).isFresh else { return reason }
+        return FinalRejection.applies(to: certificate, at: time.roughSeconds) ? reason : .memberStale
     }
 
     /// Unix seconds.

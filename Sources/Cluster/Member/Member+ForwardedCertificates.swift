@@ -17,7 +17,7 @@ extension Member {
                 ? try CertificateVerifier.entry(of: certificate, in: view.tokens, now: now)
                 : try CertificateVerifier.vouched(certificate, sent: [], in: view.tokens, now: now, paths: paths)
         } catch {
-            throw error == .unknownCertificate && !freshness(of: view).isFresh ? .memberStale : error
+            throw reported(error, about: certificate, in: view)
         }
         let freshness = freshness(of: view)
         guard freshness.vouches else { throw .memberStale }

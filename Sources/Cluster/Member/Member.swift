@@ -75,8 +75,8 @@ package final class Member: Sendable {
     /// The whole verdict about a token: signature, rules, and whether this member may vouch at all.
     ///
     /// Freshness is judged last and at this moment, after the signature, so that time spent on the
-    /// signature counts against it. A refusal stays a refusal, but for an unknown key: a member that
-    /// is behind may only not know it yet, and must not make its holder throw a good token away.
+    /// signature counts against it. A stale member reports only a `FinalRejection`, because it must not
+    /// make the holder discard a token that a newer state accepts.
     ///
     /// - Parameter isUse: false if the token is only being examined, for example to revoke it.
     package func verify(
@@ -136,8 +136,9 @@ package final class Member: Sendable {
         var explanation = TokenExplainer.explain(token, in: view.tokens, now: now ?? time.roughSeconds, expecting: expecting)
         if now == nil { explanation = explanation.judgedWithoutTime() }
         let freshness = freshness(of: view)
+        let isFinal: Bool = freshness.isFresh || verify(token.span, in: view, expecting: expecting, cache: nil, isUse: false).reason != .memberStale
         return explanation.judged(
-            byMemberFresh: freshness.isFresh, vouching: freshness.vouches, ageMilliseconds: freshness.ageMilliseconds)
+            byMemberFresh: freshness.isFresh, vouching: freshness.vouches, ageMilliseconds: freshness.ageMilliseconds, isRejectionFinal: isFinal)
     }
 
     /// A founder, also one that was killed at once, knows its cluster when it has applied its own first entries.

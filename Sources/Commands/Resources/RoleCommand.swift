@@ -75,7 +75,9 @@ struct RoleCommand: Noun {
 /// The options that set a role's limits.
 struct RoleLimitOptions: ParsableArguments {
     @Option(
-        help: "Permissions: tokens, certificates, revoke, audit or backup. Separate with commas or repeat the option.")
+        help:
+            "Permissions: tokens, certificates, revoke, audit, backup or introspect. Separate with commas or repeat the option."
+    )
     var allow: [String] = []
     @Option(
         help:
@@ -86,7 +88,8 @@ struct RoleLimitOptions: ParsableArguments {
         name: [.customLong("scope"), .customLong("scopes")],
         help: "Pattern for the scopes of tokens, such as 'shop:*'. Separate with commas or repeat the option.")
     var scopes: [String] = []
-    @Option(help: "Pattern for the audiences of tokens. Can be repeated.") var audience: [String] = []
+    @Option(help: "Pattern for the audiences of the tokens that the role issues or introspects. Can be repeated.")
+    var audience: [String] = []
     @Option(
         name: [.customLong("project"), .customLong("projects")],
         help: "Pattern for the projects of certificates. Separate with commas or repeat the option.")
@@ -132,7 +135,9 @@ extension RoleCommand {
             var body = Body<NewRoleFields>()
             body.limits = try limits.body()
             guard let allow = limits.permissions else {
-                throw .usage("--allow is required; pass one or more of tokens, certificates, revoke, audit and backup")
+                throw .usage(
+                    "--allow is required; pass one or more of tokens, certificates, revoke, audit, backup and introspect"
+                )
             }
             (body.name, body.allow) = (name, allow)
             let remote: Remote = try connection.remote()

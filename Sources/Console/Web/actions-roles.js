@@ -15,6 +15,7 @@ const permissions = {
   revoke: 'Revoke subjects, tokens and certificates',
   audit: 'Read the audit log',
   backup: 'Download encrypted backups',
+  introspect: 'Introspect tokens',
 };
 
 const allowed = values => Object.keys(permissions).filter(name => values[name]);
@@ -33,8 +34,9 @@ const limitFields = (role = {}) => [
     hint: 'Patterns such as shop:*, separated by spaces.',
   },
   {
-    name: 'audiences', label: 'Audiences', type: 'textarea', value: role.audiences?.join('\n'), required: true,
-    when: values => values.tokens, hint: 'One pattern per line.',
+    name: 'audiences', label: 'Audiences', type: 'textarea', value: role.audiences?.join('\n'),
+    when: values => values.tokens || values.introspect,
+    hint: 'One pattern per line. Required to issue tokens. If this is empty, the role can introspect any token.',
   },
   {
     name: 'projects', label: 'Projects', value: role.projects?.join(' '), when: values => values.certificates,

@@ -18,7 +18,7 @@ export const sections = [
       { name: 'certificates', title: 'Certificates', permissions: ['certificates'] },
       { name: 'authorities', title: 'Trusted CAs' },
       { name: 'clients', title: 'Clients' },
-      { name: 'roles', title: 'Roles', permissions: [...credentials, 'audit', 'backup'] },
+      { name: 'roles', title: 'Roles', permissions: [...credentials, 'audit', 'backup', 'introspect'] },
       { name: 'keys', title: 'Keys' },
       { name: 'issuers', title: 'Issuers' },
     ],

@@ -16,21 +16,18 @@ package enum TokenJudge {
         switch verdict {
         case .accepted(let verified):
             return (mayVouch(freshness) ? verdict : .rejected(.memberStale, verified), freshness)
-        case .rejected(.badSignature, nil) where TokenVerifier.isForImportedKeys(token):
-            break
-        case .rejected(.unknownKey, _), .rejected(.unknownCertificate, _):
-            if freshness.isFresh, let issuer: String = TokenVerifier.issuerOfUnknownKey(token, in: view) {
+        case .rejected(let reason, let verified) where !freshness.isFresh && !reason.isOfMember:
+            // This applies under either policy.
+            let isFinal: Bool = FinalRejection.applies(
+                reason, to: token, verified: verified, in: view, expecting: expecting)
+            return (isFinal ? verdict : .rejected(.memberStale, verified), freshness)
+        case .rejected(let reason, _):
+            if reason.suggestsNewIssuerKey || reason == .unknownCertificate,
+                let issuer: String = TokenVerifier.issuerOfUnknownKey(token, in: view)
+            {
                 wantKeys(issuer)
             }
-        case .rejected(let reason, nil) where reason.suggestsNewIssuerKey:
-            guard let issuer: String = TokenVerifier.issuerOfUnknownKey(token, in: view) else {
-                return (verdict, freshness)
-            }
-            if freshness.isFresh { wantKeys(issuer) }
-        case .rejected:
             return (verdict, freshness)
         }
-        // The cluster may have a key or certificate that a stale member lacks. This applies under either policy.
-        return (freshness.isFresh ? verdict : .rejected(.memberStale), freshness)
     }
 }

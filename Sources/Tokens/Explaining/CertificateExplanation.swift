@@ -35,7 +35,11 @@ package struct CertificateExplanation: Sendable, Equatable {
     }
 
     /// Appends the last check: whether this member's state is fresh enough to accept any client.
-    package func judged(byMemberFresh isFresh: Bool, ageMilliseconds: Int64?) -> CertificateExplanation {
+    ///
+    /// - Parameter isRejectionFinal: Whether `FinalRejection` applies to the certificate.
+    package func judged(byMemberFresh isFresh: Bool, ageMilliseconds: Int64?, isRejectionFinal: Bool)
+        -> CertificateExplanation
+    {
         var judged = self
         let age =
             ageMilliseconds.map { "last confirmed to be up to date \($0) ms ago" }
@@ -44,7 +48,7 @@ package struct CertificateExplanation: Sendable, Equatable {
             Step(
                 check: .freshness, outcome: isFresh ? .pass : .fail, detail: "this member's state was \(age)",
                 hint: isFresh ? nil : "use another member; this one cannot reach the leader or has just started"))
-        if !isFresh, reason == nil || reason == .unknownCertificate { judged.reason = .memberStale }
+        if !isFresh, reason == nil || !isRejectionFinal { judged.reason = .memberStale }
         return judged
     }
 }

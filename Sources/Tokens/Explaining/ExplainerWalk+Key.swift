@@ -11,7 +11,6 @@ extension ExplainerWalk {
     mutating func checkSigner(_ jws: JWSCompact) -> TokenSigner? {
         let unknown = TokenSigner.cluster(keyID: "", version: .zero)
         guard let algorithm = checkAlgorithm(jws.header) else { return unknown }
-        explanation.isForImportedKeys = TokenView.isForImportedKeys(jws.header)
         let asked: AskedSigner
         do {
             asked = try AskedSigner(jws, algorithm, in: view)

@@ -23,9 +23,6 @@ package struct Explanation: Sendable, Equatable {
     package internal(set) var reason: RejectionReason?
     package internal(set) var steps: [Step] = []
 
-    /// Whether only an imported key can have made the token.
-    var isForImportedKeys = false
-
     package var valid: Bool { reason == nil }
 
     package var json: JSON {
@@ -46,11 +43,11 @@ extension Explanation {
     }
 
     /// With the last check: whether the member that explains may vouch at all. As in the verdict, a
-    /// token that is refused stays refused, but an unknown key may only be unknown yet.
+    /// stale member reports only a `FinalRejection`.
     ///
     /// - Parameter vouches: whether the member may vouch, which the policy `serve` lets it when it is not fresh.
     /// - Parameter ageMilliseconds: since the member's state was provably current; nil when it never was.
-    package func judged(byMemberFresh isFresh: Bool, vouching vouches: Bool, ageMilliseconds: Int64?) -> Explanation {
+    package func judged(byMemberFresh isFresh: Bool, vouching vouches: Bool, ageMilliseconds: Int64?, isRejectionFinal: Bool) -> Explanation {
         var judged = self
         let age = ageMilliseconds.map { "last confirmed to be up to date \($0) ms ago" } ?? "never confirmed to be up to date since the member started"
         judged.steps.append(
@@ -59,14 +56,9 @@ extension Explanation {
                 hint: isFresh ? nil : vouches
                     ? "the state is stale, but staleness_policy is serve, so this member still responds and adds a warning"
                     : "use another member; this one cannot reach the leader or has just started"))
-        guard reason != .clockUnsure else { return judged }
-        if (reason == nil && !vouches) || (mayBeUnknownYet && !isFresh) { judged.reason = .memberStale }
+        guard reason?.isOfMember != true else { return judged }
+        if reason == nil ? !vouches : !isFresh && !isRejectionFinal { judged.reason = .memberStale }
         return judged
-    }
-
-    /// A key that made the token, if there is one, may not have reached this member.
-    private var mayBeUnknownYet: Bool {
-        reason == .unknownKey || reason == .unknownCertificate || (reason == .badSignature && isForImportedKeys)
     }
 }
 

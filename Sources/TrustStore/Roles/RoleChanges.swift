@@ -38,7 +38,8 @@ package struct PutRole: AppliedChange {
         visit("name", &name, .roleName, shown: true)
         visit("new_id", &newID, .key, shown: "role_id")
         visit("expected_version", &expectedVersion)
-        visit("allow", &allow, shown: true)
+        let allowLevel: Int64 = allow?.map(\.featureLevel).max() ?? RoleRecord.featureLevel
+        visit("allow", &allow, shown: true, since: allowLevel)
         visit("subjects", &subjects, .rolePatterns, shown: true)
         visit("scopes", &scopes, .roleScopePatterns, shown: true)
         visit("audiences", &audiences, .rolePatterns, shown: true)

@@ -12,6 +12,11 @@ package enum RolePermission: String, Sendable, CaseIterable {
     case audit
     /// Download backups that are encrypted with the member's own passphrase.
     case backup
+    /// Introspect tokens (RFC 7662).
+    case introspect
+
+    /// The feature level that introduced the permission. Older members cannot decode a role that has it.
+    var featureLevel: Int64 { self == .introspect ? 4 : RoleRecord.featureLevel }
 
     package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
 }

@@ -18,10 +18,14 @@ enum CertificateExplainEndpoint {
             let member = exchange.member
             return try await exchange.list {
                 let freshness = member.freshness(of: view)
+                let isFinal: Bool = FinalRejection.applies(to: leaf, at: member.time.roughSeconds)
                 return CertificateExplainer.explain(
                     leaf, sent: Array(chain.dropFirst()), in: view.tokens, now: member.time.roughSeconds
                 )
-                .judged(byMemberFresh: freshness.isFresh, ageMilliseconds: freshness.ageMilliseconds).json
+                .judged(
+                    byMemberFresh: freshness.isFresh, ageMilliseconds: freshness.ageMilliseconds,
+                    isRejectionFinal: isFinal
+                ).json
             }
         }
     ]

@@ -34,9 +34,11 @@ extension TokenEndpoints {
         answer.index = Int64(clamping: exchange.view.index.rawValue)
         let freshness = exchange.member.freshness(of: exchange.view)
         answer.ageMs = freshness.ageMilliseconds
-        guard case .accepted = verdict, let warning = StalenessWarning(freshness) else { return .sync(answer.json) }
+        guard case .accepted(let token) = verdict else { return .sync(answer.json) }
+        let validity: Validity = exchange.validity(of: token)
+        guard let warning = StalenessWarning(freshness) else { return Answer.sync(answer.json).valid(for: validity) }
         answer.warning = RejectionReason.memberStale.rawValue
-        return .sync(answer.json).with(.warning, warning.value)
+        return Answer.sync(answer.json).with(.warning, warning.value).valid(for: validity)
     }
 
     private static func describe(_ token: VerifiedToken, in answer: inout Body<TokenVerificationFields>) {
