@@ -69,6 +69,33 @@ struct OpenAPITests {
         }
     }
 
+    @Test(
+        "an operation declares the headers that the manual tells its callers to send",
+        arguments: [
+            ("post", "/1.0/tokens", ["Idempotency-Key", "Credence-Timeout", "X-Request-Id"]),
+            ("patch", "/1.0/roles/{name}", ["Idempotency-Key", "If-Match"]), ("get", "/1.0/events", ["Last-Event-ID"]),
+            ("get", "/1.0/tokens", ["Credence-Min-Index", "consistency"]), ("get", "/auth/verify", ["Credence-Min-Index"]),
+            ("get", "/auth/envoy/{path}", ["Credence-Scope", "Credence-Audience", "Credence-Claims"]),
+        ])
+    func requestHeaders(method: String, path: String, expected: [String]) {
+        let document: JSON = OpenAPIDocument.document
+        let names: [String] = (document["paths"]?[path]?[method]?["parameters"]?.arrayValue ?? []).compactMap { parameter in
+            guard let name = parameter["$ref"]?.stringValue?.split(separator: "/").last else { return parameter["name"]?.stringValue }
+            return document["components"]?["parameters"]?[String(name)]?["name"]?.stringValue
+        }
+        #expect(Set(names).isSuperset(of: expected) && Set(names).count == names.count, "\(names)")
+    }
+
+    @Test("every reference in the document has a component")
+    func referencesResolve() {
+        let document: JSON = OpenAPIDocument.document
+        let references = document.encodedString.matches(of: /"#\/components\/(\w+)\/([^"]+)"/)
+        #expect(references.contains { $0.output.2 == "Credence-Valid-For" })
+        for reference in Set(references.map { [String($0.output.1), String($0.output.2)] }) {
+            #expect(document["components"]?[reference[0]]?[reference[1]] != nil, "\(reference)")
+        }
+    }
+
     @Test("the document is served as JSON", .timeLimit(.minutes(5)))
     func served() async throws {
         try await ServedMember.with { served async throws in

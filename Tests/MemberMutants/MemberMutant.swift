@@ -14,6 +14,8 @@ package enum MemberMutant: String, CaseIterable, Sendable {
     case forgetsRemovalsAtRestart = "N10"
     case acceptsWhileStale = "N11"
     case dropsReportedUses = "N12"
+    case validityIgnoresAge = "N13"
+    case validWhileStale = "N14"
     case forwardsAgain = "M55"
     case measuresFreshnessFromResponse = "M60"
     /// This bug is in the simulated clock.

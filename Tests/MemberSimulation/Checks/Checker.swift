@@ -55,6 +55,8 @@ final class Checker {
                 "\(process.machine.name) accepts \(tokenID) after its revocation was reported as effective everywhere")
         }
         if view.isQuarantined { fail(.outOfService, "\(process.machine.name) accepts tokens while it is quarantined") }
+        // A member that breaks both bounds is reported for its own.
+        defer { checkValidity(on: process) }
         guard view.refusesWhenStale else { return }
         if let haltedAt = view.haltedAt, isOlderThanBound(haltedAt, on: process) {
             fail(.outOfService, "\(process.machine.name) has halted, and accepts tokens after the staleness bound")
@@ -64,6 +66,21 @@ final class Checker {
                 .boundedStaleness,
                 "\(process.machine.name) accepts tokens without entry \(missing.index) after the staleness bound")
         }
+    }
+
+    /// An acceptance must end within the bound after the oldest acknowledged change that the view lacks. If the view
+    /// lacks none, a revocation could be acknowledged right after the response.
+    private func checkValidity(on process: MemberProcess) {
+        let view: PublishedView = process.view
+        let period: Int64 = view.validMilliseconds(at: process.now)
+        guard period > 0 else { return }
+        let acknowledgedAt: TrueTime = oldestAcknowledgement(after: view.index)?.time ?? cluster.now
+        let length: Int = process.machine.clock.trueLength(of: .milliseconds(period))
+        guard isOlderThanBound(acknowledgedAt - length, on: process) else { return }
+        fail(
+            .boundedValidity,
+            "\(process.machine.name) accepts tokens for \(period) ms, which ends after the bound of a change that it lacks"
+        )
     }
 
     func confirmedFreshness(as instant: MonotonicInstant, on process: MemberProcess) {

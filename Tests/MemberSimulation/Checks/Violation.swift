@@ -12,6 +12,7 @@ enum Invariant: String, Sendable {
     case recovers = "E10"
     case deterministic = "E11"
     case justifiedUnknown = "E12"
+    case boundedValidity = "E13"
 }
 
 struct Violation: Equatable, Sendable, CustomStringConvertible {

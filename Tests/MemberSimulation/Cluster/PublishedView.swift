@@ -57,6 +57,11 @@ final class PublishedView {
         return isAccepted
     }
 
+    /// Returns the `Credence-Valid-For` of an acceptance at this instant.
+    func validMilliseconds(at now: MonotonicInstant) -> Int64 {
+        rule.validMilliseconds(rule.judge(point: confirmedAt, now: now))
+    }
+
     private func condition(at now: MonotonicInstant) -> SimulatedTokens.Condition {
         let freshness: Freshness = rule.judge(point: confirmedAt, now: now)
         return SimulatedTokens.Condition(

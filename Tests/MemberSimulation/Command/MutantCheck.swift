@@ -61,6 +61,12 @@
             case .forgetsRemovalsAtRestart: (.justifiedUnknown, { $0.faults.contains(.remove) && $0.faults.count <= 3 })
             case .acceptsWhileStale: (.boundedStaleness, { $0.faults.contains(.isolateFreshMember) })
             case .dropsReportedUses: (.recovers, { $0.profile.reportsUses })
+            case .validityIgnoresAge: (.boundedValidity, { $0.faults.contains(.isolateFreshMember) })
+            case .validWhileStale:
+                (
+                    .boundedValidity,
+                    { $0.faults.contains(.isolateFreshMember) && $0.profile.settings.stalenessPolicy == .serve }
+                )
             case .forwardsAgain:
                 (.forwardedOnce, { $0.profile.voters > 1 && $0.profile.networkLatency.upperBound > 30_000 })
             case .measuresFreshnessFromResponse: (.boundedStaleness, { $0.profile.networkLatency.upperBound > 10_000 })
