@@ -15,6 +15,31 @@ extension ClusterTests {
             .enabled("no pyoidc: see cluster/test") { await OAuthLibrary.pyoidc.isThere })
         func pyoidc() async throws { try await expectWorks(.pyoidc) }
 
+        @Test(
+            "Django OAuth Toolkit sees the user, and its cache rejects a revoked token within the bound",
+            .enabled("no Django OAuth Toolkit: see cluster/test") { await PythonTool.has("oauth2_provider") })
+        func django() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let authority: String = "\(member.directory)/ca.crt"
+                try Files.write(try await member.operate("cluster", "certificate", "--authority").output, to: authority)
+                #expect(try await member.operate("role", "create", "django", "--allow", "introspect").exitCode == 0)
+                let client = try JSON(
+                    parsing: try await member.operate(
+                        "client", "create", "django", "--scope", "role:django", "--format", "json"
+                    ).output)
+                let token: String = try await member.mint(
+                    "alice", scopes: ["reports"], by: await cluster.adminToken, ["audience": "https://reports.example/"]
+                )
+                let given: JSON = [
+                    "member": .string("https://\(member.address)"), "ca": .string(authority), "token": .string(token),
+                    "client_id": client["client_id"] ?? .null, "client_secret": client["client_secret"] ?? .null,
+                ]
+                let result = try await PythonTool.run("introspect_with_django.py", input: given)
+                #expect(result.exitCode == 0 && result.line.hasPrefix("rejected after"), "\(result.transcript)")
+            }
+        }
+
         private func expectWorks(_ library: OAuthLibrary) async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]

@@ -144,6 +144,7 @@ extension ClusterTests.ProxyTests {
             let token = try await pages.goodToken()
             try await expectPasses(token, pages)
             try await expectRefusals(kind, pages)
+            if kind.asks { try await expectStreamsGetToken(token, kind, pages) }
 
             // For one second good, and in the end refused: waited for, not slept through.
             let short = try await pages.goodToken(["expires_in": 1])
@@ -179,6 +180,20 @@ extension ClusterTests.ProxyTests {
             #expect(!answer.body.contains(token), "not under another name either")
         }
         #expect(try await pages.ask(token, method: "HEAD").status == 200)
+    }
+
+    /// A streaming route needs the token to verify it again, and is guarded like any other route.
+    private func expectStreamsGetToken(_ token: String, _ kind: Guard, _ pages: GuardedPages) async throws {
+        let stream: [String] = ["--request-target", "/stream/events"]
+        let seen = SeenRequest(try await pages.ask(token, options: stream))
+        #expect(seen["authorization"] == ["Bearer \(token)"] && seen["x-auth-subject"] == ["alice"])
+        #expect(try await pages.ask(token + "A", options: stream).status == 401)
+        let other = SeenRequest(try await pages.ask(token, options: ["--request-target", "/page?next=/stream/"]))
+        #expect(other["authorization"] == [] && other["x-auth-subject"] == ["alice"])
+        guard kind.passesWebSockets else { return }
+        let fields: [String] = ["Connection: Upgrade", "Upgrade: websocket", "Authorization: Bearer \(token)"]
+        let socket = SeenRequest(try await RawClient.webSocket(port: pages.port, path: "/stream/chat", fields: fields, message: "hello"))
+        #expect(socket["authorization"] == ["Bearer \(token)"] && socket.body == "hello")
     }
 
     private func expectRefusals(_ kind: Guard, _ pages: GuardedPages) async throws {

@@ -8,6 +8,7 @@
 #   127.0.0.1, 8451          the member, started with --listen-loopback 8451
 #   reports                  the required scopes, separated by spaces
 #   reports.example          the required audience
+#   /stream/                 the path prefix of streamed responses
 #
 # The member rejects a URL longer than about 8 KiB with 414. To reach members over TLS, set tls_maximum_protocol_version
 # to TLSv1_3, because Envoy uses at most TLS 1.2 towards an upstream by default.
@@ -28,11 +29,13 @@ static_resources:
             virtual_hosts:
             - name: application
               domains: ["*"]
-              # Do not pass the token to the application, so that it cannot leak from there.
-              request_headers_to_remove: [authorization]
+              # Pass the token only to streaming routes, which must verify it again. Elsewhere it could only leak.
               routes:
+              - match: { prefix: /stream/ }
+                route: { cluster: application, timeout: 0s }
               - match: { prefix: / }
                 route: { cluster: application }
+                request_headers_to_remove: [authorization]
           http_filters:
           # Remove the client's identity headers in every spelling: PHP and CGI applications read X_Auth_Subject and
           # X.Auth.Subject as X-Auth-Subject. This filter must come before ext_authz, which sets the real headers.

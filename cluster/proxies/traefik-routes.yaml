@@ -7,6 +7,7 @@
 #   127.0.0.1:9000                             the protected application
 #   127.0.0.1:8451                             the member, started with --listen-loopback 8451
 #   scope=reports&audience=reports.example     the required scope and audience
+#   /stream/                                   the path prefix of WebSockets and other streams
 #
 # Traefik returns 500 instead of 503 if it cannot reach the member.
 
@@ -21,6 +22,15 @@ http:
       rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`)"
       service: application
       middlewares: [websocket-only, credence, without-token]
+    # Streaming routes keep the token, because they must verify it again. The longest matching rule wins.
+    streams:
+      rule: "!Method(`CONNECT`) && PathPrefix(`/stream/`)"
+      service: application
+      middlewares: [no-upgrade, credence]
+    streams-websocket:
+      rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`) && PathPrefix(`/stream/`)"
+      service: application
+      middlewares: [websocket-only, credence]
   middlewares:
     no-upgrade: { headers: { customRequestHeaders: { Connection: "", Upgrade: "" } } }
     websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }
