@@ -46,6 +46,22 @@ extension CredenceClient {
 
         /// The fingerprint.
         public var id: String { fingerprint }
+
+        /// Creates an entry, for example in an application's own test double.
+        public init(
+            fingerprint: String, name: String, kind: Kind = .client, pem: String = "", isRestricted: Bool = false,
+            projects: [String] = [], isRevoked: Bool = false, role: String? = nil, usage: Usage = Usage()
+        ) {
+            self.fingerprint = fingerprint
+            self.name = name
+            self.kind = kind
+            self.pem = pem
+            self.isRestricted = isRestricted
+            self.projects = projects
+            self.isRevoked = isRevoked
+            self.role = role
+            self.usage = usage
+        }
     }
 
     /// What the holder of a trusted certificate may do.

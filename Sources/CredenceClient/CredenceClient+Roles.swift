@@ -70,6 +70,19 @@ extension CredenceClient {
         public let createdBy: String
         /// The cluster's warnings about the role. Only the result of a creation or an update has any.
         public let warnings: [String]
+
+        /// Creates a role, for example in an application's own test double.
+        public init(
+            id: String, name: String, limits: Limits, createdAt: Date = Date(), createdBy: String = "",
+            warnings: [String] = []
+        ) {
+            self.id = id
+            self.name = name
+            self.limits = limits
+            self.createdAt = createdAt
+            self.createdBy = createdBy
+            self.warnings = warnings
+        }
     }
 
     /// Lists the roles, sorted by name.

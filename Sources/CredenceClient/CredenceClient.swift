@@ -12,10 +12,12 @@
 /// ```
 ///
 /// Every call throws ``CredenceError``, or `CancellationError` if its task is cancelled. A cancelled change may still
-/// be applied. The members must run version 0.3.0 or later.
+/// be applied. `whileValid` also throws a ``Rejection``. The members must run version 0.3.0 or later.
 public struct CredenceClient: Sendable {
     let failover: Failover
     let api: ManagementAPI
+    let cache: AcceptanceCache?
+    let watcher: StreamWatcher
 
     /// Creates a client that sends its requests through the given transport.
     ///
@@ -42,6 +44,8 @@ public struct CredenceClient: Sendable {
         let addresses: [Address] = try members.enumerated().map { try Address($1, position: $0 + 1) }
         failover = Failover(members: addresses, transport: transport, configuration: configuration, timing: timing)
         api = try ManagementAPI(failover: failover, credentials: credentials)
+        cache = configuration.cacheCapacity > 0 ? AcceptanceCache(capacity: configuration.cacheCapacity) : nil
+        watcher = StreamWatcher(timing: timing)
     }
 }
 

@@ -1,3 +1,9 @@
+#if canImport(FoundationEssentials)
+    public import FoundationEssentials
+#else
+    public import Foundation
+#endif
+
 /// A failed call. An error never means that a token is valid or invalid, and it never contains a token or a secret.
 public struct CredenceError: Error, Sendable, CustomStringConvertible {
     /// The kind of a failure. Later versions may add codes.
@@ -38,8 +44,19 @@ public struct CredenceError: Error, Sendable, CustomStringConvertible {
         self.message = message
     }
 
+    /// Creates an error for a change, for example in an application's own test double.
+    public init(_ code: Code, _ message: String, isOutcomeUnknown: Bool) {
+        self.init(code, message)
+        self.isOutcomeUnknown = isOutcomeUnknown
+    }
+
     /// The code and the message.
     public var description: String {
         "\(code): \(message)" + (isOutcomeUnknown ? " (the change may have been applied)" : "")
     }
+}
+
+extension CredenceError: LocalizedError {
+    /// The same text as ``description``, which `localizedDescription` returns too.
+    public var errorDescription: String? { description }
 }

@@ -23,13 +23,41 @@ extension CredenceClient {
             if case .string(let value) = self { value } else { nil }
         }
 
-        var doubleValue: Double? {
+        /// The Boolean, or nil if the value has another type.
+        public var boolValue: Bool? {
+            if case .bool(let value) = self { value } else { nil }
+        }
+
+        /// The number, or nil if the value is not a whole number that fits in an `Int`.
+        public var intValue: Int? {
+            switch self {
+            case .integer(let value): Int(exactly: value)
+            case .double(let value): Int(exactly: value)
+            default: nil
+            }
+        }
+
+        /// The number, or nil if the value has another type.
+        public var doubleValue: Double? {
             switch self {
             case .integer(let value): Double(value)
             case .double(let value): value
             default: nil
             }
         }
+
+        /// The elements, or nil if the value is not an array.
+        public var arrayValue: [JSONValue]? {
+            if case .array(let value) = self { value } else { nil }
+        }
+
+        /// The fields, or nil if the value is not an object.
+        public var objectValue: [String: JSONValue]? {
+            if case .object(let value) = self { value } else { nil }
+        }
+
+        /// The field with this name, or nil if it is missing or the value is not an object.
+        public subscript(name: String) -> JSONValue? { objectValue?[name] }
 
         static func strings(_ values: [String]) -> JSONValue { .array(values.map(JSONValue.string)) }
     }

@@ -8,11 +8,32 @@ extension CredenceClient {
     public struct PagedList<Element: Sendable>: AsyncSequence, Sendable {
         static var pageSize: Int { 1_000 }
 
-        let api: ManagementAPI
-        let path: String
-        let query: [(name: String, value: String?)]
-        let cursor: @Sendable (Element) -> String
-        let read: @Sendable (MemberResponse) throws -> [Element]
+        /// Returns the page that follows an element, or the first page.
+        private let page: @Sendable (Element?) async throws -> [Element]
+
+        /// Creates a list of fixed elements, for example in an application's own test double.
+        public init(_ elements: [Element]) {
+            page = { last in if case .none = last { elements } else { [] } }
+        }
+
+        init(
+            api: ManagementAPI, path: String, query: [(name: String, value: String?)],
+            cursor: @escaping @Sendable (Element) -> String,
+            read: @escaping @Sendable (MemberResponse) throws -> [Element]
+        ) {
+            let limit: String = "\(Self.pageSize)"
+            page = { element in
+                let last: String? = element.map(cursor)
+                let request = MemberRequest(.read, .get, path, query: query + [("limit", limit), ("after", last)])
+                return try await api.send(request) { response in
+                    let page: [Element] = try read(response)
+                    guard !page.contains(where: { cursor($0) == last }) else {
+                        throw MemberResponse.Unusable(description: "the member returned the same page again")
+                    }
+                    return page
+                }
+            }
+        }
 
         /// Creates an iterator that starts at the first page.
         public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(list: self) }
@@ -31,24 +52,12 @@ extension CredenceClient {
                 if hasMorePages, buffered.count <= 1 {
                     let last: Element? = buffered.popFirst()
                     hasMorePages = false
-                    let page: [Element] = try await list.page(after: last.map(list.cursor))
+                    let page: [Element] = try await list.page(last)
                     hasMorePages = page.count == PagedList.pageSize
                     buffered = page[...]
                     if let last { return last }
                 }
                 return buffered.popFirst()
-            }
-        }
-
-        private func page(after last: String?) async throws -> [Element] {
-            let request = MemberRequest(
-                .read, .get, path, query: query + [("limit", "\(Self.pageSize)"), ("after", last)])
-            return try await api.send(request) { response in
-                let page: [Element] = try read(response)
-                guard !page.contains(where: { cursor($0) == last }) else {
-                    throw MemberResponse.Unusable(description: "the member returned the same page again")
-                }
-                return page
             }
         }
     }

@@ -14,6 +14,12 @@ extension CredenceClient {
         /// The day since which use has been tracked, or nil if it is not tracked.
         public let trackedSince: Date?
 
+        /// Creates a record of use, for example in an application's own test double.
+        public init(lastUsedOn: Date? = nil, trackedSince: Date? = nil) {
+            self.lastUsedOn = lastUsedOn
+            self.trackedSince = trackedSince
+        }
+
         static func filter(_ unusedSince: Date?) -> (name: String, value: String?) {
             ("unused_since", unusedSince?.formatted(.iso8601.year().month().day()))
         }

@@ -9,6 +9,8 @@
     /// It responds with 401 to a missing or invalid token, with 403 to a wrong audience or a missing scope, and with
     /// 503 if no member can decide. Like all Hummingbird middleware, it protects only the routes that are added after it.
     ///
+    /// A response without a known length is a stream. The middleware aborts it when the token stops being valid.
+    ///
     /// ```swift
     /// let router = Router(context: BasicCredenceRequestContext.self)
     /// router.group("reports")
@@ -16,12 +18,12 @@
     ///     .get { _, context in "Hello, \(try context.requireCaller().subject)" }
     /// ```
     public struct CredenceMiddleware<Context: CredenceRequestContext>: RouterMiddleware {
-        private let client: CredenceClient
+        private let verifier: any CredenceVerifying
         private let audience: String?
         private let scopes: [String]
         private let claims: [String]
 
-        /// Creates the middleware.
+        /// Creates the middleware. It stops the program if the audience, a scope or a claim name is malformed.
         ///
         /// - Parameters:
         ///   - client: The client that verifies the tokens.
@@ -29,7 +31,20 @@
         ///   - scopes: The scopes that a token must have.
         ///   - claims: The names of the claims that your handlers need.
         public init(_ client: CredenceClient, audience: String?, scopes: [String] = [], claims: [String] = []) {
-            self.client = client
+            self.init(client as any CredenceVerifying, audience: audience, scopes: scopes, claims: claims)
+        }
+
+        /// Creates the middleware with another verifier, such as a test double.
+        public init(
+            _ verifier: any CredenceVerifying, audience: String?, scopes: [String] = [], claims: [String] = []
+        ) {
+            do {
+                try CredenceClient.checkRequirements(audience: audience, scopes: scopes, claims: claims)
+            } catch {
+                // The initializer cannot throw, and no request could ever succeed.
+                fatalError("CredenceMiddleware is misconfigured: \(error)")
+            }
+            self.verifier = verifier
             self.audience = audience
             self.scopes = scopes
             self.claims = claims
@@ -39,20 +54,46 @@
         @concurrent public func handle(
             _ request: Request, context: Context, next: @concurrent (Request, Context) async throws -> Response
         ) async throws -> Response {
-            switch try await verify(request, logger: context.logger) {
+            guard let token = CredenceClient.bearerToken(in: request.headers) else {
+                throw HTTPError(CredenceClient.Rejection(.malformed))
+            }
+            guard !token.isEmpty else { throw HTTPError(CredenceClient.Rejection(.missingToken)) }
+            switch try await verify(token, logger: context.logger) {
             case .accepted(let caller):
                 var context: Context = context
                 context.caller = caller
-                return try await next(request, context)
+                var response: Response = try await next(request, context)
+                if response.body.contentLength == nil {
+                    response.body = watching(response.body, token: token, logger: context.logger)
+                }
+                return response
             case .rejected(let rejection):
                 throw HTTPError(rejection)
             }
         }
 
-        private func verify(_ request: Request, logger: Logger) async throws -> CredenceClient.Verification {
+        /// An error from a body closes the connection, so the client can tell that the response is incomplete.
+        private func watching(_ body: ResponseBody, token: String, logger: Logger) -> ResponseBody {
+            ResponseBody { [verifier, audience, scopes] writer in
+                let writer = CancellableWriter(writer)
+                do {
+                    try await verifier.whileValid(token, audience: audience, scopes: scopes, claims: []) { _ in
+                        try await body.write(writer)
+                    }
+                } catch let rejection as CredenceClient.Rejection {
+                    logger.info(
+                        "aborted a stream whose token was rejected", metadata: ["reason": "\(rejection.reason)"])
+                    throw rejection
+                } catch let error as CredenceError {
+                    logger.warning("aborted a stream whose token cannot be verified", metadata: ["error": "\(error)"])
+                    throw error
+                }
+            }
+        }
+
+        private func verify(_ token: String, logger: Logger) async throws -> CredenceClient.Verification {
             do {
-                return try await client.verify(
-                    headers: request.headers, audience: audience, scopes: scopes, claims: claims)
+                return try await verifier.verify(token, audience: audience, scopes: scopes, claims: claims)
             } catch let error as CredenceError {
                 logger.warning("cannot verify a bearer token", metadata: ["error": "\(error)"])
                 guard error.code == .unavailable else { throw HTTPError(.internalServerError) }

@@ -10,9 +10,83 @@ struct ClientFailoverTests {
         let cluster = FakeCluster { $0.member == "a" ? .frozen : .accepted }
         let client = try cluster.client()
         for _ in 1...3 { #expect(try await client.caller() != nil) }
+        #expect(cluster.route == "abbb" && cluster.calls[0].timeLimit == .seconds(1))
         cluster.advance(by: .seconds(3_600))
-        #expect(try await client.caller() != nil)
-        #expect(cluster.route == "abbbb" && cluster.calls[0].timeLimit == .seconds(1))
+        for _ in 1...2 { #expect(try await client.caller() != nil) }
+        #expect(cluster.route == "abbbabb" && cluster.calls[4].timeLimit == Failover.trialTimeout)
+    }
+
+    @Test("A short total time leaves room for the members after a frozen one")
+    func shortTotal() async throws {
+        var configuration = CredenceClient.Configuration()
+        configuration.verificationTimeout = .milliseconds(300)
+        let cluster = FakeCluster { $0.member == "c" ? .accepted : .frozen }
+        #expect(try await cluster.client(configuration: configuration).caller() != nil && cluster.route == "abc")
+    }
+
+    @Test("A cancelled attempt demotes its member only if it was slow", arguments: [false, true])
+    func cancelledAttempt(isSlow: Bool) async throws {
+        let (entered, never) = (Gate(), Gate())
+        let cluster = FakeCluster { call in
+            guard call.number == 0 else { return .accepted }
+            entered.open()
+            try await never.wait()
+            return .frozen
+        }
+        let client = try cluster.client()
+        let call = Task { try await client.caller() }
+        try await entered.wait()
+        if isSlow { cluster.advance(by: Failover.slowAttemptMin) }
+        call.cancel()
+        await #expect(throws: CancellationError.self) { try await call.value }
+        #expect(try await client.caller() != nil && cluster.route == (isSlow ? "ab" : "aa"))
+    }
+
+    @Test("An older call that ends late does not undo the return to the preferred member", arguments: [0, 1])
+    func lateResult(heldCall: Int) async throws {
+        let (entered, released) = (Gate(), Gate())
+        // The held call is a failure of the first member, or a success of the second.
+        let cluster = FakeCluster { call in
+            if call.number == heldCall {
+                entered.open()
+                try await released.wait()
+            }
+            return call.member == "a" && call.time == .zero ? .refused : .accepted
+        }
+        var configuration = CredenceClient.Configuration()
+        configuration.verificationTimeout = ClusterKnowledge.retryInterval * 2
+        let client = try cluster.client(configuration: configuration)
+        let held = Task { try await client.caller() }
+        try await entered.wait()
+        _ = try await client.caller()
+        cluster.advance(by: ClusterKnowledge.retryInterval)
+        _ = try await client.caller()
+        released.open()
+        _ = try await held.value
+        _ = try await client.caller()
+        #expect(cluster.route == (heldCall == 0 ? "aababa" : "abbaa"))
+    }
+
+    @Test("A stale member's acceptance counts only if no fresh member responds")
+    func staleAcceptance() async throws {
+        let revoked = FakeCluster { $0.member == "a" ? .acceptedWhileStale : .rejected }
+        let client = try revoked.client()
+        for _ in 1...2 { #expect(try await client.caller() == nil) }
+        #expect(revoked.route == "abb")
+
+        let alone = FakeCluster { $0.member == "b" ? .acceptedWhileStale : .frozen }
+        let partitioned = try alone.client()
+        for _ in 1...2 { #expect(try await partitioned.caller()?.isFromStaleMember == true) }
+        #expect(alone.route == "abcbac" && alone.calls.suffix(2).allSatisfy { $0.timeLimit == Failover.trialTimeout })
+    }
+
+    @Test("If no member's certificate is trusted, a change fails in the first pass and has no unknown outcome")
+    func untrustedMembers() async throws {
+        let cluster = FakeCluster { _ in
+            throw MemberResponse.Unusable(description: "not trusted", changedNothing: true, isUntrusted: true)
+        }
+        let error = try await failure { try await cluster.client().issueToken(subject: "a", scopes: [], audiences: []) }
+        #expect(cluster.route == "abc" && !error.isOutcomeUnknown && error.message.contains("not trusted"))
     }
 
     @Test("The search wraps around to the earlier members")
@@ -50,7 +124,7 @@ struct ClientFailoverTests {
         let cluster = FakeCluster { $0.number == 0 ? .stale : .accepted }
         let client = try cluster.client(members: ["unix:v", "https://a"])
         for _ in 1...2 { _ = try await client.caller() }
-        cluster.advance(by: ClusterKnowledge.localRetryInterval)
+        cluster.advance(by: ClusterKnowledge.retryInterval)
         for _ in 1...2 { _ = try await client.caller() }
         #expect(cluster.route == "vaavv")
     }

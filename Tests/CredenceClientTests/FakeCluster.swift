@@ -24,6 +24,18 @@ final class FakeCluster: CredenceTransport, Timing {
         static let accepted = Reply.response(.ok, identity)
         static let revoked = Reply.result(#"{"id":"r1","effective_everywhere":true}"#, index: 42)
 
+        static let rejected = Reply.response(.unauthorized)
+        static let acceptedWhileStale = Reply.acceptance([
+            "Warning": #"110 - "member_stale""#, "Credence-Valid-For": "0",
+        ])
+
+        static func acceptance(_ fields: [String: String]) -> Reply { .response(.ok, identity.merging(fields) { $1 }) }
+
+        /// An acceptance of a token that does not expire.
+        static func valid(for duration: Duration) -> Reply {
+            acceptance(["Credence-Valid-For": "\(Int(duration / .milliseconds(1)))", "X-Auth-Claims": "{}"])
+        }
+
         static func result(_ metadata: String, index: Int = 1, _ fields: [String: String] = [:]) -> Reply {
             .response(.ok, fields.merging(["Credence-Index": "\(index)"]) { $1 }, body: #"{"metadata":\#(metadata)}"#)
         }
@@ -44,6 +56,7 @@ final class FakeCluster: CredenceTransport, Timing {
         let request: HTTPRequest
         let body: String
         let timeLimit: Duration
+        let time: Duration
 
         var line: String { "\(request.method) \(request.path ?? "")" }
 
@@ -97,7 +110,7 @@ final class FakeCluster: CredenceTransport, Timing {
         let call: Call = state.withLock { state in
             let call = Call(
                 number: state.calls.count, member: member.socketPath ?? member.authority, request: request,
-                body: String(decoding: body ?? Data(), as: UTF8.self), timeLimit: Self.timeLimit)
+                body: String(decoding: body ?? Data(), as: UTF8.self), timeLimit: Self.timeLimit, time: state.now)
             state.calls.append(call)
             return call
         }

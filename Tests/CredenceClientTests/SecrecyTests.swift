@@ -22,7 +22,7 @@ struct ClientSecrecyTests {
         }
 
         func log(event: LogEvent) {
-            lines.all.withLock { $0.append("\(event.message) \(event.metadata ?? [:])") }
+            lines.all.withLock { $0.append("\(event.level) \(event.message) \(event.metadata ?? [:])") }
         }
     }
 
@@ -47,6 +47,7 @@ struct ClientSecrecyTests {
         let values: [Any] = [
             client, credentials, source, issued, unused, unused.roles(),
             CredenceClient.Credentials.bearerToken("SECRET7"), CredenceClient.RevocationTarget.token("SECRET8"),
+            CredenceClient.IssuedAPIKey(key: "SECRET9", id: "k1"),
         ]
         for value in values { #expect(!renderings(of: value).contains("SECRET"), "\(type(of: value))") }
     }
@@ -75,6 +76,17 @@ struct ClientSecrecyTests {
         for error in errors { #expect(!renderings(of: error).contains("SECRET")) }
         let logged: [String] = lines.all.withLock { $0 }
         #expect(!logged.isEmpty && !logged.joined().contains("SECRET"))
+    }
+
+    @Test("A member's outage is logged as one warning, and its recovery as one message")
+    func outage() async throws {
+        let lines = Lines()
+        var configuration = CredenceClient.Configuration()
+        configuration.logger = Logger(label: "test") { _ in RecordingHandler(lines: lines) }
+        let client = try FakeCluster(replies: .refused, .refused, .accepted).client(
+            members: ["https://a"], configuration: configuration)
+        for _ in 1...2 { _ = try await client.caller() }
+        #expect(lines.all.withLock { $0 }.map { String($0.prefix { $0 != " " }) } == ["warning", "debug", "info"])
     }
 
     @Test("Foreign text is shortened and stays on one line")

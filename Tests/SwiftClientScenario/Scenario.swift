@@ -1,4 +1,5 @@
 import CredenceClient
+import CredenceHummingbird
 import Foundation
 import JWTKit
 
@@ -18,9 +19,21 @@ struct Scenario {
         func verify(using algorithm: some JWTAlgorithm) throws { try exp.verifyNotExpired() }
     }
 
+    /// A test double, as an application would write it.
+    struct RejectingVerifier: CredenceVerifying {
+        func verify(_: String, audience: String?, scopes: [String], claims: [String]) -> CredenceClient.Verification {
+            .rejected(.init(.invalidToken))
+        }
+    }
+
     let environment: [String: String] = ProcessInfo.processInfo.environment
 
     static func main() async {
+        if CommandLine.arguments.count > 1 {
+            _ = CredenceMiddleware<BasicCredenceRequestContext>(
+                RejectingVerifier(), audience: "app", scopes: [CommandLine.arguments[1]])
+            return print("The middleware started.")
+        }
         do {
             let scenario = Scenario()
             let admin = try scenario.client(.bearerToken(scenario.setting("ADMIN_TOKEN")))
@@ -29,6 +42,8 @@ struct Scenario {
             try await scenario.roles(admin)
             try await scenario.oauthClient()
             try await scenario.otherAddresses()
+            try await scenario.wrongAuthority()
+            try await scenario.apiKeys(admin)
             print("All checks passed.")
         } catch {
             print(error)
@@ -162,9 +177,43 @@ struct Scenario {
         try await expect(verify(issued.token, by: local).caller?.subject, "carol")
         let loopback = try client(.connection, members: [setting("LOOPBACK_URL")])
         try await expect(verify(issued.token, by: loopback).caller?.subject, "carol")
+    }
 
+    func apiKeys(_ admin: CredenceClient) async throws {
+        let metadata: [String: CredenceClient.JSONValue] = ["plan_name": ["max_seats": 3]]
+        let first = try await admin.createAPIKey(
+            named: "orders 42", subject: "customer/42", scopes: ["a"], audiences: ["app"], prefix: "acme",
+            metadata: metadata)
+        try expect(first.key.hasPrefix("acme_") && first.expiresAt == nil, true)
+        try await expect(verify(first.key, by: admin, scopes: ["a"]).caller?.tokenID, first.id)
+
+        let second = try await admin.rotateAPIKey(id: first.id, overlap: .seconds(3_600), prefix: "next")
+        try expect(second.key.hasPrefix("next_") && second.id == first.id, true)
+        for key in [first, second] { try await expect(verify(key.key, by: admin).caller?.subject, "customer/42") }
+        let stored = try await all(admin.storedTokens()).first { $0.id == first.id }
+        try expect(stored?.expiresAt, .distantFuture)
+        try expect(stored?.apiKey?.lastFour, String(second.key.suffix(4)))
+        try expect(stored?.apiKey?.audiences, ["app"])
+        try expect(stored?.apiKey?.metadata, metadata)
+        try expect(stored?.apiKey?.previousExpiresAt != nil, true)
+
+        let third = try await admin.rotateAPIKey(id: first.id)
+        try await expect(verify(second.key, by: admin).reason, .invalidToken)
+        try await expect(verify(third.key, by: admin).caller?.subject, "customer/42")
+        try await admin.revoke(.token(third.key))
+        try await expect(verify(third.key, by: admin).reason, .invalidToken)
+    }
+
+    func wrongAuthority() async throws {
         let members: [String] = setting("CREDENCE_URLS").components(separatedBy: ",")
         let distrustful = try CredenceClient(members: members, trust: .caCertificates(pem: setting("CERTIFICATE")))
-        try await expect(errorCode { _ = try await distrustful.verify(issued.token, audience: "app") }, .unavailable)
+        try await expect(errorCode { _ = try await distrustful.verify("a.b.c", audience: "app") }, .unavailable)
+        do {
+            _ = try await distrustful.issueToken(subject: "carol", scopes: ["a"], audiences: ["app"])
+            throw Failure(line: #line, found: "a token")
+        } catch let error as CredenceError {
+            try expect(error.isOutcomeUnknown, false)
+            try expect(error.localizedDescription.contains("the server certificate is not trusted"), true)
+        }
     }
 }

@@ -1,31 +1,47 @@
-/// What a client has learned from earlier calls: which member works, and the log index of its last change.
+/// What a client has learned from earlier calls: which members work, and the log index of its last change.
 struct ClusterKnowledge: Sendable {
-    /// After a failover from a local first member, one call tries that member again at this interval.
-    static let localRetryInterval: Duration = .seconds(30)
+    /// After a failover, one call tries a more preferred member again at this interval.
+    static let retryInterval: Duration = .seconds(30)
 
     /// The largest staleness bound. By then, a member that lacks a change rejects requests anyway. Forgetting the index
     /// lets the client recover when the cluster is restored from a backup with a shorter log.
     static let indexLifetime: Duration = .seconds(600)
 
-    /// The member that responded last. Verifications have their own, because a verifier serves nothing else.
+    /// Which members are demoted. Verifications have their own, because a verifier serves nothing else.
     struct Preference: Sendable {
-        private var position = 0
-        private var since: Duration = .zero
+        /// When each demoted member is due for another attempt.
+        private var retryTimes: [Int: Duration] = [:]
+        /// The start of each member's latest attempt that has ended. The result of an earlier one is out of date.
+        private var attemptTimes: [Int: Duration] = [:]
 
-        /// The position of the member to try first.
-        mutating func start(firstIsLocal: Bool, now: Duration) -> Int {
-            guard firstIsLocal, now - since >= ClusterKnowledge.localRetryInterval else { return position }
-            since = now
-            return 0
+        func isDemoted(_ position: Int) -> Bool { retryTimes[position] != nil }
+
+        /// Returns the working members in order of preference, and then the others, starting with the oldest failure.
+        ///
+        /// A demoted member that is due comes first for one call, which is a trial.
+        mutating func order(of positions: [Int], now: Duration) -> (positions: [Int], startsWithTrial: Bool) {
+            let order: [Int] = positions.sorted { (retryTimes[$0] ?? .zero, $0) < (retryTimes[$1] ?? .zero, $1) }
+            guard let best = order.first, !isDemoted(best),
+                let due = order.first(where: { $0 < best && retryTimes[$0] ?? now <= now })
+            else { return (order, false) }
+            retryTimes[due] = now + ClusterKnowledge.retryInterval
+            return ([due] + order.filter { $0 != due }, true)
         }
 
-        mutating func noteResponse(from position: Int, now: Duration) {
-            if position != self.position { (self.position, since) = (position, now) }
+        /// Records the result of an attempt, and returns true if that demotes or restores the member.
+        mutating func note(_ position: Int, works: Bool, startedAt start: Duration, now: Duration) -> Bool {
+            guard start >= attemptTimes[position] ?? start else { return false }
+            attemptTimes[position] = start
+            let wasDemoted: Bool = isDemoted(position)
+            retryTimes[position] = works ? nil : now + ClusterKnowledge.retryInterval
+            return wasDemoted == works
         }
     }
 
     var verification = Preference()
     var management = Preference()
+    /// The number of calls that have ended and may have changed the cluster.
+    var changeCount: UInt64 = 0
     private var lastChange: (index: UInt64, time: Duration)?
 
     subscript(kind: MemberRequest.Kind) -> Preference {

@@ -15,6 +15,12 @@ final class Failover: Sendable {
     static let verificationPassesMax = 3
     static let pauseMin: Duration = .milliseconds(50)
     static let pauseMax: Duration = .seconds(1)
+    /// The first attempts leave time for this many members, so that one frozen member cannot use up the total.
+    static let sharesMax = 3
+    /// The time that a demoted member gets for a verification if the call has an alternative.
+    static let trialTimeout: Duration = .milliseconds(250)
+    /// A cancelled attempt demotes its member if it has taken this long, because the caller may have a short deadline.
+    static let slowAttemptMin: Duration = .milliseconds(25)
     /// The largest `Credence-Timeout` that a member accepts.
     private static let memberWaitMax: Duration = .seconds(60)
 
@@ -29,7 +35,23 @@ final class Failover: Sendable {
         let deadline: Duration
         var attemptTimeout: Duration
         var failures: [Int: String] = [:]
+        var untrusted: Set<Int> = []
         var isOutcomeUnknown = false
+    }
+
+    /// One request to one member.
+    private struct Attempt {
+        let kind: MemberRequest.Kind
+        let position: Int
+        let start: Duration
+        let timeout: Duration
+    }
+
+    /// A result that the call returns only if no other member has a better one.
+    private struct Fallback<Value> {
+        let value: Value
+        let shortfall: Duration
+        let attempt: Attempt
     }
 
     init(
@@ -42,94 +64,145 @@ final class Failover: Sendable {
         self.timing = timing
     }
 
+    /// Increases whenever a call that may have changed the cluster ends.
+    var changeCount: UInt64 { knowledge.withLock { $0.changeCount } }
+
     /// - Parameters:
     ///   - deadline: The end of a larger operation that this request is part of.
+    ///   - shortfall: Returns nil for a final result. Otherwise the remaining members are asked too, and the result
+    ///     with the smallest shortfall is returned if none of them has a final one.
     ///   - read: Interprets a response. A `CredenceError` ends the call, and any other error selects the next member.
     func send<Value>(
-        _ request: MemberRequest, deadline: Duration? = nil, read: (MemberResponse) throws -> Value
+        _ request: MemberRequest, deadline: Duration? = nil, shortfall: ((Value) -> Duration?)? = nil,
+        read: (MemberResponse) throws -> Value
     ) async throws -> Value {
+        defer { if request.kind == .change { knowledge.withLock { $0.changeCount += 1 } } }
         let isVerification: Bool = request.kind == .verification
-        let order: [Int] = try order(for: request.kind)
-        var progress = Progress(
-            deadline: deadline
-                ?? timing.now + (isVerification ? configuration.verificationTimeout : configuration.timeout),
-            attemptTimeout: isVerification ? configuration.verificationAttemptTimeout : configuration.attemptTimeout)
+        let (order, startsWithTrial) = try order(for: request.kind)
+        var progress: Progress = startProgress(isVerification: isVerification, deadline: deadline, among: order.count)
         var pause: Duration = Self.pauseMin
         for pass in 1... {
+            var fallbacks: [Fallback<Value>] = []
             for position in order where timing.now < progress.deadline {
-                if let value = try await attempt(request, at: position, &progress, read: read) { return value }
+                let hasAlternative: Bool = !fallbacks.isEmpty || (startsWithTrial && pass == 1 && position == order[0])
+                let isTrial: Bool =
+                    isVerification && hasAlternative && knowledge.withLock { $0.verification.isDemoted(position) }
+                let attempt = Attempt(
+                    kind: request.kind, position: position, start: timing.now,
+                    timeout: isTrial ? min(progress.attemptTimeout, Self.trialTimeout) : progress.attemptTimeout)
+                guard let value = try await run(attempt, of: request, &progress, read: read) else { continue }
+                if let shortfall = shortfall?(value) {
+                    fallbacks.append(Fallback(value: value, shortfall: shortfall, attempt: attempt))
+                    continue
+                }
+                for fallback in fallbacks { demote(after: fallback.attempt, cause: "its state is behind") }
+                restore(after: attempt)
+                return value
             }
-            let isLastPass: Bool = isVerification && pass == Self.verificationPassesMax
+            if let best = fallbacks.min(by: { $0.shortfall < $1.shortfall }) {
+                restore(after: best.attempt)
+                return best.value
+            }
+            let isLastPass: Bool =
+                (isVerification && pass == Self.verificationPassesMax) || progress.untrusted.count == order.count
             if isLastPass || timing.now + pause >= progress.deadline { break }
             try await timing.pause(for: pause * Double.random(in: 0.5...1))
             pause = min(pause * 2, Self.pauseMax)
             progress.attemptTimeout = min(progress.attemptTimeout * 2, CredenceClient.Configuration.timeoutMax)
         }
         let causes: [String] = progress.failures.sorted { $0.key < $1.key }.map { "; \(members[$0.key]): \($0.value)" }
-        var error = CredenceError(.unavailable, "no member could serve the request" + causes.joined())
-        error.isOutcomeUnknown = progress.isOutcomeUnknown
-        throw error
+        throw CredenceError(
+            .unavailable, "no member could serve the request" + causes.joined(),
+            isOutcomeUnknown: progress.isOutcomeUnknown)
     }
 
-    private func order(for kind: MemberRequest.Kind) throws -> [Int] {
+    private func startProgress(isVerification: Bool, deadline: Duration?, among count: Int) -> Progress {
+        let now: Duration = timing.now
+        let total: Duration = isVerification ? configuration.verificationTimeout : configuration.timeout
+        let single: Duration = isVerification ? configuration.verificationAttemptTimeout : configuration.attemptTimeout
+        let end: Duration = min(deadline ?? now + total, now + total)
+        return Progress(deadline: end, attemptTimeout: min(single, (end - now) / min(count, Self.sharesMax)))
+    }
+
+    private func order(for kind: MemberRequest.Kind) throws -> (positions: [Int], startsWithTrial: Bool) {
         let usable: [Int] = members.indices.filter { kind == .verification || !members[$0].servesOnlyVerification }
         guard !usable.isEmpty else {
             throw CredenceError(.invalidConfiguration, "this call needs the https or unix address of a member")
         }
         let now: Duration = timing.now
-        let start: Int = knowledge.withLock { $0[kind].start(firstIsLocal: members[0].isLocal, now: now) }
-        return usable.filter { $0 >= start } + usable.filter { $0 < start }
+        return knowledge.withLock { $0[kind].order(of: usable, now: now) }
     }
 
     /// Returns nil if the next member should be tried.
-    private func attempt<Value>(
-        _ request: MemberRequest, at position: Int, _ progress: inout Progress, read: (MemberResponse) throws -> Value
+    private func run<Value>(
+        _ attempt: Attempt, of request: MemberRequest, _ progress: inout Progress,
+        read: (MemberResponse) throws -> Value
     ) async throws -> Value? {
         try Task.checkCancellation()
         var isDecided = false
         do {
-            let response: MemberResponse = try await exchange(request, with: members[position], progress)
+            let response: MemberResponse = try await exchange(request, attempt, progress)
             try response.requireDecision()
             isDecided = true
             noteIndex(of: response, to: request)
-            let value: Value = try read(response)
-            let now: Duration = timing.now
-            knowledge.withLock { $0[request.kind].noteResponse(from: position, now: now) }
-            return .some(value)
+            return .some(try read(response))
         } catch let error as CredenceError where isDecided {
-            let now: Duration = timing.now
-            knowledge.withLock { $0[request.kind].noteResponse(from: position, now: now) }
-            var redacted = CredenceError(error.code, Secret.redact(error.message, removing: request.secrets))
-            redacted.isOutcomeUnknown = progress.isOutcomeUnknown
-            throw redacted
-        } catch {
-            try Task.checkCancellation()
-            if request.kind == .change, (error as? MemberResponse.Unusable)?.changedNothing != true {
-                progress.isOutcomeUnknown = true
+            restore(after: attempt)
+            throw CredenceError(
+                error.code, Secret.redact(error.message, removing: request.secrets),
+                isOutcomeUnknown: progress.isOutcomeUnknown)
+        } catch _ where Task.isCancelled {
+            if timing.now - attempt.start >= Self.slowAttemptMin {
+                demote(after: attempt, cause: "it had not responded when the call was cancelled")
             }
+            throw CancellationError()
+        } catch {
+            let unusable: MemberResponse.Unusable? = error as? MemberResponse.Unusable
+            if request.kind == .change, unusable?.changedNothing != true { progress.isOutcomeUnknown = true }
+            if unusable?.isUntrusted == true { progress.untrusted.insert(attempt.position) }
             let cause: String = Secret.redact("\(error)", removing: request.secrets)
-            progress.failures[position] = cause
-            configuration.logger?.debug(
-                "a Credence member could not serve a request",
-                metadata: ["member": "\(members[position])", "cause": "\(cause)"])
+            progress.failures[attempt.position] = cause
+            demote(after: attempt, cause: cause)
             return nil
         }
     }
 
+    /// Only the first of a series of failures is a warning, so that an outage does not flood the log.
+    private func demote(after attempt: Attempt, cause: String) {
+        let isFirstFailure: Bool = note(attempt, works: false)
+        configuration.logger?.log(
+            level: isFirstFailure ? .warning : .debug, "a Credence member could not serve a request",
+            metadata: ["member": "\(members[attempt.position])", "cause": "\(cause)"])
+    }
+
+    private func restore(after attempt: Attempt) {
+        guard note(attempt, works: true) else { return }
+        configuration.logger?.info(
+            "a Credence member serves requests again", metadata: ["member": "\(members[attempt.position])"])
+    }
+
+    private func note(_ attempt: Attempt, works: Bool) -> Bool {
+        let now: Duration = timing.now
+        return knowledge.withLock {
+            $0[attempt.kind].note(attempt.position, works: works, startedAt: attempt.start, now: now)
+        }
+    }
+
     private func exchange(
-        _ request: MemberRequest, with member: CredenceClient.Address, _ progress: Progress
+        _ request: MemberRequest, _ attempt: Attempt, _ progress: Progress
     ) async throws -> MemberResponse {
+        let member: CredenceClient.Address = members[attempt.position]
         let now: Duration = timing.now
         let remaining: Duration = max(progress.deadline - now, .zero)
         var fields: HTTPFields = request.fields
         fields[.credenceMinIndex] = knowledge.withLock { $0.minimumIndex(now: now) }.map { String($0) }
         // The member stops waiting before the client does, so that it can report what it was waiting for.
-        let memberWait: Duration = min(min(progress.attemptTimeout, remaining) * 2 / 3, Self.memberWaitMax)
+        let memberWait: Duration = min(min(attempt.timeout, remaining) * 2 / 3, Self.memberWaitMax)
         fields[.credenceTimeout] = "\(max(1, Int(memberWait / .milliseconds(1))))ms"
         let head = HTTPRequest(
             method: request.method, scheme: member.scheme, authority: member.authority, path: request.target,
             headerFields: fields)
-        let limit: Duration = min(progress.attemptTimeout + request.expectedWait, remaining)
+        let limit: Duration = min(attempt.timeout + request.expectedWait, remaining)
         let (response, body) = try await timing.run(within: limit) { [transport] in
             try await transport.send(head, body: request.body, to: member)
         }

@@ -11,8 +11,10 @@ struct MemberResponse: Sendable {
     /// The response is not final, and another member may do better.
     struct Unusable: Error, CustomStringConvertible {
         let description: String
-        /// True if the member reported that it changed nothing.
+        /// True if the request was never sent, or if the member reported that it changed nothing.
         var changedNothing = false
+        /// True if the member's certificate is not trusted, which a retry does not change.
+        var isUntrusted = false
     }
 
     private struct Envelope<Metadata: Decodable>: Decodable {

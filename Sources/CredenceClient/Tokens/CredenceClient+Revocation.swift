@@ -13,12 +13,12 @@ extension CredenceClient {
         fileprivate let value: Secret
         fileprivate var expiresAt: Date?
 
-        /// One token.
+        /// One token or API key.
         public static func token(_ token: String) -> RevocationTarget {
             RevocationTarget(field: "token", value: Secret(token))
         }
 
-        /// One token, by its ID.
+        /// One token or API key, by its ID.
         ///
         /// - Parameters:
         ///   - id: The token's ID.
@@ -55,6 +55,9 @@ extension CredenceClient {
     public struct Revocation: Sendable, Hashable, Identifiable {
         /// The revocation's ID.
         public let id: String
+
+        /// Creates a revocation, for example in an application's own test double.
+        public init(id: String) { self.id = id }
     }
 
     /// The default staleness bound with a margin. A longer bound is covered by the doubling of the attempt timeout.

@@ -9,7 +9,7 @@ import HTTPTypes
 extension CredenceClient {
     /// A new token. Its description does not contain the token.
     public struct IssuedToken: Sendable {
-        fileprivate let secret: Secret
+        private let secret: Secret
 
         /// The token's ID, which you can log and use to revoke the token.
         public let id: String
@@ -18,9 +18,16 @@ extension CredenceClient {
 
         /// The token itself. The cluster cannot return it again.
         public var token: String { secret.value }
+
+        /// Creates a token, for example in an application's own test double.
+        public init(token: String, id: String, expiresAt: Date) {
+            secret = Secret(token)
+            self.id = id
+            self.expiresAt = expiresAt
+        }
     }
 
-    /// The record of a named token or an admin token. It does not contain the token itself.
+    /// The record of a named token, an admin token or an API key. It does not contain the token itself.
     public struct StoredToken: Sendable, Hashable, Identifiable {
         /// The token's ID.
         public let id: String
@@ -34,7 +41,7 @@ extension CredenceClient {
         public let createdAt: Date
         /// The caller that issued the token.
         public let createdBy: String
-        /// When the token expires.
+        /// When the token expires. It is `Date.distantFuture` for an API key without an expiry.
         public let expiresAt: Date
         /// True if the token was revoked and has not expired yet.
         public let isRevoked: Bool
@@ -42,6 +49,27 @@ extension CredenceClient {
         public let role: String?
         /// When the token was last used.
         public let usage: Usage
+        /// The details of an API key, or nil for a JWT.
+        public let apiKey: APIKeyDetails?
+
+        /// Creates a record, for example in an application's own test double.
+        public init(
+            id: String, name: String, subject: String, scopes: [String] = [], createdAt: Date = Date(),
+            createdBy: String = "", expiresAt: Date = .distantFuture, isRevoked: Bool = false, role: String? = nil,
+            usage: Usage = Usage(), apiKey: APIKeyDetails? = nil
+        ) {
+            self.id = id
+            self.name = name
+            self.subject = subject
+            self.scopes = scopes
+            self.createdAt = createdAt
+            self.createdBy = createdBy
+            self.expiresAt = expiresAt
+            self.isRevoked = isRevoked
+            self.role = role
+            self.usage = usage
+            self.apiKey = apiKey
+        }
     }
 
     /// Issues a token.
@@ -71,11 +99,11 @@ extension CredenceClient {
         ])
         return try await api.send(request) { response in
             let body: IssuedTokenBody = try response.metadata(IssuedTokenBody.self)
-            return IssuedToken(secret: Secret(body.token), id: body.id, expiresAt: body.expiresAt)
+            return IssuedToken(token: body.token, id: body.id, expiresAt: body.expiresAt)
         }
     }
 
-    /// Lists the stored tokens, oldest first. Tokens without a name or the admin scope are not stored.
+    /// Lists the stored tokens and API keys, oldest first. Tokens without a name or the admin scope are not stored.
     ///
     /// - Parameter unusedSince: Lists only the tokens that have not been used since this day, in UTC. If the
     ///   cluster does not track use, the iteration throws ``CredenceError/Code/conflict``.
@@ -103,16 +131,25 @@ private struct StoredTokenBody: Decodable {
     let scopes: [String]
     let createdAt: Date
     let createdBy: String
-    let expiresAt: Date
+    let expiresAt: Date?
     let revoked: Bool
     let role: String?
     let lastUsedOn: Date?
     let useTrackedSince: Date?
+    let apiKey: Bool?
+    let lastFour: String?
+    let audience: [String]?
+    let metadata: [String: CredenceClient.JSONValue]?
+    let previousExpiresAt: Date?
 
     var token: CredenceClient.StoredToken {
-        CredenceClient.StoredToken(
+        let details = CredenceClient.APIKeyDetails(
+            lastFour: lastFour, audiences: audience ?? [], metadata: metadata ?? [:],
+            previousExpiresAt: previousExpiresAt)
+        return CredenceClient.StoredToken(
             id: id, name: name, subject: subject, scopes: scopes, createdAt: createdAt, createdBy: createdBy,
-            expiresAt: expiresAt, isRevoked: revoked, role: role,
-            usage: CredenceClient.Usage(lastUsedOn: lastUsedOn, trackedSince: useTrackedSince))
+            expiresAt: expiresAt?.asExpiry ?? .distantFuture, isRevoked: revoked, role: role,
+            usage: CredenceClient.Usage(lastUsedOn: lastUsedOn, trackedSince: useTrackedSince),
+            apiKey: apiKey == true ? details : nil)
     }
 }

@@ -4,6 +4,7 @@
     import NIOCore
     import NIOHTTP1
     public import NIOSSL
+    import Synchronization
 
     #if canImport(FoundationEssentials)
         public import FoundationEssentials
@@ -17,30 +18,66 @@
     /// present a client certificate.
     public final class AsyncHTTPClientTransport: CredenceTransport {
         private static let responseBytesMax = 32 << 20
-        private static let connectionsPerMemberMax = 64
+        /// The CAs are read again after this time, so that a CA that was removed from the file is no longer trusted.
+        private static let reloadInterval: Duration = .seconds(1)
 
-        private let client: HTTPClient
+        private struct State {
+            var pool: ConnectionPool
+            var loadedAt: ContinuousClock.Instant = .now
+        }
+
+        private let trust: CredenceClient.Trust?
+        private let state: Mutex<State>
 
         /// Creates a transport with its own connection pool on SwiftNIO's shared event loops.
         public init(tlsConfiguration: TLSConfiguration) {
-            var configuration = HTTPClient.Configuration(
-                tlsConfiguration: tlsConfiguration, redirectConfiguration: .disallow)
-            configuration.httpVersion = .http1Only
-            configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = Self.connectionsPerMemberMax
-            // A refused connection must fail immediately, so that the client can try the next member.
-            configuration.connectionPool.retryConnectionEstablishment = false
-            configuration.networkFrameworkWaitForConnectivity = false
-            client = HTTPClient(configuration: configuration)
+            trust = nil
+            state = Mutex(State(pool: ConnectionPool(tlsConfiguration, authorities: nil)))
         }
 
-        deinit {
-            let _: EventLoopFuture<Void> = client.shutdown()
+        /// Creates a transport that takes its CAs from `trust`, and follows changes to a CA file.
+        public init(tlsConfiguration: TLSConfiguration, trust: CredenceClient.Trust) throws {
+            let authorities: [NIOSSLCertificate]?
+            do {
+                authorities = try trust.load()
+            } catch {
+                throw CredenceError(.invalidConfiguration, "cannot read the CA certificates as PEM: \(error)")
+            }
+            self.trust = trust
+            state = Mutex(State(pool: ConnectionPool(tlsConfiguration, authorities: authorities)))
         }
 
         /// Sends the request and collects a response of up to 32 MiB.
         public func send(
             _ request: HTTPRequest, body: Data?, to member: CredenceClient.Address
         ) async throws -> (HTTPResponse, Data) {
+            let pool: ConnectionPool = currentPool(reloadingAfter: Self.reloadInterval)
+            do {
+                return try await send(request, body: body, to: member, through: pool)
+            } catch let failure as MemberResponse.Unusable where failure.isUntrusted {
+                let reloaded: ConnectionPool = currentPool(reloadingAfter: .zero)
+                guard reloaded !== pool else { throw failure }
+                return try await send(request, body: body, to: member, through: reloaded)
+            }
+        }
+
+        /// A file that cannot be read may be in the middle of being replaced, so the previous CAs stay in effect.
+        private func currentPool(reloadingAfter interval: Duration) -> ConnectionPool {
+            state.withLock { state in
+                guard let trust, state.loadedAt.duration(to: .now) >= interval else { return state.pool }
+                state.loadedAt = .now
+                if let authorities = try? trust.load(), !authorities.isEmpty, authorities != state.pool.authorities {
+                    state.pool = ConnectionPool(state.pool.tlsConfiguration, authorities: authorities)
+                }
+                return state.pool
+            }
+        }
+
+        private func send(
+            _ request: HTTPRequest, body: Data?, to member: CredenceClient.Address, through pool: ConnectionPool
+        ) async throws -> (HTTPResponse, Data) {
+            // The pool closes its connections when it is deallocated.
+            defer { withExtendedLifetime(pool) {} }
             let origin: String = member.socketPath.map { "http+unix://\(PercentEncoding.encode($0))" } ?? "\(member)"
             var outgoing = HTTPClientRequest(url: origin + (request.path ?? "/"))
             outgoing.method = HTTPMethod(rawValue: request.method.rawValue)
@@ -48,7 +85,7 @@
             for field in request.headerFields { outgoing.headers.add(name: field.name.rawName, value: field.value) }
             outgoing.body = body.map { .bytes(ByteBuffer(bytes: $0)) }
 
-            let incoming = try await client.execute(outgoing, deadline: .distantFuture)
+            let incoming = try await pool.execute(outgoing)
             let content: ByteBuffer = try await incoming.body.collect(upTo: Self.responseBytesMax)
             var response = HTTPResponse(status: HTTPResponse.Status(code: Int(min(incoming.status.code, 999))))
             for (name, value) in incoming.headers {

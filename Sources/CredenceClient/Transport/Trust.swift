@@ -5,12 +5,14 @@
         /// The certificate authorities that may sign the members' server certificate.
         public struct Trust: Sendable {
             /// Returns nil for the system's CAs.
-            fileprivate let load: @Sendable () throws -> [NIOSSLCertificate]?
+            let load: @Sendable () throws -> [NIOSSLCertificate]?
 
             /// Trusts the system's CAs. Use it if the cluster's server certificate is from a public CA.
             public static let system = Trust { nil }
 
             /// Trusts only the CAs in a PEM file. `credence cluster certificate --authority` prints the cluster CA.
+            ///
+            /// The client follows changes to the file, so a CA rotation needs no restart.
             public static func caFile(_ path: String) -> Trust {
                 Trust { try NIOSSLCertificate.fromPEMFile(path) }
             }
@@ -25,7 +27,7 @@
         ///
         /// - Parameters:
         ///   - members: The addresses of members or verifiers, in order of preference. ``Address`` lists the formats.
-        ///   - trust: The CAs for `https` addresses. A file is read once, by this initializer.
+        ///   - trust: The CAs for `https` addresses.
         ///   - credentials: The credentials for the management API. Verification needs none.
         ///   - configuration: The timeouts and the logger.
         public init(
@@ -34,14 +36,9 @@
         ) throws {
             var tls = TLSConfiguration.makeClientConfiguration()
             tls.minimumTLSVersion = .tlsv12
-            do {
-                if let certificates = try trust.load() { tls.trustRoots = .certificates(certificates) }
-            } catch {
-                throw CredenceError(.invalidConfiguration, "cannot read the CA certificates as PEM: \(error)")
-            }
             try self.init(
-                members: members, transport: AsyncHTTPClientTransport(tlsConfiguration: tls), credentials: credentials,
-                configuration: configuration)
+                members: members, transport: AsyncHTTPClientTransport(tlsConfiguration: tls, trust: trust),
+                credentials: credentials, configuration: configuration)
         }
     }
 #endif

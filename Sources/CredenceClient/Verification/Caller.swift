@@ -39,7 +39,7 @@ extension CredenceClient {
         public var projects: [String] = []
         /// The requested claims that the token has. Custom claims that a client signed itself are never included.
         public var claims: [String: JSONValue] = [:]
-        /// When the token expires. Only an imported token can have no expiry.
+        /// When the token expires. Only an API key or an imported token can have no expiry.
         public var expiresAt: Date?
         /// True if a partitioned member accepted the token from its last known state, and may have missed a revocation.
         /// This happens only in a cluster with the setting `staleness_policy=serve`.

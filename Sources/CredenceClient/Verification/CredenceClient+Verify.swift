@@ -4,7 +4,9 @@ extension CredenceClient {
     /// A member returns at most 32 claims, and the client always requests `exp`.
     static let claimsMax = 31
 
-    /// Asks a member whether a token is valid. Results are never cached, so a revocation takes effect on the next call.
+    /// Asks a member whether a token or an API key is valid.
+    ///
+    /// A revocation takes effect on the next call, unless you enable the cache with ``Configuration/cacheCapacity``.
     ///
     /// - Parameters:
     ///   - token: The token, without the `Bearer` prefix.
@@ -16,37 +18,30 @@ extension CredenceClient {
     public func verify(
         _ token: String, audience: String?, scopes: [String] = [], claims: [String] = []
     ) async throws -> Verification {
-        guard audience != "" else { throw CredenceError(.invalidRequest, "the audience must not be empty") }
-        guard claims.count <= Self.claimsMax else {
-            throw CredenceError(.invalidRequest, "at most \(Self.claimsMax) claims can be requested")
+        let query = try VerificationQuery(token, audience: audience, scopes: scopes, claims: claims)
+        guard let cache else { return try await decide(query).verification }
+        // A change that ends during the request must invalidate the result too, so the count is read first.
+        let changeCount: UInt64 = failover.changeCount
+        if let caller = cache.caller(for: query, changeCount: changeCount, now: failover.timing.now) {
+            return .accepted(caller)
         }
-        var request = MemberRequest(
-            .verification, .get, "/auth/verify",
-            query: [
-                ("audience", audience), ("scope", try MemberRequest.list(scopes, of: "scopes")),
-                ("claims", try MemberRequest.list(["exp"] + claims, of: "claims")),
-            ])
-        guard Secret(token).fitsInHeader else {
-            return .rejected(Rejection(token.isEmpty ? .missingToken : .malformed))
+        let decision: Decision = try await decide(query)
+        cache.store(decision, for: query, changeCount: changeCount)
+        return decision.verification
+    }
+
+    /// Asks the members. An acceptance by a stale member is returned only if no fresh member responds.
+    ///
+    /// - Parameter wanted: The other members are also asked if an acceptance is not valid beyond this time.
+    func decide(
+        _ query: VerificationQuery, validBeyond wanted: Duration? = nil, deadline: Duration? = nil
+    ) async throws -> Decision {
+        guard query.token.fitsInHeader else {
+            return Decision(.rejected(Rejection(query.token.value.isEmpty ? .missingToken : .malformed)))
         }
-        request.setBearerToken(Secret(token))
-        return try await failover.send(request) { response in
-            let reason: Rejection.Reason? = response.fields[.credenceReason].map(Rejection.Reason.init)
-            switch response.status {
-            case .ok:
-                return .accepted(try Caller(response.fields, requestedClaims: claims))
-            case .unauthorized where response.fields.contains(.credenceStale),
-                .forbidden where response.fields.contains(.credenceStale):
-                throw MemberResponse.Unusable(description: "the member rejected the token, but its state is stale")
-            case .unauthorized:
-                return .rejected(Rejection(reason ?? .invalidToken, status: .unauthorized, requiredScopes: []))
-            case .forbidden:
-                return .rejected(Rejection(reason ?? .insufficientScope, status: .forbidden, requiredScopes: scopes))
-            default:
-                // A member from before 0.3.0 responds with 400, because it does not know the claims parameter.
-                throw MemberResponse.Unusable(description: response.message)
-            }
-        }
+        return try await failover.send(
+            query.request, deadline: deadline, shortfall: { $0.shortfall(validBeyond: wanted) },
+            read: { try Decision($0, to: query) })
     }
 
     /// Verifies the bearer token in the `Authorization` header of a request that your service received.
@@ -56,13 +51,23 @@ extension CredenceClient {
     public func verify(
         headers: HTTPFields, audience: String?, scopes: [String] = [], claims: [String] = []
     ) async throws -> Verification {
+        guard let token = Self.bearerToken(in: headers) else { return .rejected(Rejection(.malformed)) }
+        return try await verify(token, audience: audience, scopes: scopes, claims: claims)
+    }
+
+    /// Returns an empty string if there is no bearer token, and nil if there are several `Authorization` headers.
+    package static func bearerToken(in headers: HTTPFields) -> String? {
         let values: [String] = headers[values: .authorization]
         // With two headers, other code in the service might read the one that was not verified.
-        guard values.count <= 1 else { return .rejected(Rejection(.malformed)) }
+        guard values.count <= 1 else { return nil }
         let scheme: String = "bearer "
         let value: String = values.first ?? ""
         let isBearer: Bool = value.prefix(scheme.count).lowercased() == scheme
-        let token: String = isBearer ? String(value.dropFirst(scheme.count).drop { $0 == " " }) : ""
-        return try await verify(token, audience: audience, scopes: scopes, claims: claims)
+        return isBearer ? String(value.dropFirst(scheme.count).drop { $0 == " " }) : ""
+    }
+
+    /// Throws the error that every verification with these requirements would throw.
+    package static func checkRequirements(audience: String?, scopes: [String], claims: [String]) throws {
+        _ = try VerificationQuery("", audience: audience, scopes: scopes, claims: claims)
     }
 }

@@ -1,5 +1,11 @@
 public import HTTPTypes
 
+#if canImport(FoundationEssentials)
+    public import FoundationEssentials
+#else
+    public import Foundation
+#endif
+
 extension CredenceClient {
     /// A member's decision about a token. If no member can decide, the client throws instead.
     ///
@@ -26,7 +32,7 @@ extension CredenceClient {
 
             /// The request has no bearer token. The client decides this without asking a member.
             public static let missingToken = Reason(rawValue: "missing_token")
-            /// The token is not a well-formed JWT.
+            /// The token is neither a well-formed JWT nor a well-formed API key.
             public static let malformed = Reason(rawValue: "malformed")
             /// The token's signing algorithm is missing or unknown.
             public static let unsupportedAlgorithm = Reason(rawValue: "unsupported_algorithm")
@@ -80,4 +86,9 @@ extension CredenceClient {
             return "\"\(String(decoding: allowed, as: UTF8.self))\""
         }
     }
+}
+
+extension CredenceClient.Rejection: LocalizedError {
+    /// The reason as a sentence. `whileValid` throws a rejection as an error.
+    public var errorDescription: String? { "the token was rejected: \(reason)" }
 }

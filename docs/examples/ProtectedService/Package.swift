@@ -8,6 +8,7 @@ let package = Package(
         // In your own application, use .package(url: "URL", branch: "main", traits: ["Hummingbird"]).
         .package(name: "credence", path: "../../..", traits: ["Hummingbird"]),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1"),
+        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     ],
     targets: [
         .executableTarget(
@@ -16,6 +17,7 @@ let package = Package(
                 .product(name: "CredenceClient", package: "credence"),
                 .product(name: "CredenceHummingbird", package: "credence"),
                 .product(name: "Hummingbird", package: "hummingbird"),
+                .product(name: "Logging", package: "swift-log"),
             ])
     ]
 )
