@@ -2,51 +2,6 @@ import JOSE
 import Subprocess
 import Testing
 
-/// A service from docs/examples.
-private struct ExampleService {
-    let file: String
-    private let port: Int
-    private let log: String
-    private let server: Server
-
-    init(_ file: String, members: [String], authorities: String, in directory: String) async throws {
-        let source = "\(directory)/\(file)"
-        try Files.write(Files.text("\(DocumentationPage.root)/docs/examples/\(file)"), to: source)
-        var (program, arguments) = (file.hasSuffix(".py") ? "python3" : "node", [source])
-        if file.hasSuffix(".go") {
-            (program, arguments) = ("\(directory)/service", [])
-            let built = try await Command.run(
-                "go", ["build", "-o", program, source], environment: ["GO111MODULE": "off"], secondsMax: 300)
-            guard built.exitCode == 0 else { throw TestFailure(built.transcript) }
-        }
-        self.file = file
-        port = try await FreePorts.take()
-        log = "\(source).log"
-        server = try await Server.start(
-            arguments, log: log, binary: program,
-            environment: [
-                "CREDENCE_URLS": members.joined(separator: ","), "CREDENCE_CA": authorities,
-                "NODE_EXTRA_CA_CERTS": authorities,
-                "PORT": "\(port)",
-            ])
-    }
-
-    func get(_ token: String?) async throws -> Answer {
-        guard server.isRunning else { throw TestFailure("\(file) exited: \(Files.tail(log))") }
-        return try await Member.curl((token.map { ["--oauth2-bearer", $0] } ?? []) + ["http://127.0.0.1:\(port)/"])
-    }
-
-    /// The first response other than 503. Elections and a busy machine can make every member unavailable for a moment.
-    func decision(on token: String?, _ situation: String) async throws -> Answer {
-        try await eventually("\(file), \(situation): a response other than 503", within: .seconds(60)) {
-            let response = try await get(token)
-            return [0, 503].contains(response.status) ? nil : response
-        }
-    }
-
-    func stop() async throws { try await server.end(by: .kill) }
-}
-
 extension ClusterTests {
     @Suite(
         "The examples in Protect your service",
@@ -65,7 +20,7 @@ extension ClusterTests {
             try Files.write(certificates, to: "\(directory)/ca.crt")
             var services: [ExampleService] = []
             do {
-                for file in ["service.py", "service.mjs", "service.go"] {
+                for file in ExampleService.scripts {
                     services.append(
                         try await ExampleService(
                             file, members: members, authorities: "\(directory)/ca.crt", in: directory))
@@ -94,6 +49,16 @@ extension ClusterTests {
                 #expect(
                     (response.fields["www-authenticate"] != nil) == (status != 200), "\(service.file), \(situation)")
             }
+        }
+
+        @Test("they pass the table of failure scenarios", arguments: ExampleService.scripts)
+        func failureScenarios(file: String) async throws {
+            try await ExampleService.runFailureScenarios(file)
+        }
+
+        @Test("their streams end at a revocation or a partition, and survive an election")
+        func streams() async throws {
+            try await ExampleStreams.check(ExampleService.scripts)
         }
 
         @Test("through a local verifier, they serve a valid token and return 401 or 403 for any other")

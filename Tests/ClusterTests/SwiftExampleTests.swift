@@ -3,14 +3,9 @@ import JOSE
 import Subprocess
 import Testing
 
-/// The programs that `cluster/build-example` builds.
-private enum SwiftExample {
-    static let directory: String? = ProcessInfo.processInfo.environment["CREDENCE_EXAMPLE_BUILD"]
-
-    static func program(_ name: String) -> String { "\(directory ?? "")/debug/\(name)" }
-
+extension SwiftExample {
     /// Writes the cluster CA to a file, and returns the variables that point a program at the cluster.
-    static func environment(for cluster: TestCluster) async throws -> [String: String?] {
+    fileprivate static func environment(for cluster: TestCluster) async throws -> [String: String?] {
         let file: String = "\(cluster.directory)/ca.crt"
         try Files.write(try await cluster[0].operate("cluster", "certificate", "--authority").output, to: file)
         let members: [String] = await cluster.members.map { "https://\($0.address)" }
@@ -133,6 +128,24 @@ extension ClusterTests {
             }
         }
 
+        @Test("The example passes the table of failure scenarios")
+        func failureScenarios() async throws {
+            try await ExampleService.runFailureScenarios(ExampleService.swift)
+        }
+
+        @Test("The example's streams end at a revocation or a partition, and survive an election")
+        func streams() async throws {
+            try await ExampleStreams.check([ExampleService.swift])
+        }
+
+        @Test("The middleware reports a malformed scope at startup")
+        func malformedScope() async throws {
+            let program: String = SwiftExample.program("API")
+            #expect(try await Command.run(program, ["reports"]).line == "The middleware started.")
+            let run = try await Command.run(program, ["two words"], environment: ["SWIFT_BACKTRACE": "enable=no"])
+            #expect(run.exitCode != 0 && run.errorOutput.contains("one name without spaces"), "\(run.transcript)")
+        }
+
         /// Each member fails in turn, so the faults hit the leader and the member that the service prefers.
         @Test("Freezing or killing any one member causes no failed request")
         func failover() async throws {
@@ -185,7 +198,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("A program that also uses jwt-kit manages tokens, certificates and roles through the library")
+        @Test("A program that also uses jwt-kit manages tokens, API keys, certificates and roles through the library")
         func scenario() async throws {
             let loopback: Int = try await FreePorts.take()
             try await withCluster(
