@@ -20,9 +20,12 @@ package enum PastedToken {
     /// consists only of token prefixes.
     package static let triesMax = 2_000
 
-    /// Returns the compact JWS in the text. If there is none, returns the trimmed text, which may be a token's name.
+    /// Returns the compact JWS or the API key in the text. If there is none, returns the trimmed text, which may be a token's name.
     package static func jws(in text: String) throws(Flaw) -> String {
-        try find(in: text, isWhole: isWholeJWS) ?? PlainText.trimmed(text)
+        if let token: String = try find(in: text, isWhole: isWholeJWS) { return token }
+        let keys = Set<String>(text.utf8.count <= textBytesMax ? APIKeyText.all(in: PlainText.visible(text)) : [])
+        guard keys.count <= 1 else { throw .several(keys.count) }
+        return keys.first ?? PlainText.trimmed(text)
     }
 
     /// Returns a join or enrollment token in its original encoding together with its decoded JSON, or nil if there is
@@ -43,6 +46,7 @@ package enum PastedToken {
     package static func isWhole(in text: String) -> Bool {
         do throws(Flaw) {
             return try find(in: text) { isWholeJWS($0) || object(ofToken: $0) != nil } != nil
+                || !APIKeyText.all(in: text).isEmpty
         } catch {
             return true
         }

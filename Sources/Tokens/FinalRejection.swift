@@ -15,6 +15,8 @@ package enum FinalRejection {
         switch reason {
         // The revocation of a token, an issuer, a session or an ancestor cannot be undone.
         case .unsupportedAlgorithm, .expired, .tokenRevoked, .certificateBindingMismatch: true
+        // The cluster may have imported its first API keys, which have no format of their own.
+        case .malformed where APIKeyLookup.mayBeImported(token): false
         // An external issuer's settings and keys decide how its tokens are read.
         case .malformed, .missingClaim, .algorithmMismatch: !mayBeOfExternalIssuer(token, in: view)
         case .badSignature: !mayBeOfExternalIssuer(token, in: view) && !TokenVerifier.isForImportedKeys(token)

@@ -196,7 +196,8 @@ enum TokenRules {
             switch token.method {
             case .issuer: true
             case .certificate: isMeant(audiences, for: wanted, in: view) || audiences?.contains(where: view.isOwnAddress) ?? false
-            case .cluster, .imported: isMeant(audiences, for: wanted, in: view)
+            // An API key never opens the cluster's own API, even if that is its audience.
+            case .cluster, .imported: !token.isAPIKey && isMeant(audiences, for: wanted, in: view)
             }
         }
     }

@@ -28,12 +28,16 @@ package enum TokenVerifier {
             cache?.lookups.threadHits.increment()
             verified = known
         } else {
-            do {
-                verified = try signatureChecked(token, in: view, at: clock, cache: cache)
+            do throws(RejectionReason) {
+                if let lookup = APIKeyLookup(token, in: view, at: clock) {
+                    verified = try lookup.token()
+                } else {
+                    verified = try signatureChecked(token, in: view, at: clock, cache: cache)
+                    cache?.insert(token, verified, hash: hash)
+                }
             } catch {
                 return .rejected(error)
             }
-            cache?.insert(token, verified, hash: hash)
         }
         var first = FirstFault()
         TokenRules.judge(verified, in: view, at: clock, expecting: expectation, telling: &first)

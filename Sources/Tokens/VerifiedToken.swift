@@ -63,6 +63,8 @@ package final class VerifiedToken: Sendable {
     let strangeKeyID: String?
     /// Unix seconds in which the certificate that signed is valid, both ends included; nil for other methods.
     let certificateValidity: ClosedRange<Int64>?
+    /// Nil unless the token is an API key. This is the key's own expiry, and `expiresAt` is that of the presented secret.
+    let apiKeyExpiresAt: Int64?
     /// The day on which `UseRecorder` last handled this object, in days since 1970. It never affects a verdict.
     let recordedDay: Atomic<Int64> = Atomic(-1)
 
@@ -71,6 +73,8 @@ package final class VerifiedToken: Sendable {
     package var boundThumbprint: String? {
         if case .certificate(let thumbprint) = binding { thumbprint } else { nil }
     }
+
+    package var isAPIKey: Bool { apiKeyExpiresAt != nil }
 
     /// Those that it speaks for or comes from, and the one that it is bound to.
     var allCertificates: [String] { certificates + [boundThumbprint].compactMap(\.self) }
@@ -115,6 +119,23 @@ package final class VerifiedToken: Sendable {
             sessionRevocationName = nil
         }
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
+        apiKeyExpiresAt = nil
+    }
+
+    /// An API key counts as a token of the cluster whose claims are in its record.
+    init(apiKey record: borrowing NamedTokenRecord, validUntil end: Int64?, issuer: String?) {
+        (method, keyID, keyVersion) = (.cluster, "", .zero)
+        (self.issuer, subject, scopes, audiences) = (issuer, record.subject, ScopeSet(record.scopes), record.audiences)
+        (issuedAt, notBeforeAt, expiresAt, apiKeyExpiresAt) = (record.issuedAt, nil, end, record.expiresAt)
+        (revocationKey, trace) = (RevocationKey(record.id), record.trace)
+        roles = record.roleID.map(TokenRoles.init(issuedThrough:))
+        claims = record.claims(issuer: issuer, expiresAt: end)
+        (binding, lineage, foreign, client, authorityClient, secretClients) = (.none, TokenLineage(), nil, nil, nil, [])
+        (issuerRevocationName, sessionRevocationName, strangeKeyID, certificateValidity) = (nil, nil, nil, nil)
+        subjectRevocationName = RevocationTarget.name(ofSubject: subject)
+        certificates = Fingerprint.isValid(subject) ? [subject] : []
+        certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
+        if let day: UTCDay = record.lastUsedOn { recordedDay.store(day.daysSince1970, ordering: .relaxed) }
     }
 
     /// Who speaks by such a token: whoever holds the node's secret or got a token from him.

@@ -51,7 +51,7 @@ package struct TableUsage: Sendable, Equatable {
     private static func credentials(in state: TrustState) -> [TableUsage] {
         [
             TableUsage(
-                "named tokens", state.namedTokens.count, of: StateLimits.namedTokensMax,
+                "named tokens", state.namedTokens.count, of: state.namedTokensMax,
                 remedy: "Revoke named tokens that you no longer use."),
             TableUsage(
                 "trusted certificates", state.certificates.count, of: StateLimits.certificatesMax,

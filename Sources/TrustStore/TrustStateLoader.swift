@@ -1,3 +1,4 @@
+import HashTreeCollections
 package import JOSE
 
 /// Why stored rows are no state of this version.
@@ -26,6 +27,7 @@ extension StateLoadError: CustomStringConvertible {
 package struct TrustStateLoader {
     private var state = TrustState()
     private var revokedTokens = RevocationTableLoader()
+    private var sharing = TokenValueSharing()
     private var rowsCount = 0
     private var hasMeta = false
 
@@ -56,6 +58,9 @@ package struct TrustStateLoader {
     package consuming func finish() throws(StateLoadError) -> TrustState {
         guard hasMeta || rowsCount == 0 else { throw .missingMeta }
         state.revokedTokens = revokedTokens.finish()
+        for index in NamedTokenRecord.indexes {
+            state.indexes.build(index.name, from: state.namedTokens.values.compactMap(index.entry))
+        }
         return state
     }
 
@@ -65,6 +70,12 @@ package struct TrustStateLoader {
             let record = try RevocationRecord(json: json)
             revokedTokens.insert(record)
             return record.rowKey
+        }
+        if collection == .namedTokens {
+            // `finish` builds the indexes.
+            let record: NamedTokenRecord = sharing.shared(try NamedTokenRecord(json: json))
+            state.namedTokens[record.id] = record
+            return record.id
         }
         guard let type = Registry.rows[collection.rawValue] else { return "" }
         let record = try type.init(json: json)

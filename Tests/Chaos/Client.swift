@@ -72,7 +72,9 @@ struct Client {
         let isSteady = random.below(6) == 0
         let ownSubject = !isSteady && random.below(3) == 0 ? "s-\(getpid())-\(caller.process)-\(nextSerial())" : nil
         // Of the key that no victim has.
-        let body: JSON = ["subject": .string(ownSubject ?? "chaos"), "scopes": ["read"], "expires_in": 86_400, "algorithm": "ES256"]
+        let signed: JSON = ["subject": .string(ownSubject ?? "chaos"), "scopes": ["read"], "expires_in": 86_400, "algorithm": "ES256"]
+        let apiKey: JSON = ["subject": .string(ownSubject ?? "chaos"), "scopes": ["orders"], "audience": "chaos", "api_key": true]
+        let body: JSON = random.below(5) == 0 ? apiKey : signed
         caller.call(.mint, key: "", at: member, "POST", "/1.0/tokens", body, seconds: Self.timeout) { call, reply in
             guard var made = reply.metadata.token, reply.status < 300 else { return call.failed(reply) }
             if let ownSubject { made = TrackedToken(kind: .subject, id: ownSubject, text: made.text) }

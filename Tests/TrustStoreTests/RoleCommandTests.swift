@@ -210,7 +210,7 @@ struct RoleCommandTests {
     func tokenQuota() throws {
         var (log, holder) = try withRole()
         log.apply(PutRole(name: "other", newID: "r2", limits: Self.limits))
-        for number in 0..<StateLimits.namedTokensMax / 2 {
+        for number in 0..<log.state.namedTokensMax / 2 {
             let record = NamedTokenRecord(
                 token: Self.token("t\(number)"), roleID: number == 0 ? "r2" : "r1")
             log.insert(record)

@@ -51,7 +51,7 @@ struct TableIndexTests {
             record.put(into: &state)
             if number <= 20 || number % 5 == 2 || number % 5 == 4 { expected.insert(record.id) }
         }
-        #expect(RoleQuota.obsoleteTokens(in: state, at: 20) == expected)
+        #expect(RoleQuota.obsoleteTokens(in: state, at: 20, countMax: .max) == expected)
     }
 
     @Test("a renamed certificate is found only by its new name, also after a restart")

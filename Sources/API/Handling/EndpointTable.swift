@@ -17,6 +17,7 @@ struct EndpointTable: Sendable {
         endpoints: [
             ServerEndpoints.all,
             TokenEndpoints.all,
+            APIKeyEndpoints.all,
             RevokeEndpoint.all,
             RevocationEndpoints.all,
             AccessEndpoints.all,

@@ -176,6 +176,8 @@ extension RefusalCode {
         case .certificateChanged, .memberChanged, .settingsChanged, .versionChanged, .roleChanged: .preconditionFailed
         case .roleShareFull, .roleReserveReached: .conflict
         case .certificateSuperseded: .conflict
+        case .apiKeyUnknown: .notFound
+        case .apiKeyEnded, .apiKeyTraceFull: .conflict
         case .memberTooOld, .memberRole, .memberRemoved, .dataKeyChanged, .authorityOverlaps, .issuerChanged: .conflict
         case .memberUnknown, .signingKeyUnknown, .namedTokenUnknown, .certificateUnknown, .revocationUnknown, .importedKeyUnknown,
             .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .roleUnknown: .notFound

@@ -106,7 +106,7 @@ struct VisibleRoles: Sendable {
     static let all = VisibleRoles(ids: nil)
 
     /// Nil if the caller may see every record.
-    fileprivate let ids: Set<String>?
+    let ids: Set<String>?
 
     /// - Parameter roleID: the role through which a record was issued, if any.
     func includes(_ roleID: String?) -> Bool {

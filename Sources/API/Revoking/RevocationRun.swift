@@ -20,6 +20,10 @@ struct RevocationRun {
         guard revocation.since <= exchange.member.time.roughSeconds else {
             throw .field("since", "is in the future, so nothing was revoked")
         }
+        // The revocation would leave the key valid, and publish it in lists and in the audit log.
+        guard revocation.holder.kind != .owner || !exchange.view.tokens.isAPIKey(revocation.holder.id) else {
+            throw .badRequest("this is an API key and not an owner, so nothing was revoked; use `credence revoke KEY`")
+        }
         self.revocation = revocation
         self.exchange = exchange
     }

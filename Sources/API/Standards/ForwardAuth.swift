@@ -14,12 +14,13 @@ enum ForwardAuth {
     static let path = "/auth/verify"
     /// All it knows. Anything else is refused: a misspelt `scope` in a proxy's configuration must not
     /// become a check that nobody makes.
-    static let parameters: Set = ["scope", "audience", "claims", "consistency"]
+    static let parameters: Set = ["scope", "audience", "claims", "from", "consistency"]
 
     /// What a request requires of the token, and which claims it wants returned.
     struct Question: Sendable {
         var expectation = Expectation()
         var claims: RequestedClaims?
+        var places = CredentialPlaces()
     }
 
     static let noToken = Problem.notAuthorized(.missing, message: "no bearer token in the Authorization header")
@@ -86,13 +87,11 @@ extension APIHandler {
             let conditions = try Conditions(head, query)
             let question = ForwardAuth.Question(
                 expectation: Expectation(scope: try query.value("scope"), audience: try query.value("audience")),
-                claims: try RequestedClaims(try query.value("claims")))
+                claims: try RequestedClaims(try query.value("claims")), places: try CredentialPlaces(try query.value("from")))
             if conditions.areMet(by: view) { return .now(try vouch(request, question, view, label)) }
             // Waiting is for those who hold something that looks like a token, and not at will: who
             // waits holds a place that others need.
-            guard let authorization = head.authorizationRange,
-                BearerToken.range(in: authorization, of: head.bytes.span) != nil
-            else { throw ForwardAuth.noToken }
+            _ = try question.places.credential(in: head)
             if !request.connection.isUnix { try limitStrangers(request) }
             return .later { await self.forwardAuthLater(request, conditions, question, label) }
         } catch {
@@ -114,11 +113,8 @@ extension APIHandler {
     private func vouch(
         _ request: IncomingRequest, _ question: ForwardAuth.Question, _ view: MemberView, _ label: RequestLabel
     ) throws(Problem) -> OutgoingResponse {
-        let head = request.head
-        let bytes = head.bytes.span
-        guard let authorization = head.authorizationRange,
-            let token = BearerToken.range(in: authorization, of: bytes)
-        else { throw ForwardAuth.noToken }
+        let (source, token) = try question.places.credential(in: request.head)
+        let bytes = source.span
         let workspace = workspace.value
         var judgedAt = request.requestStart
         let (verdict, freshness) = member.vouch(
@@ -137,7 +133,7 @@ extension APIHandler {
             var problem = Self.problem(reason, question.expectation)
             // The client libraries of 0.3.0 try another member after a rejection with this header.
             if !freshness.vouches { problem.fields[.credenceStale] = "true" }
-            throw problem
+            throw question.places.challenging(problem)
         }
     }
 

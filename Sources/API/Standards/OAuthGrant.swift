@@ -98,6 +98,10 @@ struct OAuthGrant {
             }
             throw OAuthError(.invalidRequest, "subject_token was rejected: \(verdict.reason?.disclosed ?? "")")
         }
+        // The new token would outlive a rotation of the key, and could name the cluster as its audience.
+        guard !token.isAPIKey else {
+            throw OAuthError(.invalidRequest, "subject_token is an API key, which cannot be exchanged")
+        }
         let audiences = try audiences(requested: request.audiences, by: client, exchanging: token)
         let available = try scopes(of: token, for: audiences)
         let scopes = request.scopes ?? client.share(of: available)

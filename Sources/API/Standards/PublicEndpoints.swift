@@ -79,6 +79,11 @@ enum PublicEndpoints {
             EndpointDocument.Parameter(name: "scope", summary: "Required scopes, separated by spaces."),
             EndpointDocument.Parameter(name: "audience", summary: "Required audience (aud)."),
             EndpointDocument.Parameter(
+                name: "from",
+                summary:
+                    "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+            ),
+            EndpointDocument.Parameter(
                 name: "claims",
                 summary:
                     "Names of up to \(RequestLimits.claimsMax) claims to return in X-Auth-Claims, separated by spaces."

@@ -3,18 +3,19 @@ import Tokens
 import TrustStore
 
 package struct TokenFields: Fields {
-    package static let summary: String = "The record of a stored token. It does not contain the JWT."
+    package static let summary: String = "The record of a stored token. It does not contain the JWT or the API key."
 
     package let id = Field("id", .string)
     package let name = Field("name", .string)
     package let subject = Field("subject", .string)
     package let scopes = Field("scopes", .strings)
-    package let keyID = Field("key_id", .string)
+    package let keyID = Field("key_id", .string, "The signing key. It is empty for an API key.")
     package let createdAt = Field("created_at", .time)
     package let createdBy = Field("created_by", .string)
     package let createdByName = NullableField(
         "created_by_name", .string, "The name of the certificate in created_by, if it is one.")
-    package let expiresAt = Field("expires_at", .time)
+    package let expiresAt = Field(
+        "expires_at", .time, "For an API key that does not expire, this is the end of the year 9999.")
     package let revoked = Field("revoked", .boolean, absent: false)
     package let role = NullableField(
         "role", .string, "The role through which the token was issued, while that role exists.")
@@ -22,6 +23,7 @@ package struct TokenFields: Fields {
         "audience", .strings, "Null if a version before 0.4.0 issued the token and did not store its audience.",
         mayBeOmitted: true)
     package let use = Included<LastUseFields>()
+    package let key = Included<StoredAPIKeyFields>()
 
     package init() {}
 }
@@ -49,6 +51,11 @@ package struct NewTokenFields: Fields {
     package let certificateFingerprint = OptionalField(
         "certificate_fingerprint", .string,
         "Bind the token to the client certificate with this fingerprint (hexadecimal SHA-256 of the DER).")
+    package let apiKey = OptionalField(
+        "api_key", .boolean, "Issue an API key instead of a JWT. It needs an audience, and does not expire by default.")
+    package let prefix = OptionalField("prefix", .string, "Prefix of the API key. Default: crd.")
+    package let metadata = OptionalField(
+        "metadata", .anyObject, "Up to 1 KiB of JSON that is returned as the API key's claim metadata.")
 
     package init() {}
 }
@@ -56,7 +63,7 @@ package struct NewTokenFields: Fields {
 package struct IssuedTokenFields: Fields {
     package static let summary: String = "A newly issued token."
 
-    package let token = Field("token", .string, "The JWT. It is returned only once.")
+    package let token = Field("token", .string, "The JWT or the API key. It is returned only once.")
     package let id = Field("id", .string, "The token ID (jti).")
     package let keyID = Field("key_id", .string)
     package let expiresAt = Field("expires_at", .time)

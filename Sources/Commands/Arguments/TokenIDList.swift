@@ -37,6 +37,9 @@ enum TokenIDList {
         if id.contains("eyJ"), TokenArgument.looksLikeToken(id) {
             return "contains a whole token. Pass its ID, or revoke it with `credence revoke token`."
         }
+        if !APIKeyText.all(in: id).isEmpty {
+            return "contains an API key. Pass its ID, or revoke it with `credence revoke token`."
+        }
         let isOneWord = !id.isEmpty && id.utf8.allSatisfy { (0x21...0x7E).contains($0) && !",;|".utf8.contains($0) }
         if !isOneWord || TokenIDText.hasSurroundingText(id) {
             return "is not a single token ID. Remove titles, other columns and any other text."

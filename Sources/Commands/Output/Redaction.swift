@@ -1,3 +1,5 @@
+import Intake
+
 /// Removes credentials from error messages.
 ///
 /// Many messages repeat an argument, and users pass a token or a key where an address or a file name belongs.
@@ -11,7 +13,8 @@ package enum Redaction {
     private static let keyLabel = Array("PRIVATE KEY-----".utf8)
 
     package static func applied(to message: String) -> String {
-        var rest = Array(message.utf8)[...]
+        let withoutKeys: String = APIKeyText.all(in: message).reduce(message) { $0.replacing($1, with: placeholder) }
+        var rest = Array(withoutKeys.utf8)[...]
         var output: [UInt8] = []
         while let byte = rest.first {
             if rest.starts(with: tokenStart), case let run = rest.prefix(while: isTokenByte), run.count >= tokenBytesMin

@@ -138,6 +138,7 @@ struct TokenRevocation: ParsableArguments {
         let text = try TokenArgument.read(token)
         if TokenArgument.looksLikeToken(text) { return try await options.revoke(Body { $0.token = text }, of: TokenArgument.claims(text)) }
         let remote = try options.connection.remote()
+        if await Self.isAPIKey(text, remote) { return try await options.revoke(Body { $0.token = text }) }
         let known: Body<TokenFields>?
         do throws(CommandFailure) {
             known = try await Self.known(text, remote)
@@ -160,8 +161,18 @@ struct TokenRevocation: ParsableArguments {
         try await options.revoke(Body { $0.tokenID = id })
     }
 
+    /// An imported key has no format of its own, so only a member can recognize it.
+    private static func isAPIKey(_ text: String, _ remote: Remote) async -> Bool {
+        guard APIKeyText.all(in: text).isEmpty else { return true }
+        let check = Body<TokenCheckFields> { $0.token = text }
+        guard text.utf8.count >= 16, let verdict = try? await remote.post("/1.0/tokens/verify", check.object).decoded(as: TokenVerificationFields.self) else { return false }
+        return verdict.tokenID != nil
+    }
+
     /// By its id, or by its name.
     static func known(_ text: String, _ remote: Remote) async throws(CommandFailure) -> Body<TokenFields>? {
+        // The text becomes part of a URL, which proxies log.
+        guard APIKeyText.all(in: text).isEmpty else { throw .usage("this is an API key, and not its name or ID; `credence token explain` shows both") }
         let tokens = try await ExistingResources(remote: remote).tokens(withNameOrID: text)
         if let token = tokens.first(where: { $0.id == text }) { return token }
         let named = tokens.filter { $0.name == text }

@@ -3,23 +3,26 @@ import Bodies
 import HTTP
 import Intake
 import JOSE
+import TrustStore
 
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "token", abstract: "Create, verify and revoke tokens.",
-        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, TokenRenewCommand.self])
+        commandName: "token", abstract: "Create, verify and revoke tokens and API keys.",
+        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Rotate.self, Import.self, TokenRenewCommand.self])
 }
 
 extension TokenCommand {
     struct Create: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Create a token (a signed JWT).",
+            abstract: "Create a token: a signed JWT, or an API key.",
             discussion: """
                 Only the token is printed to standard output.
 
-                Example:
+                Examples:
                   credence token create --subject alice --scope orders:read \\
                     --audience orders --expires-in 12h
+                  credence token create --api-key --prefix acme --name orders-42 \\
+                    --subject customer/42 --scope orders --audience api.example
                 """)
 
         @Option(help: "Subject (sub) of the token: the user or service that it identifies.") var subject: String
@@ -35,6 +38,9 @@ extension TokenCommand {
         @Option(help: "Additional claims, as a JSON object.") var claims: String?
         @Option(help: "Store the token's metadata under this name, so that you can list it and revoke it by name.") var name: String?
         @Option(help: "Bind the token to the client certificate with this SHA-256 fingerprint. It is then valid only together with that certificate.") var certificateFingerprint: String?
+        @Flag(help: "Create an API key instead of a JWT. It needs an audience, and does not expire by default.") var apiKey: Bool = false
+        @Option(help: "Prefix of the API key. Default: crd.") var prefix: String?
+        @Option(help: "Metadata of the API key, as a JSON object. Services receive it as the claim metadata.") var metadata: String?
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
 
@@ -46,6 +52,7 @@ extension TokenCommand {
                 return try await ExistingResources(remote: remote).token(named: name, subject: subject)
             }
             if exists { return }
+            if apiKey { try await remote.requireVersion(minor: 4, alternative: "create a JWT") }
             let token = try await remote.post("/1.0/tokens", body.object).decoded(as: IssuedTokenFields.self)
             let granted = body.scopes
             if Terminal.isErrorTerminal, AudienceNotice.applies(scopes: granted, audience: audience),
@@ -53,12 +60,13 @@ extension TokenCommand {
             {
                 Terminal.error(AudienceNotice.text)
             }
-            if let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
+            if !apiKey, let warning = ScopeMistake.warning(of: scopes) { Terminal.error(warning) }
             await UnknownRoleWarning.print(for: granted, remote)
             if let text = connection.format.text(of: token.json) { return Terminal.out(text) }
-            Terminal.error(
-                "id \(Table.printable(token.id)), key \(Table.printable(token.keyID)), expires \(Table.cell(token[\.expiresAt]))")
-            if Terminal.isErrorTerminal, name == nil, !granted.contains("admin") {
+            let signer: String = apiKey ? "" : ", key \(Table.printable(token.keyID))"
+            let end: String = apiKey && token.expiresAt == StoredAPIKey.neverExpiresAt ? "never" : Table.cell(token[\.expiresAt])
+            Terminal.error("id \(Table.printable(token.id))\(signer), expires \(end)")
+            if Terminal.isErrorTerminal, name == nil, !apiKey, !granted.contains("admin") {
                 Terminal.error("This token is not stored, so `credence token list` does not show it. Pass --name to store a token.")
             }
             Terminal.out(token.token)
@@ -76,6 +84,12 @@ extension TokenCommand {
             if let claims {
                 guard let object = try? JSON(parsing: claims).objectValue else { throw .usage("--claims must be a JSON object") }
                 body.claims = object
+            }
+            guard apiKey || prefix == nil && metadata == nil else { throw .usage("--prefix and --metadata need --api-key") }
+            (body.apiKey, body.prefix) = (apiKey ? true : nil, prefix)
+            if let metadata {
+                guard let object = try? JSON(parsing: metadata).objectValue else { throw .usage("--metadata must be a JSON object") }
+                body.metadata = object
             }
             return body
         }
@@ -140,7 +154,7 @@ extension TokenCommand {
     }
 
     struct List: Verb {
-        static let configuration = CommandConfiguration(abstract: "List stored tokens. Only named tokens and tokens with the admin scope are stored.")
+        static let configuration = CommandConfiguration(abstract: "List stored tokens. Only API keys, named tokens and tokens with the admin scope are stored.")
         @Option(help: "List only tokens with this subject (sub).") var subject: String?
         @Option(help: ListFilter.scopeHelp) var scope: String?
         @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
@@ -149,11 +163,13 @@ extension TokenCommand {
 
         func perform() async throws(CommandFailure) {
             let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor)
+            let isTable: Bool = connection.format == .table
             connection.format.show(
                 try await filter.list("/1.0/tokens", by: \TokenFields.id, at: connection),
                 columns: [
                     .init("NAME", \.name), .init("ID", \.id), .init("SUBJECT", \.subject), .init("SCOPES", \.scopes),
-                    .init("EXPIRES", \.expiresAt), .init("REVOKED", \.revoked), .maker { ($0.createdByName, $0.createdBy) }, .lastUse(),
+                    .init("EXPIRES") { isTable && $0.key.apiKey == true && $0.expiresAt == StoredAPIKey.neverExpiresAt ? "never" : $0[\.expiresAt] },
+                    .init("REVOKED", \.revoked), .maker { ($0.createdByName, $0.createdBy) }, .lastUse(),
                 ])
         }
     }

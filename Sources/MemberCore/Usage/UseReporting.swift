@@ -30,7 +30,7 @@ package struct UseReporting {
     /// At most one entry for each credential that was stored when it was added.
     private var pending: [UsedCredential: UTCDay] = [:]
     /// The pending credentials that the current round has not handled yet.
-    private var round: [UsedCredential] = []
+    private var round = UseRound([])
     private var leader: MemberID?
     /// Nil until the current leader has received a report.
     private var lastReportAt: MonotonicInstant?
@@ -86,13 +86,15 @@ package struct UseReporting {
     /// - Parameter leader: nil if there is none, or if this member cannot send to it now.
     package mutating func step(leader: MemberID?, in state: TrustState, now: MonotonicInstant, time: Int64) -> [Output]
     {
-        if leader != self.leader { (self.leader, round, lastReportAt, departures) = (leader, [], nil, Departures()) }
+        if leader != self.leader {
+            (self.leader, round, lastReportAt, departures) = (leader, UseRound([]), nil, Departures())
+        }
         guard state.tracksUse, let leader else { return [] }
         let interval: Duration = .seconds(state.settings.useReportSeconds)
         guard leader != own else {
             reportedAt[own] = time
             if round.isEmpty, now - lastProposalAt >= (hasUrgentUses ? Self.urgentInterval : interval) {
-                (round, hasUrgentUses) = (Self.ordered(pending.keys), false)
+                (round, hasUrgentUses) = (UseRound(pending.keys), false)
             }
             let notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
             if !notes.isEmpty { lastProposalAt = now }
@@ -100,7 +102,7 @@ package struct UseReporting {
         }
         let isLeaving: Bool = state.members[own]?.isLeaving == true
         let isDue: Bool = round.isEmpty && (isLeaving || lastReportAt.map { now - $0 >= interval } ?? true)
-        if isDue { (round, lastReportAt) = (Self.ordered(pending.keys), now) }
+        if isDue { (round, lastReportAt) = (UseRound(pending.keys), now) }
         var notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
         // An empty report from a leaving member tells the leader that it has nothing left.
         if isDue, notes.isEmpty, !isLeaving || pending.isEmpty { notes = [NoteUse([], on: UTCDay(containing: time))] }
@@ -110,20 +112,15 @@ package struct UseReporting {
     /// The uses that a stopping member sends to the leader, or proposes if it leads.
     package mutating func finalNotes(in state: TrustState, time: Int64) -> [NoteUse] {
         guard state.tracksUse else { return [] }
-        round = Self.ordered(unrecorded(in: state).keys)
+        round = UseRound(unrecorded(in: state).keys)
         return takeNotes(Self.credentialsAtStopMax, in: state, time: time)
-    }
-
-    /// The order of a round decides which credentials share a note, so it must not be that of a dictionary.
-    private static func ordered(_ credentials: some Sequence<UsedCredential>) -> [UsedCredential] {
-        credentials.sorted { $0.kind == $1.kind ? $0.id < $1.id : $0.kind.rawValue < $1.kind.rawValue }
     }
 
     /// Handles the next part of the round, and forgets the uses that the state already has.
     private mutating func takeNotes(_ countMax: Int, in state: TrustState, time: Int64) -> [NoteUse] {
         var byDay: [UTCDay: [UsedCredential]] = [:]
-        for _ in 0..<min(countMax, round.count) {
-            let credential: UsedCredential = round.removeLast()
+        for _ in 0..<countMax {
+            guard let credential: UsedCredential = round.next() else { break }
             // The cluster's time may have been set back since the use.
             guard let day: UTCDay = pending[credential].map({ min($0, UTCDay(containing: time)) }) else { continue }
             if credential.isNews(on: day, in: state) {

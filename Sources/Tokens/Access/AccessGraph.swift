@@ -34,7 +34,7 @@ package struct AccessGraph: Sendable {
             ? FingerprintText.whole(holder.id) : nil
         let isOwn: (AccessItem) -> Bool = holder.owns(in: view.state)
         var others: [AccessItem] = []
-        for item in view.accessItems(at: now) {
+        for item in view.accessItems(at: now) + holder.candidateTokens(in: view.state).map(view.item).filter(isOwn) {
             if isOwn(item) {
                 addOwn(view.judged(item, at: now), of: holder.id, since: since, in: view.state)
             } else {
@@ -43,7 +43,7 @@ package struct AccessGraph: Sendable {
         }
         for name in spellings + [fingerprint].compactMap(\.self) { addSource(name, since: since) }
         for position in items.indices { items[position].isSelfIssued = covers(items[position].trace) }
-        if !sources.isEmpty { addDescendants(among: others, in: view, at: now) }
+        if !sources.isEmpty { addDescendants(among: others, except: isOwn, in: view, at: now) }
         items.sort { ($0.isMade ? 1 : 0, $0.createdAt, $0.id) < ($1.isMade ? 1 : 0, $1.createdAt, $1.id) }
     }
 
@@ -64,18 +64,33 @@ package struct AccessGraph: Sendable {
 
     /// A trace names every principal above an item. An item from before traces names only its creator, so the items
     /// that it created in turn are found in a further pass.
-    private mutating func addDescendants(among candidates: [AccessItem], in view: TokenView, at now: Int64) {
+    ///
+    /// Stored tokens become candidates only once a principal above them is found.
+    private mutating func addDescendants(
+        among candidates: [AccessItem], except isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64
+    ) {
         let state: TrustState = view.state
         let untracedUntil = state.untracedUntil ?? -1
-        var rest = candidates.map { item in
+        func candidate(_ item: AccessItem) -> (item: AccessItem, creator: String?) {
             let isUntraced = item.trace.isEmpty || item.createdAt <= untracedUntil
             return (item: item, creator: isUntraced ? Principal.digest(of: item.createdBy) : nil)
+        }
+        var rest = candidates.map(candidate)
+        var tokenGroups: [(token: NamedTokenRecord, principals: [String])] = state.oneTokenOfEachIssuer.map {
+            ($0, $0.trace.steps.map(\.principal) + [Principal.digest(of: $0.createdBy)])
         }
         // An admin token that expired before traces began issued only untraced items. Others may share its subject, so
         // only its own lifetime counts.
         var lifetimes: [String: [ClosedRange<Int64>]] = [:]
         var countBefore: Int
         repeat {
+            let start: Int = tokenGroups.partition { [sources, lifetimes] in
+                $0.principals.contains { sources[$0] != nil || lifetimes[$0] != nil }
+            }
+            for group in tokenGroups[start...] {
+                rest += state.tokens(withIssuerOf: group.token).map(view.item).filter { !isOwn($0) }.map(candidate)
+            }
+            tokenGroups.removeSubrange(start...)
             countBefore = rest.count
             var unrelated: [(item: AccessItem, creator: String?)] = []
             for (var item, creator) in rest {

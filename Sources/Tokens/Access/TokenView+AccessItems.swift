@@ -4,14 +4,15 @@ internal import Raft
 internal import TrustStore
 
 extension TokenView {
-    /// Every stored item of the cluster. Pass an item through `judged` before you read its standing.
+    /// Every stored item of the cluster, except for its stored tokens, which are too many and have indexes instead.
+    ///
+    /// Pass an item through `judged` before you read its standing.
     func accessItems(at now: Int64) -> [AccessItem] {
         let certificates = state.certificates.values.map { record in
             AccessItem(
                 kind: .certificate, id: record.fingerprint, name: record.name, standing: .works,
                 createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
         }
-        let tokens = state.namedTokens.values.map(item)
         let addTokens = state.addTokens.values.map { record in
             AccessItem(
                 kind: .addToken, id: record.id, name: record.name,
@@ -56,7 +57,7 @@ extension TokenView {
                 createdBy: record.createdBy, trace: record.trace)
         }
         return Array(
-            [certificates, tokens, clients, addTokens, joinTokens, authorities, issuers, importedKeys, members, roles]
+            [certificates, clients, addTokens, joinTokens, authorities, issuers, importedKeys, members, roles]
                 .joined()) + deletedItems(at: now)
     }
 
@@ -64,7 +65,7 @@ extension TokenView {
         AccessItem(
             kind: .token, id: record.id, name: record.name, subject: record.subject, scopes: record.scopes,
             standing: .works, createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace,
-            expiresAt: record.expiresAt)
+            expiresAt: record.neverExpires ? nil : record.expiresAt)
     }
 
     /// Adds the facts that are too expensive to compute for every item of the cluster.

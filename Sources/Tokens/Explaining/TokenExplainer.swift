@@ -38,7 +38,12 @@ struct ExplainerWalk {
     var explanation = Explanation()
 
     mutating func run() {
-        guard checkSize(), let jws = checkForm() else { return skipRest() }
+        guard checkSize() else { return skipRest() }
+        if let lookup = APIKeyLookup(token.span, in: view, at: now) {
+            guard let key: VerifiedToken = checkAPIKey(lookup) else { return skipRest() }
+            return applyRules(to: key, fault: nil)
+        }
+        guard let jws = checkForm() else { return skipRest() }
         guard let signer = checkSigner(jws) else { return skipRest() }
         let claims: JWTClaims
         do {
@@ -49,8 +54,12 @@ struct ExplainerWalk {
         }
         var faults: [TokenFault] = []
         let read = VerifiedToken(claims, by: signer, id: signer.tokenID(claims, jws, token.span), faults: &faults)
+        applyRules(to: read, fault: faults.first)
+    }
+
+    private mutating func applyRules(to read: VerifiedToken, fault: TokenFault?) {
         var words = RuleWords(token: read, walk: self)
-        words.tellClaims(faults.first)
+        words.tellClaims(fault)
         TokenRules.judge(read, in: view, at: now, expecting: expectation, telling: &words)
         self = words.walk
     }

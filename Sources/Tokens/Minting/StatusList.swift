@@ -54,7 +54,7 @@ package enum StatusList {
         let range = (number * entriesCount)..<((number + 1) * entriesCount)
         let assignedCount = min(max(view.state.statusIndexesUsed - range.lowerBound, 0), entriesCount)
         for place in Int(assignedCount)..<Int(entriesCount) { bits[place / 8] &= ~(1 << UInt8(place % 8)) }
-        for record in view.state.namedTokens.values where range.contains(record.statusIndex) && isGood(record, in: view, at: now) {
+        for record in view.state.signedTokens(withStatusIndexIn: range) where isGood(record, in: view, at: now) {
             let place = Int(record.statusIndex - range.lowerBound)
             bits[place / 8] &= ~(1 << UInt8(place % 8))
         }
@@ -67,7 +67,7 @@ package enum StatusList {
         // Those say neither when they were issued nor where their place is.
         let isImported = state.importedKeys[record.keyID] != nil
         guard !TokenRules.isExpired(record.expiresAt, at: now), !state.revokedTokens.contains(record.id),
-            isImported || state.signingKeys[record.keyID].map({ !$0.isRetired(at: now) }) ?? false
+            record.apiKey != nil || isImported || state.signingKeys[record.keyID].map({ !$0.isRetired(at: now) }) ?? false
         else { return false }
         guard state.revocation(covering: record.trace) == nil, !StoredTokenRules.isOriginRejected(record, in: view, at: now) else { return false }
         guard !view.isRejectedByRole(record) else { return false }

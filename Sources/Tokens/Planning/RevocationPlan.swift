@@ -20,7 +20,9 @@ package struct RevocationPlan: Sendable {
         isEnforced = included.isEmpty && Self.isRevoked(holder, in: view, at: now)
         let stopping: [AccessItem] =
             isApplied ? [] : included + Self.dependents(of: included, holder, in: view, at: now).filter(isVisible)
-        stops = (Self.unnamedTokens(of: revocation, graph, stopping) + stopping.map { PlanEntry($0) }).distinct
+        stops =
+            (Self.unnamedTokens(of: revocation, graph, stopping, in: view.state) + stopping.map { PlanEntry($0) })
+            .distinct
         for position in stops.indices { stops[position].command = nil }
         if revocation.roles == nil {
             stillWorks = Self.limits(of: revocation, in: view, at: now)
@@ -56,13 +58,18 @@ package struct RevocationPlan: Sendable {
         let certificates = Set(
             items.filter { $0.kind == .certificate }.map(\.id) + (holder.kind == .certificate ? [holder.id] : []))
         let clients = Set(items.filter { $0.kind == .oauthClient }.map(\.id))
-        return view.state.namedTokens.values.filter { token in
-            certificates.contains(token.subject) || token.certificateFingerprint.map(certificates.contains) == true
-                || token.originClaims != nil && clients.contains(token.subject)
-        }.map { view.judged(view.item(of: $0), at: now) }.filter { $0.standing == .works }.sorted { $0.id < $1.id }
+        let tokens: [NamedTokenRecord] =
+            certificates.flatMap { view.state.tokens(boundTo: $0) + view.state.tokens(ofSubject: $0) }
+            + clients.flatMap { view.state.tokens(ofSubject: $0).filter { $0.originClaims != nil } }
+        var seen: Set<String> = []
+        return tokens.filter { seen.insert($0.id).inserted }.map { view.judged(view.item(of: $0), at: now) }.filter {
+            $0.standing == .works
+        }.sorted { $0.id < $1.id }
     }
 
-    private static func unnamedTokens(of revocation: AccessRevocation, _ graph: AccessGraph, _ stopping: [AccessItem])
+    private static func unnamedTokens(
+        of revocation: AccessRevocation, _ graph: AccessGraph, _ stopping: [AccessItem], in state: TrustState
+    )
         -> [PlanEntry]
     {
         let holder: Match = revocation.holder
@@ -79,7 +86,8 @@ package struct RevocationPlan: Sendable {
         case .certificate where stopping.isEmpty: add("certificate", "Certificate \(holder.id)")
         case .token, .certificate, .addToken, .joinToken: break
         }
-        if holder.kind == .token || stopping.contains(where: { $0.kind == .certificate || $0.kind == .oauthClient }) {
+        let canBeExchanged: Bool = holder.kind == .token && state.namedTokens[holder.id]?.apiKey == nil
+        if canBeExchanged || stopping.contains(where: { $0.kind == .certificate || $0.kind == .oauthClient }) {
             add(
                 "derived_tokens",
                 holder.kind == .token

@@ -72,6 +72,17 @@ package struct Match: Sendable {
         }
     }
 
+    /// The stored tokens among which `owns` can find one.
+    func candidateTokens(in state: TrustState) -> [NamedTokenRecord] {
+        switch kind {
+        case .owner, .certificate, .client: Array(state.tokens(ofSubject: id))
+        case .token: state.namedTokens[id].map { [$0] } ?? []
+        case .key: state.signedTokens().filter { $0.keyID == id }
+        case .issuer: state.signedTokens().filter { $0.originClaims != nil }
+        case .addToken, .joinToken: []
+        }
+    }
+
     /// The name under which the match appears in the traces of what it issued. Nil if there is none, or it is unknown.
     func principal(in state: TrustState) -> String? {
         switch kind {

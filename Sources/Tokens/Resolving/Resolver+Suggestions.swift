@@ -8,6 +8,8 @@ internal import TrustStore
 extension Resolver {
     package static let suggestionsMax: Int = 5
     private static let prefixLengthMin: Int = 3
+    /// No index can find a similar name, so only this many of the newest stored tokens are compared.
+    private static let comparedTokensMax: Int = 100_000
 
     /// Identifiers that differ from the text only in case, punctuation or encoding, or that begin with it.
     package func nearMatches(of text: String) -> [String] {
@@ -20,7 +22,9 @@ extension Resolver {
                 }
             }.sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
         }
-        let credentials: [AccessItem] = items.filter { !$0.kind.isShared && !$0.isDeleted }
+        let credentials: [AccessItem] =
+            items.filter { !$0.kind.isShared && !$0.isDeleted }
+            + visibleItems(of: view.state.tokensByCreation(newestFirst: true).prefix(Self.comparedTokensMax))
         let names: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
         let owners: [String] = near(names + (roles == nil ? Array(view.state.issuers.keys) : []))
         // A token's name reaches only that token, so it is suggested only if no owner is similar.

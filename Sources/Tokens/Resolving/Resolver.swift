@@ -9,7 +9,7 @@ package struct Resolver: Sendable {
     let now: Int64
     /// The caller's roles, or nil for a caller that may see everything.
     let roles: [RoleRecord]?
-    /// Every item that the caller may see.
+    /// Every item that the caller may see, except for stored tokens.
     let items: [AccessItem]
 
     package init(in view: TokenView, at now: Int64, roles: [RoleRecord]? = nil) {
@@ -35,7 +35,7 @@ package struct Resolver: Sendable {
         }
         if kind == .owner {
             if acceptsUnseen || found.contains(where: { $0.way == .name }) { found.removeAll { $0.way != .name } }
-            if found.isEmpty, acceptsUnseen, isVisible(text) {
+            if found.isEmpty, acceptsUnseen, isVisible(text), !view.isAPIKey(text) {
                 return [Match(kind: .owner, id: text, name: text, way: .format)]
             }
         }
@@ -111,7 +111,11 @@ package struct Resolver: Sendable {
         }
         let hasEntry: Bool = certificates.contains { !$0.isDeleted }
         let superseded: [String?] = certificates.filter { $0.firstFingerprint != $0.id }.map(\.firstFingerprint)
-        return items.compactMap { item in
+        let withID: [NamedTokenRecord] = [view.state.namedTokens[identifier.id]].compactMap(\.self)
+        let named: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).filter {
+            $0.id != identifier.id
+        }
+        return (items + visibleItems(of: withID + named)).compactMap { item in
             if let way = identifier.wayByID(to: item, in: view.state) {
                 return item.isDeleted && (hasEntry || superseded.contains(item.id))
                     ? nil : Match(view.judged(item, at: now), way: way)
@@ -150,7 +154,9 @@ package struct Resolver: Sendable {
     private func owner(_ name: String, way: Match.Way) -> Match? {
         guard isVisible(name) else { return nil }
         let identifier = Identifier(name)
-        let own: [AccessItem] = items.filter { identifier.isOwner(of: $0, in: view.state) }
+        let own: [AccessItem] =
+            items.filter { identifier.isOwner(of: $0, in: view.state) }
+            + visibleItems(of: view.state.tokens(ofSubject: name))
         let works: Bool =
             own.contains { view.judged($0, at: now).standing == .works }
             || view.state.importedKeys.keys.contains { VerifiedToken.importedSubject(keyID: $0) == name }
@@ -178,9 +184,14 @@ package struct Resolver: Sendable {
         let principal: String = Principal.digest(of: name)
         func isIn(_ trace: IssuanceTrace) -> Bool { trace.steps.contains { $0.principal == principal } }
         return items.contains { isIn($0.trace) } || view.state.trustChanges.contains { isIn($0.trace) }
+            || view.state.oneTokenOfEachIssuer.contains { isIn($0.trace) }
     }
 
     // MARK: Roles
+
+    func visibleItems(of tokens: some Sequence<NamedTokenRecord>) -> [AccessItem] {
+        tokens.map(view.item).filter { Self.isVisible($0, to: roles, in: view.state) }
+    }
 
     private func isVisible(_ owner: String) -> Bool {
         roles?.contains { RolePattern.matches(owner, anyOf: $0.limits.subjects) } ?? true

@@ -13,10 +13,11 @@ package struct RoleEffect: Sendable, Equatable {
     ///   - before: the view in which a credential must still work to be counted.
     ///   - tokens: the stored tokens of the role.
     package init(
-        ofRole id: String, becoming changed: RoleRecord?, from before: TokenView, tokens: [NamedTokenRecord],
+        ofRole id: String, becoming changed: RoleRecord?, from before: TokenView,
+        tokens: some Sequence<NamedTokenRecord>,
         at now: Int64
     ) {
-        tokenCount = tokens.count { StatusList.isGood($0, in: before, at: now) && !Self.allows(changed, $0) }
+        tokenCount = tokens.count { !Self.allows(changed, $0) && StatusList.isGood($0, in: before, at: now) }
         enrollmentTokenCount = before.state.addTokens.values.count { token in
             token.roleID == id && !token.isExpired(at: now) && Self.allows(before.state.roles[id], token)
                 && !Self.allows(changed, token)

@@ -17,8 +17,8 @@ package enum RoleWarnings {
         where entry.type == .client && !entry.isRestricted && (matches(entry.name) || matches(entry.fingerprint)) {
             found.insert("the administrator's certificate \(QuotedText.quoted(entry.name))")
         }
-        for token in state.namedTokens.values
-        where isAdmin(token.scopes) && matches(token.subject) && StatusList.isGood(token, in: view, at: now) {
+        for token in state.administratorTokens
+        where matches(token.subject) && StatusList.isGood(token, in: view, at: now) {
             found.insert("the admin tokens of \(QuotedText.quoted(token.subject))")
         }
         for client in state.oauthClients.values where isAdmin(client.scopes) && matches(client.id) {

@@ -11,12 +11,16 @@ package final class TokenView: Sendable {
     package let keys: KeyRing
     private let signingKeyLives: [SigningKeyLife]
     let tracksUse: Bool
+    let hasAPIKeys: Bool
+    let issuer: String?
 
     /// - Parameter keys: made for this very state; a key stored differently in it is not used.
     package init(state: TrustState, keys: KeyRing) {
         self.state = state
         self.keys = keys
         tracksUse = state.tracksUse
+        hasAPIKeys = state.hasAPIKeys
+        issuer = state.cluster?.issuer
         signingKeyLives = state.signingKeys.values.map(SigningKeyLife.init)
     }
 

@@ -10,6 +10,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     case addTokenSeconds = "add_token_seconds"
     case tokenSecondsDefault = "token_seconds_default"
     case tokenSecondsMax = "token_seconds_max"
+    case apiKeySecondsMax = "api_key_seconds_max"
     case keyRotationSeconds = "key_rotation_seconds"
     case votersMax = "voters_max"
     case replaceAfterSeconds = "replace_after_seconds"
@@ -54,6 +55,11 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
             (
                 .range(1...StateLimits.secondsMax),
                 "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long"
+            )
+        case .apiKeySecondsMax:
+            (
+                .range(0...StateLimits.secondsMax),
+                "Maximum and default lifetime of a new API key; 0 allows keys that do not expire"
             )
         case .keyRotationSeconds:
             (
@@ -120,6 +126,7 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
         switch self {
         case .clientAudiences: ClientAudiences.featureLevel
         case .renewAfterExpirySeconds: CertificateRenewalRules.termsLevel
+        case .apiKeySecondsMax: StoredAPIKey.featureLevel
         case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
         case .forgetAfterSeconds, .tokenAlgorithm, .issuer: 2
         default: 1
@@ -192,6 +199,7 @@ extension ClusterSettings {
         case .clientAudiences: .string(clientAudiences)
         case .auditTokens: .string(auditTokens)
         case .trackUse: .bool(trackUse)
+        case .apiKeySecondsMax: .integer(apiKeySecondsMax)
         case .useReportSeconds: .integer(useReportSeconds)
         case .renewAfterExpirySeconds: .integer(renewAfterExpirySeconds)
         case .forgetAfterSeconds: .integer(forgetAfterSeconds)

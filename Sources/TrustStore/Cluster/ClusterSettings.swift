@@ -8,6 +8,7 @@ package struct ClusterSettings: Sendable, Equatable {
     package var addTokenSeconds: Int64 = 0
     package var tokenSecondsDefault: Int64 = 3_600
     package var tokenSecondsMax: Int64 = 31_536_000
+    package var apiKeySecondsMax: Int64 = 0
     package var keyRotationSeconds: Int64 = 7_776_000
     package var votersMax: Int64 = 3
     package var replaceAfterSeconds: Int64 = 600
@@ -61,6 +62,7 @@ extension ClusterSettings: Record {
         visit("use_report_seconds", &useReportSeconds, absent: 600)
         visit("client_audiences", &clientAudiences, absent: Self.audienceOptional)
         visit("renew_after_expiry_seconds", &renewAfterExpirySeconds, absent: 0)
+        visit("api_key_seconds_max", &apiKeySecondsMax, absent: 0)
     }
 
     func checkWhole() throws(CommandRefusal) {

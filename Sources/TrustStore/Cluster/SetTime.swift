@@ -52,6 +52,7 @@ package struct SetTime: AppliedChange {
         step.redateDescendantRevocations()
         endFormerSecrets(&step)
         step.redateUses()
+        step.redateAPIKeys()
         if var cluster = step.state.cluster, let overlap = cluster.formerAuthority, overlap.overlapEndsAt > former {
             cluster.formerAuthority?.overlapEndsAt = overlap.overlapEndsAt - (former - seconds)
             step.put(cluster)

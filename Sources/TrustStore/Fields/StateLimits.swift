@@ -16,7 +16,9 @@ package enum StateLimits {
     package static let signingKeysMax = 256
     /// A token that names no key is tried with each of them.
     package static let importedKeysMax = 16
-    package static let namedTokensMax = 100_000
+    package static let namedTokensMax = 1_000_000
+    /// The limit below feature level 4.
+    package static let earlierNamedTokensMax: Int = 100_000
     package static let certificatesMax = 100_000
     package static let addTokensMax = 1_024
     package static let oauthClientsMax = 10_000

@@ -29,7 +29,7 @@ extension DescendantRevocationRecord {
 }
 
 extension IndexRank {
-    init(_ place: RevocationPlace) { self.init(Int64(clamping: place.index.rawValue), place.ordinal) }
+    init(_ place: RevocationPlace) { self.init(Int64(clamping: place.index.rawValue), Int64(place.ordinal)) }
 }
 
 extension TrustState {

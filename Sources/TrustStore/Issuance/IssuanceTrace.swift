@@ -5,9 +5,9 @@ package import Raft
 ///
 /// A token carries its trace in a claim, and a stored credential keeps it in its record. A member can therefore tell
 /// whether a credential descends from a revoked principal, even when the credentials in between no longer exist.
-package struct IssuanceTrace: Sendable, Equatable {
+package struct IssuanceTrace: Sendable, Hashable {
     /// One principal, and the last time it issued something on the way to the credential.
-    package struct Step: Sendable, Equatable {
+    package struct Step: Sendable, Hashable {
         /// A digest of the principal's name, as `Principal` in the Tokens target computes it.
         package let principal: String
         /// The last command in the state that authenticated the principal.

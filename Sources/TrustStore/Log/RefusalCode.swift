@@ -28,6 +28,9 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case signingKeyTooEarly = "signing_key_too_early"
     case namedTokenUnknown = "named_token_unknown"
     case namedTokenExists = "named_token_exists"
+    case apiKeyUnknown = "api_key_unknown"
+    case apiKeyEnded = "api_key_ended"
+    case apiKeyTraceFull = "api_key_trace_full"
     case revocationUnknown = "revocation_unknown"
     case revocationFinal = "revocation_final"
     case certificateUnknown = "certificate_unknown"
@@ -67,6 +70,9 @@ extension RefusalCode {
     /// The text of a refusal that stores only its code and arguments. It is not replicated, so it can change.
     func wording(_ arguments: [String]) -> String {
         switch self {
+        case .apiKeyUnknown: "no API key has this ID; a JWT cannot be rotated, so create a new one and revoke this one"
+        case .apiKeyEnded: "this API key is revoked or expired, so a new secret would not work; create a new key"
+        case .apiKeyTraceFull: "too many different callers have rotated this API key; create a new key and revoke this one"
         case .exchangeNeedsAudiences: "a client with exchange_from needs audiences, which limit what it can exchange a token for"
         case .secretRevoked: "this secret was revoked; generate a new secret and import that"
         case .certificateSuperseded: "a renewal has replaced this certificate, so it cannot be made renewable; issue a new one"

@@ -215,7 +215,10 @@ extension Step {
     }
 
     private func end(of tokenID: String, said: Int64?) -> Int64? {
-        guard let known = state.namedTokens[tokenID]?.expiresAt else { return said }
+        guard let token: NamedTokenRecord = state.namedTokens[tokenID] else { return said }
+        // The revocation of a key is permanent, because an import could store the key again with a later expiry.
+        guard token.apiKey == nil else { return nil }
+        let known: Int64 = token.expiresAt
         return state.correctsTokenEnds ? max(said ?? known, known) : said ?? known
     }
 }

@@ -33,13 +33,15 @@ package enum RoleQuota {
     /// Removes the records that `check` does not count.
     static func makeRoom(for change: any Change, in step: inout Step) {
         if change is NewAddToken, step.state.featureLevel >= RoleShare.featureLevel,
-            step.state.addTokens.count >= Table.addTokens.commonLimit
+            step.state.addTokens.count >= Table.addTokens.commonLimit(in: step.state)
         {
             let now: Int64 = step.now
             step.removeAll(AddTokenRecord.self) { $0.isExpired(at: now) }
         }
-        guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.commonLimit else { return }
-        for id in obsoleteTokens(in: step.state, at: step.now).sorted() { step.remove(NamedTokenRecord.self, id) }
+        guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.commonLimit(in: step.state)
+        else { return }
+        let obsolete: Set<String> = obsoleteTokens(in: step.state, at: step.now, countMax: step.state.tokenRemovalsMax)
+        for id in obsolete.sorted() { step.remove(NamedTokenRecord.self, id) }
     }
 
     /// For the doctor and the metrics. Empty while there are no roles.
@@ -51,22 +53,24 @@ package enum RoleQuota {
                 ? "a role can add entries only within its own share." : "only administrators can add entries.")
         return Table.allCases.map { table in
             TableUsage(
-                "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.commonLimit, remedy: remedy)
+                "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.commonLimit(in: state),
+                remedy: remedy)
         }
     }
 
     /// The IDs of tokens that have expired or whose role was removed. They can never be accepted again, because the ID of a role is
     /// never reused.
-    static func obsoleteTokens(in state: TrustState, at now: Int64) -> Set<String> {
-        var ids: Set<String> = Set(state.records(NamedTokenRecord.byExpiry, below: now + 1).map(\.id))
-        var previous = IndexRank(.min)
-        // Visits one token of each role.
-        while let token: NamedTokenRecord = state.records(NamedTokenRecord.byRole, from: { previous < $0.rank })
-            .makeIterator().next(), let roleID: String = token.roleID
-        {
-            previous = IndexRank(hashing: roleID)
-            guard !state.roles.keys.contains(roleID) else { continue }
-            ids.formUnion(state.records(NamedTokenRecord.byRole, at: previous).filter { $0.roleID == roleID }.map(\.id))
+    ///
+    /// - Parameter countMax: the search stops at this many. Every member selects the same ones.
+    static func obsoleteTokens(in state: TrustState, at now: Int64, countMax: Int) -> Set<String> {
+        let expired = state.indexes[NamedTokenRecord.byExpiry.name].ascending().lazy.prefix { $0.rank.major <= now }
+        var ids = Set<String>(expired.prefix(countMax).map(\.key))
+        let removedRoles: [String] = state.firstOfEachGroup(NamedTokenRecord.byRole).compactMap(\.roleID).filter {
+            !state.roles.keys.contains($0)
+        }
+        for token in state.tokens(issuedThrough: removedRoles.sorted()) {
+            guard ids.count < countMax else { break }
+            ids.insert(token.id)
         }
         return ids
     }
@@ -97,9 +101,9 @@ package enum RoleQuota {
 }
 
 extension RoleQuota.Table {
-    var limit: Int {
+    func limit(in state: TrustState) -> Int {
         switch self {
-        case .storedTokens: StateLimits.namedTokensMax
+        case .storedTokens: state.namedTokensMax
         case .certificates: StateLimits.certificatesMax
         case .issuedCertificates: StateLimits.issuedCertificatesMax
         case .addTokens: StateLimits.addTokensMax
@@ -111,7 +115,7 @@ extension RoleQuota.Table {
     }
 
     /// Up to this size of the table, any role can add to it.
-    var commonLimit: Int { limit / 2 }
+    func commonLimit(in state: TrustState) -> Int { limit(in: state) / 2 }
 
     /// The permission with which a role adds to the table.
     var permission: RolePermission {
@@ -136,8 +140,10 @@ extension RoleQuota.Table {
     }
 
     func checkRoom(for added: Int = 1, of roleID: String, in state: TrustState, at now: Int64) throws(CommandRefusal) {
-        guard count(in: state) + added > commonLimit else { return }
-        let total: Int = count(in: state) - obsoleteCount(in: state, at: now) + added
+        let commonLimit: Int = commonLimit(in: state)
+        let excess: Int = count(in: state) + added - commonLimit
+        guard excess > 0 else { return }
+        let total: Int = count(in: state) - obsoleteCount(upTo: excess, in: state, at: now) + added
         guard total > commonLimit else { return }
         guard state.featureLevel >= RoleShare.featureLevel else {
             throw CommandRefusal(
@@ -145,7 +151,7 @@ extension RoleQuota.Table {
                 "roles cannot raise the number of \(rawValue) above \(commonLimit); the rest is reserved for administrators"
             )
         }
-        let ceiling: Int = RoleShare.ceiling(of: self)
+        let ceiling: Int = RoleShare.ceiling(of: self, in: state)
         guard total <= ceiling else {
             throw CommandRefusal(.roleReserveReached, arguments: [rawValue, String(ceiling)])
         }
@@ -156,9 +162,9 @@ extension RoleQuota.Table {
     }
 
     /// The records that `RoleQuota.makeRoom` removes.
-    private func obsoleteCount(in state: TrustState, at now: Int64) -> Int {
+    private func obsoleteCount(upTo countMax: Int, in state: TrustState, at now: Int64) -> Int {
         switch self {
-        case .storedTokens: RoleQuota.obsoleteTokens(in: state, at: now).count
+        case .storedTokens: RoleQuota.obsoleteTokens(in: state, at: now, countMax: countMax).count
         case .addTokens where state.featureLevel >= RoleShare.featureLevel:
             state.addTokens.values.count { $0.isExpired(at: now) }
         default: 0

@@ -16,6 +16,14 @@ extension RoleRecord {
             try checkToken(
                 subject: token.subject, scopes: token.scopes, audiences: token.audiences ?? [],
                 seconds: token.expiresAt - token.issuedAt)
+        case let rotation as RotateAPIKey:
+            try require(.tokens)
+            guard let key: NamedTokenRecord = state.namedTokens[rotation.id], key.roleID == id else {
+                throw refusal("only API keys that were issued through this role can be rotated")
+            }
+            try checkToken(
+                subject: key.subject, scopes: key.scopes, audiences: key.audiences ?? [],
+                seconds: key.expiresAt - key.issuedAt)
         case let token as NoteIssuedToken:
             try checkToken(subject: token.subject, scopes: token.scopes, audiences: token.audiences, seconds: 0)
         case let issued as IssueCertificate:

@@ -11,11 +11,13 @@ package enum RoleShare {
     /// How many entries each role can have in a table whose common half is full.
     static func size(of table: RoleQuota.Table, in state: TrustState) -> Int {
         let roleCount: Int = state.roles.values.count { $0.allows(table.permission) }
-        return max(1, table.limit / 4 / max(1, roleCount))
+        return max(1, table.limit(in: state) / 4 / max(1, roleCount))
     }
 
     /// Shares shrink when roles are created, and their entries stay. The last eighth therefore belongs to no share.
-    static func ceiling(of table: RoleQuota.Table) -> Int { table.limit - table.limit / 8 }
+    static func ceiling(of table: RoleQuota.Table, in state: TrustState) -> Int {
+        table.limit(in: state) - table.limit(in: state) / 8
+    }
 
     /// The entries that belong to a role. Counting stops at `limit`.
     static func count(in table: RoleQuota.Table, of id: String, upTo limit: Int, in state: TrustState, at now: Int64)
@@ -23,16 +25,21 @@ package enum RoleShare {
     {
         func count<Record: TableRow>(_ index: TableIndex<Record>, where isCounted: (Record) -> Bool) -> Int
         where Record.Key == String {
-            let rank = IndexRank(hashing: id)
             var found: Int = 0
-            for record in state.records(index, from: { $0.rank >= rank }) {
-                guard found < limit, index.rank(record) == rank else { break }
+            for record in state.records(index, inGroup: IndexRank(hashing: id).major) {
+                guard found < limit else { break }
                 if isCounted(record) { found += 1 }
             }
             return found
         }
         switch table {
-        case .storedTokens: return count(NamedTokenRecord.byRole) { $0.roleID == id && $0.expiresAt > now }
+        case .storedTokens:
+            // Reading the records is slow, and is unnecessary if none of them has expired.
+            guard state.records(NamedTokenRecord.byExpiry, below: now + 1).makeIterator().next() != nil else {
+                return state.entries(of: NamedTokenRecord.byRole.name, inGroup: IndexRank(hashing: id).major)
+                    .prefix(limit).count { _ in true }
+            }
+            return count(NamedTokenRecord.byRole) { $0.roleID == id && $0.expiresAt > now }
         case .certificates: return count(TrustedCertificateRecord.byRole) { $0.roleID == id }
         case .issuedCertificates: return count(IssuedCertificateRecord.byRole) { $0.roleID == id }
         case .addTokens: return state.addTokens.values.count { $0.roleID == id && !$0.isExpired(at: now) }

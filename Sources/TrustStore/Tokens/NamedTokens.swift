@@ -22,6 +22,8 @@ package struct RecordToken: AppliedChange {
     package var originClaims: [UInt8]?
     /// Nil if an earlier version issued the token, unless it was issued through a role.
     package var audiences: [String]?
+    /// Set if the token is an API key. It then has no signing key, and `keyID` is empty.
+    package var apiKey: StoredAPIKey?
 
     fileprivate static let originClaimsBytesMax = 16_384
 
@@ -46,12 +48,21 @@ package struct RecordToken: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("subject", &subject, .text, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
-        visit("key_id", &keyID, .key)
+        visit("key_id", &keyID, apiKey == nil ? .key : nil)
         visit("issued_at", &issuedAt, .time)
         visit("expires_at", &expiresAt, .time, shown: true)
         visit("certificate_fingerprint", &certificateFingerprint, .fingerprint)
         visit("origin_claims", &originClaims, max: Self.originClaimsBytesMax, since: 3)
         visit("audiences", &audiences, shown: "audience", max: StateLimits.audiencesMax, since: 3)
+        visit("api_key", &apiKey, since: StoredAPIKey.featureLevel)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        guard let apiKey else { return }
+        try StoredAPIKey.checkGrant(scopes: scopes, audiences: audiences ?? [])
+        guard id == apiKey.hash.tokenID, keyID.isEmpty, certificateFingerprint == nil, originClaims == nil,
+            apiKey.previousSecret == nil
+        else { throw .invalid("api_key", "does not fit the other fields") }
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
@@ -61,22 +72,39 @@ package struct RecordToken: AppliedChange {
             throw CommandRefusal(.namedTokenExists, "a token with this id is recorded")
         }
         let isImported = step.state.featureLevel >= 2 && step.state.importedKeys[keyID] != nil
-        guard isImported || step.state.signingKeys[keyID] != nil else {
+        guard apiKey != nil || isImported || step.state.signingKeys[keyID] != nil else {
             throw CommandRefusal(.signingKeyUnknown, "the key that signed the token is not in the cluster any more")
         }
-        let now = step.now
-        if step.state.namedTokens.count >= StateLimits.namedTokensMax {
-            step.removeAll(in: NamedTokenRecord.byExpiry, below: now + 1)
-        }
-        try step.checkRoom(step.state.namedTokens.count, below: StateLimits.namedTokensMax, "named tokens")
-        // The token gets a status list index that no other token has ever had.
+        try step.makeRoomForToken()
+        // A signed token gets a status list index that no other token has ever had.
         step.put(
             NamedTokenRecord(
-                token: self, createdAt: now, createdBy: step.author, trace: step.trace,
-                statusIndex: step.state.statusIndexesUsed, roleID: step.roleID))
-        step.putMeta { $0.statusIndexesUsed += 1 }
+                token: self, createdAt: step.now, createdBy: step.author, trace: step.trace,
+                statusIndex: apiKey == nil ? step.state.statusIndexesUsed : 0, roleID: step.roleID))
+        if apiKey == nil { step.putMeta { $0.statusIndexesUsed += 1 } }
         return step.done(id)
     }
+}
+
+extension Step {
+    /// Removes expired tokens from a full table, and throws if it is still full.
+    mutating func makeRoomForToken() throws(CommandRefusal) {
+        let limit: Int = state.namedTokensMax
+        if state.namedTokens.count >= limit {
+            let expired = state.records(NamedTokenRecord.byExpiry, below: now + 1).prefix(state.tokenRemovalsMax)
+            for id in expired.map(\.id).sorted() { remove(NamedTokenRecord.self, id) }
+        }
+        try checkRoom(state.namedTokens.count, below: limit, "named tokens")
+    }
+}
+
+extension TrustState {
+    package var namedTokensMax: Int {
+        featureLevel >= StoredAPIKey.featureLevel ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
+    }
+
+    /// The most obsolete tokens that are removed at once to make room. Removing a million would stall every member.
+    var tokenRemovalsMax: Int { featureLevel >= StoredAPIKey.featureLevel ? 2_000 : .max }
 }
 
 /// A token that was given a name when it was issued, so that it can be listed and revoked. The token itself is not
@@ -102,6 +130,8 @@ package struct NamedTokenRecord: Sendable, Equatable {
     package var certificateFingerprint: String? { token.certificateFingerprint }
     package var originClaims: [UInt8]? { token.originClaims }
     package var audiences: [String]? { token.audiences }
+    package var apiKey: StoredAPIKey? { token.apiKey }
+    package var neverExpires: Bool { token.apiKey != nil && token.expiresAt == StoredAPIKey.neverExpiresAt }
 }
 
 extension NamedTokenRecord: TableRow {
@@ -126,6 +156,7 @@ extension NamedTokenRecord: TableRow {
         visit("origin_claims", &token.originClaims, max: RecordToken.originClaimsBytesMax)
         visit("audiences", &token.audiences, max: StateLimits.audiencesMax)
         visit("role_id", &roleID)
+        visit("api_key", &token.apiKey)
     }
 }
 

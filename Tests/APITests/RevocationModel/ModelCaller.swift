@@ -1,8 +1,11 @@
+import Cluster
 import Crypto
 import EventLoop
+import HashTreeCollections
 import JOSE
 import Notation
 import Testing
+import TrustStore
 
 /// Makes the requests of the revocation model, as the operator or with one credential. A refused request yields nothing.
 final class ModelCaller {
@@ -88,8 +91,28 @@ final class ModelCaller {
             "subject": .string(pick(pool)), "scopes": [pick(["admin", "admin", "role:shop", "shop:read"])],
         ]
         body["name"] = name.map(JSON.string)
-        if body["scopes"] == ["shop:read"] { body["audience"] = "shop.example" }
+        if body["scopes"] == ["shop:read"] {
+            (body["audience"], body["api_key"]) = ("shop.example", pick([true, true, nil]))
+        }
         return try await describe(token: send("POST", "/1.0/tokens", .object(body))?["token"]?.stringValue, name: name)
+    }
+
+    func importedKey() async throws -> [ModelCredential] {
+        let key = "legacy-\(random.next())-\(random.next())"
+        let entry: JSON = [
+            "sha256": .string(Hex.encode(SHA256.hash(Array(key.utf8)))), "subject": .string(pick(pool)),
+            "audience": ["shop.example"],
+        ]
+        guard try await send("POST", "/1.0/tokens/import", ["keys": [entry]]) != nil else { return [] }
+        return try await describe(token: key)
+    }
+
+    func rotatedKey() async throws -> [ModelCredential] {
+        // IDs are random, so the choice must not depend on them.
+        let keys = served.member.view.state.namedTokens.values.filter { $0.apiKey != nil }
+        guard let key = keys.min(by: { ($0.subject, $0.name) < ($1.subject, $1.name) }) else { return [] }
+        let rotated = try await send("POST", "/1.0/tokens/\(key.id)/rotate", ["overlap_seconds": 600])
+        return try await describe(token: rotated?["token"]?.stringValue)
     }
 
     func certificate() async throws -> [ModelCredential] {

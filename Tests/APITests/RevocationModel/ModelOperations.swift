@@ -12,6 +12,8 @@ enum ModelOperations {
 
     private static let issuing: [String: Operation] = [
         "POST /1.0/tokens": { try await $0.token() },
+        "POST /1.0/tokens/{id}/rotate": { try await $0.rotatedKey() },
+        "POST /1.0/tokens/import": { try await $0.importedKey() },
         "POST /1.0/certificates/issue": { try await $0.certificate() },
         "POST /1.0/clients": { try await $0.client() },
         "POST /1.0/cluster/members": { try await $0.join() },

@@ -113,6 +113,7 @@ struct RevocationModelTests {
         imported[0].sources = []
         var credentials = external + imported
         for _ in 0..<4 { credentials += try await caller.token() }
+        credentials += try await caller.importedKey()
         for _ in 0..<2 { credentials += try await caller.certificate() + caller.client() }
         return try await credentials + caller.enrollment() + caller.join()
     }
@@ -191,6 +192,11 @@ struct RevocationModelTests {
         }
         // A secret that the thief has replaced or deleted identifies nothing.
         if case .client = lost.secret, text.count == 64, try await !lost.works(at: caller.served) { text = lost.id }
+        if case .token(let key) = lost.secret, text == key,
+            try await MockTokenIssuer.verdict(key, caller.served)["token_id"] == nil, !key.hasPrefix("eyJ")
+        {
+            text = lost.id
+        }
         if lost.owner.hasPrefix("imported:"), try await !lost.works(at: caller.served) { text = lost.owner }
         let matches = try await request(["dry_run": true])["matches"]?.arrayValue ?? []
         let intended = match(for: lost, text: text, among: matches)

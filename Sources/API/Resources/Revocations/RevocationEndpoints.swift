@@ -187,11 +187,24 @@ struct RevocationRequest: Sendable {
 
     /// Those of nodes are short enough to pass for an id. It would stay good, and stand in a list that every reader sees.
     private static func isToken(_ text: String) -> Bool {
-        text.utf8.starts(with: "ey".utf8) && (try? JWSCompact(parsing: text.utf8.span)) != nil
+        text.utf8.starts(with: "ey".utf8) && (try? JWSCompact(parsing: text.utf8.span)) != nil || !APIKeyText.all(in: text).isEmpty
     }
 
     private static func fingerprint(_ text: String) -> String? {
         FingerprintText.whole(text) ?? (try? CertificateFile(sent: text).client())?.fingerprint
+    }
+
+    /// A revocation by such a text would leave the key valid, and publish it in lists and in the audit log.
+    func requireNoAPIKey(in view: TokenView) throws(Problem) {
+        let texts: [String] =
+            switch subject {
+            case .tokenID(let text), .keyID(let text), .broad(.subject(let text, _)): [text]
+            case .many(let ids): ids
+            case .token, .broad: []
+            }
+        guard !texts.contains(where: view.isAPIKey) else {
+            throw .badRequest("the request contains an API key instead of an ID or a subject, so nothing was revoked; send the key in the token field")
+        }
     }
 
     func command(_ exchange: Exchange) throws(Problem) -> any Change {
@@ -253,12 +266,18 @@ private struct Revoker {
     /// Shorter bodies are read sooner than a thread takes them over.
     private static let inlineBytesMax = 64 << 10
 
+    private func checkedRequest() throws(Problem) -> RevocationRequest {
+        let request = try RevocationRequest(exchange.body(RevocationRequestFields.self))
+        try request.requireNoAPIKey(in: exchange.view.tokens)
+        return request
+    }
+
     func revocationRequest() async throws(Problem) -> RevocationRequest {
         var revocation =
             if exchange.request.body.count > Self.inlineBytesMax {
-                try await exchange.offLoop { try RevocationRequest(exchange.body(RevocationRequestFields.self)) }
+                try await exchange.offLoop { try checkedRequest() }
             } else {
-                try RevocationRequest(exchange.body(RevocationRequestFields.self))
+                try checkedRequest()
             }
         if let end = revocation.expiresAt, end <= exchange.member.time.roughSeconds {
             throw .field("expires_at", "is in the past (\(RFC3339.text(end))), so nothing was revoked; give the tokens' expiry time, or omit the field")

@@ -159,7 +159,7 @@ enum RoleEndpoints {
         onRole id: String, becoming changed: RoleRecord?, from before: TokenView, to after: TrustState, at now: Int64
     ) -> Body<RoleEffectFields> {
         let effect = RoleEffect(
-            ofRole: id, becoming: changed, from: before, tokens: after.tokens(issuedThrough: id), at: now)
+            ofRole: id, becoming: changed, from: before, tokens: after.tokens(issuedThrough: [id]), at: now)
         var body = Body<RoleEffectFields>()
         body.invalidatedTokens = Int64(effect.tokenCount)
         body.invalidatedEnrollmentTokens = Int64(effect.enrollmentTokenCount)

@@ -11,8 +11,8 @@ enum TokenEndpoints {
         .post("/1.0/tokens", creation, reading: NewTokenFields.self) {
             (exchange, request) async throws(Problem) in
             if exchange.caller.isConsole, request.name == nil { throw .field("name", "is required for tokens created in the console, so that they appear in the token list") }
-            let token = try await TokenIssuance(exchange: exchange).mint(MintRequest(request))
-            return .created(minted(token), location: "/1.0/tokens/\(token.id)")
+            let token = try await TokenIssuance(exchange: exchange).issue(request)
+            return .created(token.json, location: "/1.0/tokens/\(token.id)")
         },
         .getWaiting("/1.0/tokens", listing) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)
@@ -29,7 +29,10 @@ enum TokenEndpoints {
             let ownRoleIDs = Set<String?>(access.issuingRoles.map(\.id))
             return try await exchange.list {
                 let isListed: (NamedTokenRecord) -> Bool = { visible.includes($0.roleID) && namespaces?.contains($0.roleID) ?? true }
-                let tokens = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) } ?? view.state.tokensByCreation(after: previous, newestFirst: newestFirst)
+                let tokens: AnySequence<NamedTokenRecord> = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) }
+                    ?? filter.subject.map { view.state.tokens(ofSubject: $0, after: previous, newestFirst: newestFirst) }
+                    ?? visible.ids.map { view.state.tokens(issuedThrough: Array($0), after: previous, newestFirst: newestFirst) }
+                    ?? view.state.tokensByCreation(after: previous, newestFirst: newestFirst)
                 let resolved = (resolves ? wanted : nil).map { text in
                     // A name means the token of the caller's own role, even if the caller can read those of others.
                     let own = Resolver.storedTokens(text, in: view, at: now) { isListed($0) && ownRoleIDs.contains($0.roleID) }
@@ -74,10 +77,6 @@ enum TokenEndpoints {
 
     // MARK: What they look like
 
-    private static func minted(_ token: MintedToken) -> JSON {
-        Body<IssuedTokenFields> { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (token.token, token.id, token.keyID, token.expiresAt) }.json
-    }
-
     private static func json(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> JSON {
         Body<TokenFields> {
             $0.id = token.id
@@ -93,6 +92,7 @@ enum TokenEndpoints {
             $0.revoked = token.expiresAt > now && !StatusList.isGood(token, in: view, at: now)
             $0.use = Body(UseTracking(view.state)?.lastUse(of: token))
             $0.audience = token.audiences
+            if let key: StoredAPIKey = token.apiKey { $0.key = APIKeyEndpoints.describe(key, at: now) }
         }.json
     }
 
@@ -105,14 +105,14 @@ enum TokenEndpoints {
 
     private static let listing = EndpointDocument(
         id: "listTokens", tag: .tokens, access: .read, role: .tokens, result: .array(TokenFields.schema),
-        summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope",
+        summary: "List stored tokens, oldest first: API keys, named tokens and all tokens with the admin scope",
         query: EndpointDocument.Parameter.page + [.init(name: "name_or_id", summary: "Return only the tokens that have exactly this name or ID.")]
             + [resolveParameter, issuingParameter, .order] + CredentialFilter.Parameter.ofTokens.map(\.document),
         statuses: [200, 400, 409])
 
     private static let creation = EndpointDocument(
         id: "createToken", tag: .tokens, access: .admin, role: .tokens, result: IssuedTokenFields.schema,
-        summary: "Issue a token. A record of it is stored if it has a name or the admin scope",
+        summary: "Issue a JWT or an API key. A record is stored for a key, and for a JWT that has a name or the admin scope",
         statuses: [201])
 
     private static let verification = EndpointDocument(
@@ -144,11 +144,16 @@ extension MintRequest {
 private struct TokenIssuance {
     let exchange: Exchange
 
-    func mint(_ request: MintRequest) async throws(Problem) -> MintedToken {
+    func issue(_ body: Body<NewTokenFields>) async throws(Problem) -> Body<IssuedTokenFields> {
+        let (request, isAPIKey): (MintRequest, Bool) = (MintRequest(body), body.apiKey == true)
+        if !isAPIKey, body.prefix != nil || body.metadata != nil {
+            throw .field(body.prefix == nil ? "metadata" : "prefix", "applies only to an API key; set api_key")
+        }
         let exchange = try await RoleAccess(exchange: exchange).acting(.tokens) { (role, state) throws(CommandRefusal) in
             try request.check(against: role)
-            if request.name != nil { try RoleQuota.checkRoomForToken(of: role.id, in: state, at: self.exchange.member.time.roughSeconds) }
+            if request.name != nil || isAPIKey { try RoleQuota.checkRoomForToken(of: role.id, in: state, at: self.exchange.member.time.roughSeconds) }
         }
+        if isAPIKey { return try await APIKeyEndpoints.create(body, exchange) }
         await RoleAccess(exchange: exchange).learnRoles(namedIn: request.scopes)
         let requestID = try exchange.requestID
         let token: MintedToken
@@ -164,6 +169,6 @@ private struct TokenIssuance {
                 "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
                     + "/1.0/tokens, delete it, and retry with a new Idempotency-Key")
         }
-        return token
+        return Body { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (token.token, token.id, token.keyID, token.expiresAt) }
     }
 }

@@ -53,6 +53,8 @@ struct CredentialFilter: Sendable {
         tracking = UseTracking(state)
     }
 
+    var subject: String? { values[.subject] }
+
     func admits(_ token: NamedTokenRecord) -> Bool {
         matches(.subject, token.subject) && grantsScope(token.scopes) && expiresInTime(token.expiresAt)
             && isUnused(tracking?.lastUse(of: token))

@@ -1,0 +1,74 @@
+/// The format of the API keys that Credence generates: a prefix, `_`, 43 random base62 characters and a checksum.
+///
+/// The checksum is the CRC-32 (ISO 3309) of everything before it, in 6 base62 digits. It detects typing errors, and
+/// lets a secret scanner discard false matches.
+package enum APIKeyText {
+    package static let defaultPrefix: String = "crd"
+    package static let prefixBytesMax: Int = 24
+    /// 43 base62 characters hold 256 bits.
+    package static let randomCount: Int = 43
+    private static let checksumCount: Int = 6
+    private static let tailCount: Int = randomCount + checksumCount
+    private static let digits = [UInt8]("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
+    private static let underscore = UInt8(ascii: "_")
+
+    package static let prefixRule: String =
+        "must begin with a letter, end with a letter or digit, and have at most \(prefixBytesMax) letters, digits and underscores"
+
+    package static func isValid(prefix: String) -> Bool { isValid(prefix: Array(prefix.utf8)[...]) }
+
+    /// - Parameter randomBytes: returns this many bytes from a secure source. It may be called more than once.
+    package static func make(prefix: String, randomBytes: (Int) -> [UInt8]) -> String {
+        var random: [UInt8] = []
+        while random.count < randomCount {
+            // Bytes from 248 on are discarded, because they would make some characters more likely than others.
+            random += randomBytes(64).filter { $0 < 248 }.map { digits[Int($0) % digits.count] }
+        }
+        let start: [UInt8] = Array(prefix.utf8) + [underscore] + random.prefix(randomCount)
+        return String(decoding: start + checksum(of: start[...]), as: UTF8.self)
+    }
+
+    /// Whether the text has the form of a key, whatever its checksum is.
+    package static func hasShape(_ text: ArraySlice<UInt8>) -> Bool {
+        guard text.count > tailCount + 1, text[text.endIndex - tailCount - 1] == underscore else { return false }
+        return isValid(prefix: text.dropLast(tailCount + 1)) && text.suffix(tailCount).allSatisfy(isBase62)
+    }
+
+    package static func isWellFormed(_ text: ArraySlice<UInt8>) -> Bool {
+        hasShape(text) && text.suffix(checksumCount).elementsEqual(checksum(of: text.dropLast(checksumCount)))
+    }
+
+    /// The words of a text that have the form of a key. A mistyped key counts, because it is almost the whole secret.
+    package static func all(in text: String) -> [String] {
+        guard text.utf8.count > tailCount + 1 else { return [] }
+        return Array(text.utf8).split { !isBase62($0) && $0 != underscore }.filter(hasShape).map {
+            String(decoding: $0, as: UTF8.self)
+        }
+    }
+
+    private static func isValid(prefix: ArraySlice<UInt8>) -> Bool {
+        guard let first: UInt8 = prefix.first, prefix.count <= prefixBytesMax, prefix.last != underscore else {
+            return false
+        }
+        return first > UInt8(ascii: "9") && isBase62(first) && prefix.allSatisfy { isBase62($0) || $0 == underscore }
+    }
+
+    private static func isBase62(_ byte: UInt8) -> Bool {
+        (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20)
+    }
+
+    private static func checksum(of bytes: ArraySlice<UInt8>) -> [UInt8] {
+        var remainder: UInt32 = .max
+        for byte in bytes {
+            remainder ^= UInt32(byte)
+            for _ in 0..<8 { remainder = remainder >> 1 ^ (remainder & 1) &* 0xEDB8_8320 }
+        }
+        var rest = Int(~remainder)
+        var text = [UInt8](repeating: 0, count: checksumCount)
+        for position in text.indices.reversed() {
+            text[position] = digits[rest % digits.count]
+            rest /= digits.count
+        }
+        return text
+    }
+}

@@ -1,0 +1,108 @@
+/// Reads the rows of a CSV file (RFC 4180) as databases and spreadsheets export it.
+///
+/// The separator is a comma, a semicolon, a tab or a vertical bar, whichever comes first in the first row. Lines may end
+/// with LF, CRLF or CR. Rows without any text are skipped.
+package struct DelimitedRows: Sendable {
+    package enum Flaw: Error, Equatable, Sendable {
+        case unclosedQuote
+        case textAfterQuote
+        case rowTooLong
+    }
+
+    package static let rowBytesMax: Int = 64 << 10
+
+    private static let quote = UInt8(ascii: "\"")
+    private static let separators = [UInt8](",;\t|".utf8)
+
+    private let bytes: [UInt8]
+    private var separator: UInt8?
+    private var position: Int = 0
+    private var nextLine: Int = 1
+    /// The line on which the latest row begins, counted from 1.
+    package private(set) var line: Int = 1
+
+    /// - Parameter bytes: UTF-8, without a byte order mark.
+    package init(_ bytes: [UInt8]) {
+        self.bytes = bytes
+        // Excel reads and writes this hint.
+        if bytes.starts(with: "sep=".utf8), bytes.count > 5, Self.isLineEnd(bytes[5]) {
+            (separator, position) = (bytes[4], 5)
+        }
+    }
+
+    /// Returns nil at the end of the file.
+    package mutating func next() throws(Flaw) -> [String]? {
+        while position < bytes.count {
+            line = nextLine
+            let start: Int = position
+            var cells: [String] = [try cell(ofRowAt: start)]
+            while position < bytes.count, !Self.isLineEnd(bytes[position]) {
+                separator = bytes[position]
+                position += 1
+                cells.append(try cell(ofRowAt: start))
+            }
+            if position < bytes.count { skipLineEnd() }
+            if cells.contains(where: { $0.utf8.contains { $0 != UInt8(ascii: " ") } }) { return cells }
+        }
+        return nil
+    }
+
+    /// Stops at the separator or the line end that follows the cell.
+    private mutating func cell(ofRowAt rowStart: Int) throws(Flaw) -> String {
+        let limit: Int = rowStart + Self.rowBytesMax
+        let start: Int = position
+        while position < bytes.count, !isCellEnd(bytes[position]) {
+            guard position < limit else { throw .rowTooLong }
+            if bytes[position] == Self.quote, bytes[start..<position].allSatisfy({ $0 == UInt8(ascii: " ") }) {
+                return try quotedCell(limit: limit)
+            }
+            position += 1
+        }
+        guard position <= limit else { throw .rowTooLong }
+        return String(decoding: bytes[start..<position], as: UTF8.self)
+    }
+
+    private mutating func quotedCell(limit: Int) throws(Flaw) -> String {
+        var text: [UInt8] = []
+        position += 1
+        while true {
+            guard position < min(bytes.count, limit) else { throw .unclosedQuote }
+            let start: Int = position
+            if Self.isLineEnd(bytes[position]) {
+                skipLineEnd()
+                text += bytes[start..<position]
+                continue
+            }
+            position += 1
+            if bytes[start] == Self.quote {
+                guard position < bytes.count, bytes[position] == Self.quote else { break }
+                position += 1
+            }
+            text.append(bytes[start])
+        }
+        while position < bytes.count, bytes[position] == UInt8(ascii: " ") { position += 1 }
+        guard position == bytes.count || isCellEnd(bytes[position]) else { throw .textAfterQuote }
+        return String(decoding: text, as: UTF8.self)
+    }
+
+    private mutating func skipLineEnd() {
+        position += bytes[position...].starts(with: [0x0D, 0x0A]) ? 2 : 1
+        nextLine += 1
+    }
+
+    private func isCellEnd(_ byte: UInt8) -> Bool {
+        Self.isLineEnd(byte) || separator.map { $0 == byte } ?? Self.separators.contains(byte)
+    }
+
+    private static func isLineEnd(_ byte: UInt8) -> Bool { byte == 0x0A || byte == 0x0D }
+}
+
+extension DelimitedRows.Flaw: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .unclosedQuote: "a quoted value has no closing quote"
+        case .textAfterQuote: "a quoted value is followed by other text; write a quote inside a value twice"
+        case .rowTooLong: "the row is longer than \(DelimitedRows.rowBytesMax) bytes"
+        }
+    }
+}

@@ -1,0 +1,22 @@
+import TrustStore
+
+/// The credentials of one round of reports, in descending order of their kinds and IDs.
+///
+/// The order decides which credentials share a note, so it must not be that of a dictionary. Sorting a million IDs at once
+/// would stall the cluster loop, so they are grouped by their first byte, and each group is sorted when its turn comes.
+struct UseRound {
+    private var groups: [[UsedCredential]]
+    private var current: [UsedCredential] = []
+
+    init(_ credentials: some Sequence<UsedCredential>) {
+        groups = Dictionary(grouping: credentials) { Int($0.kind.rawValue) << 8 | Int($0.id.utf8.first ?? 0) }
+            .sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    var isEmpty: Bool { current.isEmpty && groups.isEmpty }
+
+    mutating func next() -> UsedCredential? {
+        if current.isEmpty { current = groups.popLast()?.sorted { $0.id < $1.id } ?? [] }
+        return current.popLast()
+    }
+}

@@ -1,0 +1,107 @@
+internal import Crypto
+internal import Intake
+internal import JOSE
+internal import TrustStore
+
+/// The first step in verifying an API key. It replaces the signature check of a JWT, and `TokenRules` does the rest.
+enum APIKeyLookup {
+    case found(VerifiedToken, NamedTokenRecord)
+    /// The secret belonged to this key until a rotation.
+    case replaced(NamedTokenRecord)
+    case unknown
+    case wrongChecksum
+
+    static let keyBytesMax: Int = 512
+    /// A shorter text cannot hold 128 random bits.
+    private static let importedBytesMin: Int = 20
+
+    /// Returns nil for a text that must be read as a JWT.
+    init?(_ text: Span<UInt8>, in view: TokenView, at now: Int64) {
+        guard text.count <= Self.keyBytesMax, !Self.beginsLikeJWT(text) else { return nil }
+        if view.hasAPIKeys {
+            let hash = APIKeyHash(ofKey: text)
+            if let record: NamedTokenRecord = view.state.apiKey(withHash: hash) {
+                self.init(record, presented: hash, in: view, at: now)
+                return
+            }
+        }
+        let bytes: ArraySlice<UInt8> = Self.copy(text)
+        if APIKeyText.hasShape(bytes) {
+            self = APIKeyText.isWellFormed(bytes) ? .unknown : .wrongChecksum
+        } else {
+            guard view.hasAPIKeys, Self.mayBeImported(text) else { return nil }
+            self = .unknown
+        }
+    }
+
+    private init(_ record: NamedTokenRecord, presented hash: APIKeyHash, in view: TokenView, at now: Int64) {
+        if record.apiKey?.hash == hash {
+            let end: Int64? = record.neverExpires ? nil : record.expiresAt
+            self = .found(VerifiedToken(apiKey: record, validUntil: end, issuer: view.issuer), record)
+        } else if let previous = record.apiKey?.previousSecret, previous.hash == hash, now < previous.expiresAt {
+            self = .found(VerifiedToken(apiKey: record, validUntil: previous.expiresAt, issuer: view.issuer), record)
+        } else {
+            self = .replaced(record)
+        }
+    }
+
+    func token() throws(RejectionReason) -> VerifiedToken {
+        switch self {
+        case .found(let token, _): return token
+        case .replaced, .unknown: throw .unknownKey
+        case .wrongChecksum: throw .malformed
+        }
+    }
+
+    /// Whether another system could have issued this text as a key. Such keys have no common format.
+    static func mayBeImported(_ text: Span<UInt8>) -> Bool {
+        guard (importedBytesMin...keyBytesMax).contains(text.count), !beginsLikeJWT(text) else { return false }
+        let bytes: ArraySlice<UInt8> = copy(text)
+        return bytes.allSatisfy { (0x21...0x7E).contains($0) && !"\"'`{".utf8.contains($0) }
+            && !APIKeyText.hasShape(bytes) && (try? JWSCompact(parsing: text)) == nil
+    }
+
+    /// A random key can begin with `eyJ` too, so the period is required.
+    private static func beginsLikeJWT(_ text: Span<UInt8>) -> Bool {
+        guard text.count > 3, text[0] == UInt8(ascii: "e"), text[1] == UInt8(ascii: "y"), text[2] == UInt8(ascii: "J")
+        else { return false }
+        for position in text.indices where text[position] == UInt8(ascii: ".") { return true }
+        return false
+    }
+
+    private static func copy(_ text: Span<UInt8>) -> ArraySlice<UInt8> { text.indices.map { text[$0] }[...] }
+}
+
+extension APIKeyHash {
+    init(ofKey key: Span<UInt8>) {
+        var stream = SHA256Stream()
+        stream.update(key)
+        self.init(stream.finalizeAndRestart())
+    }
+}
+
+extension NamedTokenRecord {
+    /// The claims of an API key. Its metadata is a single claim, so that its issuer cannot forge another one.
+    func claims(issuer: String?, expiresAt end: Int64?) -> JSONObject {
+        var members: [JSONObject.Member] = []
+        members.reserveCapacity(8)
+        func add(_ name: String, _ value: JSON?) { if let value { members.append(.init(name: name, value: value)) } }
+        add("iss", issuer.map(JSON.string))
+        add("sub", .string(subject))
+        add("aud", audiences.map { $0.count == 1 ? .string($0[0]) : .strings($0) })
+        add("iat", .integer(issuedAt))
+        add("exp", end.map(JSON.integer))
+        add("jti", .string(id))
+        add("scope", .string(scopes.joined(separator: " ")))
+        add("metadata", apiKey?.metadata.flatMap { try? JSON(trusting: $0) })
+        return JSONObject(uniqueMembers: members)
+    }
+}
+
+extension TokenView {
+    /// Whether the text contains a key in Credence's format, or is the secret of a stored key.
+    package func isAPIKey(_ text: String) -> Bool {
+        !APIKeyText.all(in: text).isEmpty
+            || hasAPIKeys && state.apiKey(withHash: APIKeyHash(ofKey: text.utf8.span)) != nil
+    }
+}

@@ -1,0 +1,104 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import Intake
+package import JOSE
+package import TrustStore
+
+/// A new secret of an API key. It leaves the member once, in the response.
+package struct APIKeySecret: Sendable {
+    package let text: String
+    package let hash: APIKeyHash
+    let prefix: String
+
+    /// - Parameter prefix: nil for the default.
+    package init(prefix: String?) throws(JSONFieldError) {
+        self.prefix = prefix ?? APIKeyText.defaultPrefix
+        guard APIKeyText.isValid(prefix: self.prefix) else {
+            throw JSONFieldError(field: "prefix", APIKeyText.prefixRule)
+        }
+        text = APIKeyText.make(prefix: self.prefix, randomBytes: SecureRandom.bytes)
+        let bytes = [UInt8](text.utf8)
+        hash = APIKeyHash(ofKey: bytes.span)
+    }
+
+    var lastFour: String { String(text.suffix(4)) }
+
+    package func rotation(of id: String, overlapSeconds: Int64) -> RotateAPIKey {
+        RotateAPIKey(id: id, hash: hash, prefix: prefix, lastFour: lastFour, overlapSeconds: overlapSeconds)
+    }
+}
+
+extension APIKeySecret: CustomStringConvertible, CustomReflectable {
+    /// Omits the secret, so that it cannot reach a log.
+    package var description: String { "APIKeySecret(\(prefix))" }
+    package var customMirror: Mirror { Mirror(self, children: []) }
+}
+
+/// Builds the record of a new API key.
+package enum APIKeyMinter {
+    package static func record(
+        _ request: MintRequest, secret: APIKeySecret, metadata: JSONObject?, in view: TokenView, now: Int64
+    ) throws(MintError) -> RecordToken {
+        guard view.state.cluster != nil else { throw .noCluster }
+        try TokenClock.checkCanDate(now, in: view)
+        let secondsMax: Int64 = view.state.settings.apiKeySecondsMax
+        let stored: StoredAPIKey
+        do throws(JSONFieldError) {
+            try request.checkForAPIKey(secondsMax: secondsMax)
+            stored = StoredAPIKey(
+                hash: secret.hash, prefix: secret.prefix, lastFour: secret.lastFour, metadata: try encoded(metadata))
+        } catch {
+            throw .invalid(error)
+        }
+        let roleSecondsMax: Int64 = request.roleID.flatMap { view.state.roles[$0] }?.limits.secondsMax ?? 0
+        let lifetime: Int64? = request.lifetimeSeconds ?? [secondsMax, roleSecondsMax].filter { $0 > 0 }.min()
+        var record = RecordToken(
+            id: secret.hash.tokenID, name: request.name ?? request.subject, subject: request.subject,
+            scopes: request.scopes, keyID: "", issuedAt: now,
+            expiresAt: lifetime.map { now + $0 } ?? StoredAPIKey.neverExpiresAt)
+        (record.audiences, record.apiKey) = (request.audiences, stored)
+        try view.checkCanIssue(with: request.trace)
+        let claims: JSONObject = [
+            "sub": .string(record.subject), "jti": .string(record.id), "iat": .integer(now),
+            "exp": .integer(record.expiresAt),
+        ]
+        try TokenMinter.checkIsAlive(claims, keyID: "", in: view, at: now)
+        return record
+    }
+
+    static func encoded(_ metadata: JSONObject?) throws(JSONFieldError) -> [UInt8]? {
+        guard let metadata, !metadata.isEmpty else { return nil }
+        let bytes: [UInt8] = JSON.object(metadata).encoded()
+        guard bytes.count <= StoredAPIKey.metadataBytesMax else {
+            throw JSONFieldError(field: "metadata", "must be at most \(StoredAPIKey.metadataBytesMax) bytes of JSON")
+        }
+        // The encoder's buffer is usually much larger than the text, and the state keeps it.
+        return bytes.map(\.self)
+    }
+}
+
+extension MintRequest {
+    /// - Parameter secondsMax: the setting `api_key_seconds_max`.
+    func checkForAPIKey(secondsMax: Int64) throws(JSONFieldError) {
+        try check(lifetimeSecondsMax: secondsMax > 0 ? secondsMax : StateLimits.secondsMax)
+        guard !audiences.isEmpty else {
+            throw JSONFieldError(field: "audience", "is required for an API key; name the service that accepts it")
+        }
+        guard !scopes.contains(where: StoredAPIKey.isForbidden) else {
+            throw JSONFieldError(
+                field: "scopes",
+                "must not contain read, write, sign, admin or a role, because an API key cannot call Credence itself; use a name such as orders:read"
+            )
+        }
+        guard claims.isEmpty else {
+            throw JSONFieldError(field: "claims", "cannot be set for an API key; use metadata")
+        }
+        let ofSignedTokens: [(field: String, isSet: Bool)] = [
+            ("not_before", notBeforeAt != nil), ("algorithm", algorithm != nil), ("type", type != .jwt),
+            ("certificate_fingerprint", certificateFingerprint != nil),
+        ]
+        if let field: String = ofSignedTokens.first(where: \.isSet)?.field {
+            throw JSONFieldError(field: field, "applies only to a JWT, and not to an API key")
+        }
+    }
+}

@@ -1,0 +1,53 @@
+import HashTreeCollections
+
+/// Gives an API key a new secret. At most two secrets are valid at a time, so an older one ends immediately.
+package struct RotateAPIKey: AppliedChange {
+    static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: StoredAPIKey.featureLevel)
+    var recordsTrace: Bool { true }
+
+    package private(set) var id: String = ""
+    package private(set) var hash = APIKeyHash()
+    private var prefix: String = ""
+    private var lastFour: String = ""
+    /// How long the replaced secret stays valid.
+    private var overlapSeconds: Int64 = 0
+
+    init() {}
+
+    package init(id: String, hash: APIKeyHash, prefix: String, lastFour: String, overlapSeconds: Int64) {
+        (self.id, self.hash, self.prefix, self.lastFour) = (id, hash, prefix, lastFour)
+        self.overlapSeconds = overlapSeconds
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .key, shown: "token_id")
+        visit("hash", &hash)
+        visit("prefix", &prefix, .key, shown: true)
+        visit("last_four", &lastFour, .key, shown: true)
+        visit("overlap_seconds", &overlapSeconds, .span, shown: true)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
+
+    /// The issue time stays, so a rotation never escapes a revocation of the subject.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard var record: NamedTokenRecord = step.state.namedTokens[id], var key: StoredAPIKey = record.apiKey else {
+            throw CommandRefusal(.apiKeyUnknown)
+        }
+        // A newer step of the same principal would move the trace out of a revocation that covers it.
+        guard !step.state.revokedTokens.contains(id), step.state.revocation(covering: record.trace) == nil,
+            step.now < record.expiresAt
+        else { throw CommandRefusal(.apiKeyEnded) }
+        guard step.state.apiKey(withHash: hash) == nil else { throw .invalid("hash", "belongs to a stored key") }
+        // The caller learns the new secret, so the key also descends from the caller.
+        record.trace = record.trace.merging(step.trace)
+        guard record.trace.steps.count <= IssuanceTrace.stepsMax else { throw CommandRefusal(.apiKeyTraceFull) }
+        key.previousSecrets =
+            overlapSeconds == 0
+            ? [] : [.init(hash: key.hash, expiresAt: min(step.now + overlapSeconds, record.expiresAt))]
+        (key.hash, key.prefix, key.lastFour) = (hash, prefix, lastFour)
+        record.token.apiKey = key
+        step.put(record)
+        return step.done(id)
+    }
+}

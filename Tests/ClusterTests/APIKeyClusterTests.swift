@@ -1,0 +1,158 @@
+import FoundationEssentials
+import JOSE
+import Subprocess
+import Testing
+
+extension ClusterTests {
+    @Suite("API keys in a real cluster")
+    struct APIKeyClusterTests {
+        private static let grant = ["--api-key", "--scope", GuardedPages.scope, "--audience", GuardedPages.audience]
+
+        private func output(_ command: Command) throws -> String {
+            try #require(command.exitCode == 0, "\(command.transcript)")
+            return command.output.filter { !$0.isNewline }
+        }
+
+        private func statuses(of key: String, at members: [Member]) async throws -> Set<Int> {
+            var statuses: Set<Int> = []
+            for member in members {
+                let header = ["--header", "Authorization: Bearer \(key)"]
+                statuses.insert(try await member.callLocally("GET", "/auth/verify", options: header).status)
+            }
+            return statuses
+        }
+
+        @Test("keys work on every member and verifier through creation, rotation, import, an outage and a restore")
+        func life() async throws {
+            try await withCluster { cluster in
+                let voters = await cluster.members
+                let (first, all) = (voters[0], voters + [try await cluster.joinVerifier("web1")])
+                let old = try output(
+                    await first.operate(["token", "create", "--subject", "customer/1", "--name", "one"] + Self.grant))
+                #expect(try await statuses(of: old, at: all) == [200])
+                let middle = try output(await voters[1].operate("token", "rotate", "one", "--overlap", "1h"))
+                for key in [old, middle] { #expect(try await statuses(of: key, at: all) == [200]) }
+                let new = try output(await voters[2].operate("token", "rotate", "one", "--overlap", "2"))
+                _ = try await eventually("the overlap ends") {
+                    try await statuses(of: middle, at: all) == [401] ? true : nil
+                }
+                #expect(try await statuses(of: new, at: all) == [200])
+
+                let imported = ["legacy-0123456789abcdef-1", "legacy-0123456789abcdef-2"]
+                var table = "sha256,subject\n"
+                for key in imported {
+                    table += "\\x\(try await Command.run("sha256sum", [], input: key).output.prefix(64)),customer/2\n"
+                }
+                let file = "\(cluster.directory)/keys.csv"
+                let importing = ["token", "import", file, "--audience", "api.example", "--format", "json"]
+                try Files.write(table + "not a hash,customer/3\n", to: file)
+                let refused = try await first.operate(importing)
+                #expect(refused.exitCode == 2 && refused.errorOutput.contains("line 4"), "\(refused.transcript)")
+                #expect(try await statuses(of: imported[0], at: [first]) == [401])
+                try Files.write(table, to: file)
+                #expect(try JSON(parsing: output(await first.operate(importing)))["imported"] == 2)
+                #expect(try await statuses(of: imported[0], at: all) == [200])
+                _ = try output(await first.operate("token", "revoke", imported[0], "--wait", "everywhere"))
+                #expect(try JSON(parsing: output(await first.operate(importing)))["revoked"] == 1)
+                #expect(try await statuses(of: imported[0], at: all) == [401])
+
+                let backup = "\(cluster.directory)/backup"
+                _ = try output(await first.operate("snapshot", "save", backup))
+                for member in voters { try await cluster.kill(member) }
+                _ = try await eventually("the verifier is stale") {
+                    try await statuses(of: new, at: [all[3]]) == [503] ? true : nil
+                }
+                for unknown in [old, "legacy-0123456789abcdef-3"] {
+                    #expect(try await statuses(of: unknown, at: [all[3]]) == [503])
+                }
+                try await cluster.kill(all[3])
+
+                let restored = try await cluster.newMember("r1")
+                _ = try output(
+                    await Command.run(
+                        Binary.path,
+                        ["snapshot", "restore", backup] + restored.restoreArguments + cluster.keystoreArguments))
+                try await cluster.start(restored)
+                for key in [new, imported[1]] { #expect(try await statuses(of: key, at: [restored]) == [200]) }
+                for key in [old, imported[0]] { #expect(try await statuses(of: key, at: [restored]) == [401]) }
+                let patterns = ([old, middle, new] + imported).flatMap { ["-e", $0] }
+                let found = try await Command.run(
+                    "grep", ["-r", "-l", "-F", "-D", "skip"] + patterns + [cluster.directory])
+                #expect(found.exitCode == 1, "these logs, data files or backups contain a key: \(found.transcript)")
+            }
+        }
+
+        @Test(
+            "git clones through the nginx example with a key as its password, until that key is revoked in any way",
+            .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
+        func gitClone() async throws {
+            let (loopback, listen, files) = (
+                try await FreePorts.take(), try await FreePorts.take(), try await FreePorts.take()
+            )
+            let folder = try await GuardProgram.makeFolder()
+            defer { try? FileManager.default.removeItem(atPath: folder) }
+            let environment: [String: String?] = [
+                "HOME": folder, "GIT_TERMINAL_PROMPT": "0", "no_proxy": "*", "GIT_ASKPASS": nil,
+            ]
+            let script = """
+                cd \(folder) && git init -q source && cd source && echo hello >file && git add file &&
+                git -c user.name=a -c user.email=a@example.com commit -q -m first && git update-server-info
+                """
+            _ = try output(await Command.run("sh", ["-c", script], environment: environment))
+            var example = try GuardExample(Guard.nginx.rawValue)
+            for (old, new) in [
+                (":8080", ":\(listen)"), (":9000", ":\(files)"), (":8451", ":\(loopback)"),
+                ("/auth/verify?", "/auth/verify?from=basic&"),
+            ] {
+                try example.replace(old, by: new)
+            }
+            try Files.write(example.text, to: "\(folder)/nginx.conf")
+            let servers = [
+                try await Server.start(
+                    ["-m", "http.server", "--bind", "127.0.0.1", "--directory", "\(folder)/source", "\(files)"],
+                    log: "\(folder)/files.log", binary: "python3"),
+                try await GuardProgram.start(
+                    "nginx", Guard.nginx.arguments(port: listen)(folder, "\(folder)/nginx.conf"), folder: folder,
+                    log: "\(folder)/nginx.log"),
+            ]
+            defer { for server in servers { server.send(.terminate) } }
+            @Sendable func clone(_ key: String) async throws -> Command {
+                try? FileManager.default.removeItem(atPath: "\(folder)/clone")
+                return try await Command.run(
+                    "git", ["clone", "-q", "http://anyone:\(key)@127.0.0.1:\(listen)/.git", "\(folder)/clone"],
+                    environment: environment)
+            }
+            try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
+                let (member, admin) = (await cluster[0], await cluster.adminToken)
+                let role: JSON = [
+                    "name": "team", "allow": ["tokens"], "subjects": ["*"], "scopes": ["reports"],
+                    "audiences": ["reports.example"],
+                ]
+                #expect(try await member.callLocally("POST", "/1.0/roles", role).status == 201)
+                let team = try await member.mint("portal", scopes: ["role:team"], by: admin)
+                let laptop = try await member.mint("laptop", scopes: ["admin"], by: admin, ["name": "laptop-token"])
+                let cases: [(subject: String, issuer: String, revocation: [String])] = [
+                    ("a", admin, ["revoke", "key-a"]), ("b", admin, ["revoke", "subject", "b"]),
+                    ("c", team, ["role", "remove", "team"]),
+                    ("d", laptop, ["revoke", "laptop-token", "--with-descendants"]),
+                ]
+                for (subject, issuer, revocation) in cases {
+                    let body: JSON = [
+                        "api_key": true, "name": .string("key-\(subject)"), "subject": .string(subject),
+                        "scopes": ["reports"],
+                        "audience": "reports.example",
+                    ]
+                    let key = try #require(
+                        try await member.call("POST", "/1.0/tokens", body, token: issuer).metadata["token"]?.stringValue
+                    )
+                    _ = try await eventually("git clones") { try await clone(key).exitCode == 0 ? true : nil }
+                    #expect(Files.text("\(folder)/clone/file") == "hello\n")
+                    _ = try output(await member.operate(revocation))
+                    let refused = try await clone(key)
+                    #expect(
+                        refused.errorOutput.contains("Authentication failed"), "\(revocation): \(refused.transcript)")
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+import Crypto
+import JOSE
+import Notation
+import Testing
+
+@testable import Tokens
+@testable import TrustStore
+
+@Suite("Files of API keys to import")
+struct APIKeyFileTests {
+    private static let now: Int64 = 1_800_000_000
+    private static let key = "sk_0123456789abcdef0123456789abcdef"
+    private static let digest = SHA256.hash(Array(key.utf8))
+    private static let hex = Hex.encode(digest)
+
+    private static func keys(_ bytes: [UInt8], secondsMax: Int64 = 0) throws -> [ImportAPIKeys.Key] {
+        var file = APIKeyFile(bytes, defaults: ["audience": ["api"]])
+        let count = try file.check(secondsMax: secondsMax, now: now)
+        let entries = try file.nextBatch(countMax: .max, bytesMax: .max)
+        #expect(entries.count == count)
+        return try entries.map { try APIKeyEntry.key($0, secondsMax: secondsMax, now: now) }
+    }
+
+    private static let exports = [
+        #"{"sha256":"\#(hex)","subject":"Zoë","scopes":["a","b"],"expires_at":"2030-01-01T00:00:00Z","metadata":{"p":1}}"#,
+        #"\#r\#n{"sha256":"\#(Base64.encode(digest))","subject":"Zoë","name":null,"audience":null,"scopes":["a","b"],"expires_at":1893456000,"metadata":{"p":1}}\#r\#n"#,
+        // PostgreSQL's COPY in CSV format.
+        #"sha256,subject,scopes,expires_at,metadata\#n\x\#(hex),Zoë,"{a,b}",2030-01-01 01:00:00.5+01,"{""p"": 1}"\#n"#,
+        // Excel in a German locale.
+        #"\#u{FEFF}SHA256;Subject;Name;Scopes;Expires_At;Metadata;\#r\#n;;;;;;\#r\#n\#(hex.uppercased());Zoë ;;a,b;2030-01-01;"{""p"":1}";\#r\#n"#,
+        #"sha256\#tsubject\#tname\#tscopes\#texpires_at\#tmetadata\#r\#(Base64URL.encode(digest))\#tZoë\#t\N\#ta b\#t1893456000\#t{"p":1}"#,
+    ]
+
+    @Test("every export of the same key gives the same record, also in UTF-16", arguments: exports)
+    func forms(text: String) throws {
+        let secret = StoredAPIKey(
+            hash: APIKeyHash(ofKey: Self.key.utf8.span), prefix: nil, lastFour: nil,
+            metadata: Array(#"{"p":1}"#.utf8))
+        let expected = ImportAPIKeys.Key(
+            secret, name: "Zoë", subject: "Zoë", scopes: ["a", "b"], audiences: ["api"], expiresAt: 1_893_456_000)
+        #expect(try Self.keys(Array(text.utf8)) == [expected])
+        let units = (text.hasPrefix("\u{FEFF}") ? text : "\u{FEFF}" + text).utf16
+        #expect(try Self.keys(units.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }) == [expected])
+    }
+
+    @Test(
+        "a bad line is reported by its number, without its content",
+        arguments: [
+            ("sha256,subject\n\n\(key),a", 3, "sha256"),
+            ("\(key),a\n", 1, "column 1"),
+            ("sha256,subject,revoked\n\(hex),a,t", 1, "column 3"),
+            ("sha256,subject\n\(hex),a\n\(hex),b", 3, "line 2"),
+            ("sha256,subject\n\(hex),a,b", 2, "3 values"),
+            ("sha256,subject\n\(hex),\(key)", 2, "the key itself"),
+            ("sha256,subject\n\(hex),", 2, "subject"),
+            ("sha256,subject,scopes\n\(hex),a,admin", 2, "scopes"),
+            ("sha256,subject,last_four\n\(hex),a,\(key)", 2, "last_four"),
+            ("sha256,subject,expires_at\n\(hex),a,30d", 2, "expires_at"),
+            ("sha256,subject,expires_at\n\(hex),a,2030-01-01 00:00:00", 2, "zone"),
+            ("sha256,subject,metadata\n\(hex),a,plan", 2, "metadata"),
+            ("sha256,subject\n\(hex),\"a", 2, "quote"),
+            ("{\"sha256\":\"\(hex)\",\"subject\":\"a\"}\n{\"\(key)\":1}", 2, "only these fields"),
+            ("[{\"sha256\":\"\(key)\"}]", 1, "one JSON object"),
+        ])
+    func flaws(text: String, line: Int, hint: String) throws {
+        let flaw = try #require(throws: APIKeyFile.Flaw.self) { try Self.keys(Array(text.utf8)) }
+        #expect(flaw.line == line && flaw.message.contains(hint) && !flaw.message.contains(Self.key), "\(flaw)")
+    }
+
+    @Test("a subject in a legacy encoding is an error, because it would become another subject")
+    func encoding() {
+        #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array("sha256,subject\n\(Self.hex),Zo".utf8) + [0xEB]) }
+    }
+
+    @Test("api_key_seconds_max is the default lifetime and the limit")
+    func lifetime() throws {
+        #expect(
+            try Self.keys(Array("sha256,subject\n\(Self.hex),a".utf8), secondsMax: 60).map(\.expiresAt) == [
+                Self.now + 60
+            ])
+        #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array(Self.exports[0].utf8), secondsMax: 60) }
+    }
+
+    @Test("a damaged file gives an error, or keys that the log accepts", arguments: 0..<UInt64(10))
+    func damaged(seed: UInt64) throws {
+        var random = SplitMix64(seed: seed)
+        for text in Self.exports {
+            for _ in 0..<60 {
+                var bytes = Array(text.utf8)
+                bytes[Int.random(in: bytes.indices, using: &random)] = UInt8.random(in: 0...255, using: &random)
+                guard let keys = try? Self.keys(bytes) else { continue }
+                for part in ImportAPIKeys.parts(of: keys) { try part.check() }
+            }
+        }
+    }
+}

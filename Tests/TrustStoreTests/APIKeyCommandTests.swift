@@ -1,0 +1,151 @@
+import HashTreeCollections
+import Raft
+import Testing
+
+@testable import TrustStore
+
+@Suite("API keys in the log")
+struct APIKeyCommandTests {
+    /// `Fixtures.allBodies` includes them, so the golden file records their format. Each is granted, in this order.
+    static let changes: [any Change] = [created(1), rotation(of: 1, to: 2, overlap: 60), importing([key(3)])]
+
+    private static func hash(_ number: Int) -> APIKeyHash {
+        let bytes = (0..<32).map { UInt8(truncatingIfNeeded: number >> ($0 % 4 * 8)) }
+        return APIKeyHash(bytes.span) ?? APIKeyHash()
+    }
+
+    private static func created(_ number: Int, issuedAt: Int64 = Fixtures.startSeconds) -> RecordToken {
+        var token = RecordToken(
+            id: hash(number).tokenID, name: "key", subject: "ann", scopes: ["orders"], keyID: "", issuedAt: issuedAt,
+            expiresAt: StoredAPIKey.neverExpiresAt)
+        token.audiences = ["api"]
+        token.apiKey = StoredAPIKey(hash: hash(number), prefix: "crd", lastFour: "abcd", metadata: Array("{}".utf8))
+        return token
+    }
+
+    private static func rotation(of first: Int, to next: Int, overlap: Int64) -> RotateAPIKey {
+        RotateAPIKey(
+            id: hash(first).tokenID, hash: hash(next), prefix: "crd", lastFour: "wxyz", overlapSeconds: overlap)
+    }
+
+    private static func key(_ number: Int, subject: String = "bob", expiresAt: Int64 = StoredAPIKey.neverExpiresAt)
+        -> ImportAPIKeys.Key
+    {
+        ImportAPIKeys.Key(
+            StoredAPIKey(hash: hash(number), prefix: nil, lastFour: nil, metadata: nil), name: "old", subject: subject,
+            scopes: ["orders"], audiences: ["api"], expiresAt: expiresAt)
+    }
+
+    private static func importing(_ keys: [ImportAPIKeys.Key]) -> ImportAPIKeys { ImportAPIKeys.parts(of: keys)[0] }
+
+    private static func log() -> Log {
+        var log = Log.founded()
+        log.apply(RaiseFeatureLevel(StoredAPIKey.featureLevel))
+        return log
+    }
+
+    @Test("keys and the larger table need feature level 4")
+    func featureLevel() {
+        #expect(Self.changes.map(\.featureLevel) == [4, 4, 4])
+        #expect(Log.founded().state.namedTokensMax == 100_000 && Self.log().state.namedTokensMax == 1_000_000)
+    }
+
+    @Test("the log rejects a key without an audience, or with access to the cluster")
+    func grant() {
+        var log = Self.log()
+        for scope in ["read", "write", "sign", "admin", "role:shop"] {
+            var token = Self.created(1)
+            token.scopes = [scope]
+            #expect(log.apply(token).refusal == .invalid)
+        }
+        var token = Self.created(1)
+        token.audiences = []
+        #expect(log.apply(token).refusal == .invalid && !log.state.hasAPIKeys)
+    }
+
+    @Test("both secrets are found after any number of rotations, also after a restart")
+    func rotations() throws {
+        var log = Self.log()
+        log.apply(Self.importing([Self.key(1)]))
+        for next in 2...4 { #expect(log.apply(Self.rotation(of: 1, to: next, overlap: 60)).refusal == nil) }
+        #expect(try log.reloaded() == log.state)
+        #expect((2...4).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [false, true, true])
+        log.apply(Self.rotation(of: 1, to: 5, overlap: 0))
+        #expect((3...5).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [false, false, true])
+    }
+
+    @Test("a rotation does not move a key out of a revocation of its issuer's descendants")
+    func rotationAfterRevocation() {
+        var (log, actor) = (Self.log(), Fixtures.actor)
+        let principal = "AAAAAAAAAAAAAAAA"
+        actor.trace.add(.init(principal: principal, index: LogIndex(log.index), seconds: Fixtures.startSeconds))
+        log.apply(Self.created(1), by: actor)
+        log.apply(RevokeDescendants([.init(name: "laptop", principal: principal, since: 0)], reason: nil))
+        actor.trace.add(.init(principal: principal, index: LogIndex(log.index + 1), seconds: Fixtures.startSeconds))
+        #expect(log.apply(Self.rotation(of: 1, to: 2, overlap: 0), by: actor).refusal == .apiKeyEnded)
+    }
+
+    @Test("an import never brings back a key that was revoked, deleted or rotated")
+    func secondImport() throws {
+        var log = Self.log()
+        let soon = Fixtures.startSeconds + 60
+        let first = log.apply(
+            Self.importing([Self.key(1, expiresAt: soon), Self.key(2), Self.key(3), Self.key(4, expiresAt: 1)]))
+        #expect(first.result.map(ImportAPIKeys.counts) == [3, 0, 0, 1])
+        log.apply(RemoveNamedToken(id: Self.hash(1).tokenID, reason: nil))
+        log.apply(Self.rotation(of: 2, to: 9, overlap: 0))
+        log.apply(Revoke(.subject("eve", before: nil), reason: nil))
+        log.apply(ForgetRevocations(tokenIDs: [Self.hash(1).tokenID]), after: 3_600_000)
+        let before = log.state.namedTokens
+        let second = log.apply(Self.importing([Self.key(1), Self.key(2), Self.key(3), Self.key(5, subject: "eve")]))
+        #expect(second.result.map(ImportAPIKeys.counts) == [0, 2, 2, 0] && log.state.namedTokens == before)
+    }
+
+    @Test("keys of any size are divided into changes that fit into a log entry")
+    func parts() {
+        var large = Self.key(0)
+        large.audiences = Array(repeating: String(repeating: "\"", count: 512), count: 16)
+        let keys = (1...1_200).map { Self.key($0) } + Array(repeating: large, count: 40)
+        let parts = ImportAPIKeys.parts(of: keys)
+        #expect(parts.flatMap(\.keys) == keys)
+        for part in parts {
+            #expect(part.keys.count <= ImportAPIKeys.countMax)
+            #expect(RecordEncoder.encode(part).count <= TrustStore.Proposal.encodedBytesMax - (32 << 10))
+        }
+    }
+
+    @Test("setting the time back keeps the keys from the wrong time revoked")
+    func timeSetBack() {
+        var log = Self.log()
+        log.apply(Self.created(1, issuedAt: Fixtures.startSeconds + 86_400), after: 86_400_000)
+        log.clock = Fixtures.start
+        #expect(log.apply(SetTime(seconds: Fixtures.startSeconds, keyIDs: ["k0"])).refusal == nil)
+        let cutoff = log.state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before
+        #expect(cutoff != nil && log.state.namedTokens[Self.hash(1).tokenID]?.issuedAt == cutoff)
+    }
+
+    @Test("a list through an index equals the filtered whole list, from any place and in both directions")
+    func indexes() throws {
+        var log = Self.log()
+        for batch in 0..<4 {
+            log.apply(Self.importing((1...30).map { Self.key(batch * 30 + $0, subject: "s\($0 % 3)") }), after: 1_000)
+        }
+        #expect(try log.reloaded() == log.state)
+        for isNewestFirst in [false, true] {
+            let all = Array(log.state.tokensByCreation(newestFirst: isNewestFirst))
+            for (position, last) in all.enumerated() {
+                let found = log.state.tokens(ofSubject: "s1", after: last, newestFirst: isNewestFirst)
+                #expect(found.map(\.id) == all[(position + 1)...].filter { $0.subject == "s1" }.map(\.id))
+            }
+        }
+        #expect(log.state.oneTokenOfEachIssuer.map { Array(log.state.tokens(withIssuerOf: $0)).count } == [120])
+    }
+
+    @Test("the search for obsolete tokens stops at its limit, and takes the oldest")
+    func obsoleteLimit() {
+        var log = Self.log()
+        log.apply(Self.importing((1...10).map { Self.key($0, expiresAt: Fixtures.startSeconds + Int64($0)) }))
+        let found = RoleQuota.obsoleteTokens(in: log.state, at: Fixtures.startSeconds + 100, countMax: 3)
+        #expect(found == Set((1...3).map { Self.hash($0).tokenID }))
+    }
+}
