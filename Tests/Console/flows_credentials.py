@@ -145,6 +145,36 @@ def client_audiences(desk, cluster):
     assert sent == [{"name": "gateway", "scopes": ["a"], "audiences": ["one.example", "two.example"], "exchange_from": ["in.example"]}], sent
 
 
+@flow("an API key is created, rotated, explained and revoked, and is shown only once", long=True)
+def api_key(desk, cluster):
+    page = desk.admin("tokens")
+    page.open_dialog("Create API key")
+    page.submit("Create key", {
+        "Name": "orders-42", "Subject": "customer/42", "Scopes": "orders", "Audience": "api.example", "Prefix": "acme", "Metadata": '{"plan": "pro"}'})
+    first = page.run("document.querySelector('.secret').innerText")
+    verdict = verify(cluster, first)
+    assert first.startswith("acme_") and verdict["claims"]["metadata"] == {"plan": "pro"}, verdict
+    page.press("Done")
+    desk.go(page, "tokens?about=orders-42")
+    page.sees(f"acme_…{first[-4:]}")
+    page.sees("Never")
+    desk.go(page, f"tokens/{verdict['token_id']}")
+    page.open_dialog("Rotate")
+    page.submit("Rotate key", {"Overlap": "1h"})
+    second = page.run("document.querySelector('.secret').innerText")
+    assert second != first and verify(cluster, first)["valid"] and verify(cluster, second)["valid"]
+    page.press("Done")
+    page.sees("Previous secret ends")
+    desk.go(page, "debugger")
+    page.run(f"(box => {{ box.value = 'Bearer {second}'; box.dispatchEvent(new Event('change')) }})(document.getElementById('token'))")
+    page.sees("Subject: customer/42")
+    assert second[5:] not in page.run("document.documentElement.outerHTML + document.getElementById('token').value")
+    desk.go(page, f"tokens/{verdict['token_id']}")
+    page.open_dialog("Revoke key")
+    page.submit("Revoke", {})
+    until("both secrets are rejected", lambda: not any(verify(cluster, key)["valid"] for key in (first, second)))
+
+
 @flow("a token shows its last use, and the list can be limited to unused tokens", long=True)
 def last_use(desk, cluster):
     first = cluster.members[0]

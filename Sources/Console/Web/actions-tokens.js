@@ -19,25 +19,30 @@ function onlyAudience() {
   return patterns.length === 1 && !patterns[0].includes('*') ? patterns[0] : undefined;
 }
 
+/** The fields that tokens and API keys have in common. */
+export const grantFields = (template, isKey = false) => [
+  { name: 'name', label: 'Name', required: true, hint: `Identifies the ${isKey ? 'key' : 'token'} in the list.` },
+  {
+    name: 'subject', label: 'Subject', value: template.subject, required: true,
+    hint: limitHint('tokens', 'subjects') ?? `The user or service that the ${isKey ? 'key' : 'token'} represents (sub).`,
+  },
+  {
+    name: 'scopes', label: 'Scopes', value: template.scopes?.join(' '), required: true,
+    hint: limitHint('tokens', 'scopes')
+      ?? `Separated by spaces, for example orders:read.${isKey ? '' : ' The scopes read, write, sign and admin also grant access to this cluster.'}`,
+  },
+  {
+    name: 'audience', label: 'Audience', value: template.audience?.join(' ') ?? onlyAudience(), required: isKey || !hasScope('admin'),
+    hint: limitHint('tokens', 'audiences') ?? `The services that the ${isKey ? 'key' : 'token'} is for (aud), separated by spaces.`,
+  },
+];
+
 /** @param {{ subject?: string, scopes?: string[], audience?: string[], lifetimeSeconds?: number }} [template] values to start from */
 export const createToken = (template = {}) => openDialog({
   title: template.subject ? 'Create a similar token' : 'Create a token',
   description: template.subject && 'Only the fields below are copied. Custom claims, projects and a certificate binding are not.',
   fields: [
-    { name: 'name', label: 'Name', required: true, hint: 'Identifies the token in the list.' },
-    {
-      name: 'subject', label: 'Subject', value: template.subject, required: true,
-      hint: limitHint('tokens', 'subjects') ?? 'The user or service that the token represents (sub).',
-    },
-    {
-      name: 'scopes', label: 'Scopes', value: template.scopes?.join(' '), required: true,
-      hint: limitHint('tokens', 'scopes')
-        ?? 'Separated by spaces, for example orders:read. The scopes read, write, sign and admin also grant access to this cluster.',
-    },
-    {
-      name: 'audience', label: 'Audience', value: template.audience?.join(' ') ?? onlyAudience(), required: !hasScope('admin'),
-      hint: limitHint('tokens', 'audiences') ?? 'The services that the token is for (aud), separated by spaces.',
-    },
+    ...grantFields(template),
     {
       name: 'lifetime', label: 'Lifetime', required: true,
       hint: lifetimeMax('tokens') < Infinity ? `Your role allows at most ${durationText(lifetimeMax('tokens'))}.` : 'For example 30m, 8h or 7d.',

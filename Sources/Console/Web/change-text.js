@@ -35,6 +35,8 @@ const sentences = {
   remove_imported_key: 'deleted imported key {id}',
 
   record_token: 'created token {name} for {subject}',
+  rotate_api_key: 'rotated API key {token_id}',
+  import_api_keys: 'imported {count} API keys',
   note_issued_token: 'issued token {token_id} for {subject}',
   note_use: 'recorded the credentials that were used on {day}',
   remove_named_token: 'revoked token {token_id}',
@@ -120,7 +122,8 @@ export function describeEntry(entry, names) {
   };
   const token = !template.includes('{subject}') && storedToken(entry, summary.token_id);
   const field = name => (name === 'token_id' && token) || h(/(_id|fingerprint)$/.test(name) ? 'code' : 'span.name', format(summary[name] ?? '(unknown)'));
-  const hasExpiry = summary.expires_at && ['record_token', 'note_issued_token', 'issue_certificate'].includes(entry.kind);
+  const hasExpiry = summary.expires_at && !(summary.last_four && summary.expires_at > 2.5e11)
+    && ['record_token', 'note_issued_token', 'issue_certificate'].includes(entry.kind);
   return [
     /^[a-z]/.test(template) && [h('strong', principal(entry.actor?.id, entry.actor?.name)), ' '],
     template.split(/\{(\w+)\}/).map((part, i) => (i % 2 ? field(part) : part)),

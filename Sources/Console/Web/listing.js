@@ -6,6 +6,8 @@ import { empty } from './widgets.js';
 
 export const rowsMax = 100;
 const scanPageSize = 5_000;
+/** One page of results reads at most this many items, because a cluster can store a million tokens. */
+const scannedMax = 100_000;
 
 const listAddress = (view, query) => `#/${view.name}?${queryString(query)}`;
 
@@ -67,7 +69,9 @@ export async function searchPages(route, view, searched, filter = {}, admits) {
   const text = (view.query.get('about') ?? '').toLowerCase();
   const matches = item => searched.some(field => item[field]?.toLowerCase().includes(text)) && (!admits || admits(item));
   const found = [];
-  for (let after = view.query.get('after'), limit = rowsMax + 1; found.length <= rowsMax; limit = scanPageSize) {
+  for (let after = view.query.get('after'), limit = rowsMax + 1, scanned = 0; found.length <= rowsMax; limit = scanPageSize) {
+    if (scanned >= scannedMax) return { items: found, next: after, isPartial: true };
+    scanned += limit;
     const page = await get(route, { ...filter, after, limit });
     found.push(...page.filter(matches));
     if (page.length < limit) break;

@@ -18,8 +18,8 @@ import { copyButton, notice, pageHeader, panel } from './widgets.js';
 
 export const refreshMs = 5_000;
 
-const hiddenSignature = '.(signature hidden)';
-const checkLabels = { form: 'Format', key: 'Signing key', times: 'Validity period', binding: 'Certificate binding', freshness: 'Member up to date' };
+const hiddenSignature = '.(signature hidden)', hiddenKey = '…(key hidden)';
+const checkLabels = { form: 'Format', key: 'Key', times: 'Validity period', binding: 'Certificate binding', freshness: 'Member up to date' };
 const outcomes = { pass: { icon: 'ok', label: 'passed' }, fail: { icon: 'bad', label: 'failed' }, skipped: { icon: 'none', label: 'skipped' } };
 
 /** @param {import('./router.js').View} view */
@@ -29,10 +29,10 @@ export default async view => [
   view.state.token && await report(view.state),
 ];
 
-/** Finds a JWT in surrounding text, even if an email client or a terminal has wrapped it. */
+/** Finds a JWT or an API key in surrounding text, even if an email client or a terminal has wrapped it. */
 function extractToken(text) {
   const jwt = /eyJ[\w-]+\.[\w-]+\.[\w-]{43,}/;
-  return (jwt.exec(text) ?? jwt.exec(text.replace(/\s+/g, '')))?.[0] ?? text.trim();
+  return (jwt.exec(text) ?? jwt.exec(text.replace(/\s+/g, '')))?.[0] ?? /\b[A-Za-z]\w{0,23}_[0-9A-Za-z]{49}\b/.exec(text)?.[0] ?? text.trim();
 }
 
 /** True for text that was pasted, dropped or autofilled, and false for a single keystroke. */
@@ -40,9 +40,11 @@ const isBulkInput = ({ inputType = '', data }) => data?.length !== 1 && !inputTy
 
 function inputForm({ state, refresh }) {
   const readToken = ({ target }) => {
-    if (target.value.endsWith(hiddenSignature)) return;
+    if ([hiddenSignature, hiddenKey].some(end => target.value.endsWith(end))) return;
     state.token = extractToken(target.value);
-    target.value = state.token.replace(/^([^.]+\.[^.]+)\..*$/, `$1${hiddenSignature}`);
+    // An imported key has no format of its own, so every long word that is not a JWT is hidden.
+    const mayBeKey = /^\S{20,}$/.test(state.token) && !/^eyJ.*\./.test(state.token);
+    target.value = mayBeKey ? state.token.slice(0, 4) + hiddenKey : state.token.replace(/^([^.]+\.[^.]+)\..*$/, `$1${hiddenSignature}`);
     refresh();
   };
   const expectation = (name, label) => {
@@ -59,7 +61,7 @@ function inputForm({ state, refresh }) {
         id: 'token', rows: 4, spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'token-hint',
         onchange: readToken, onpaste: ({ target }) => target.select(), oninput: event => isBulkInput(event) && readToken(event),
       }),
-      h('p.small.muted', { id: 'token-hint' }, 'Paste a token, or any text that contains one. The signature is checked but never displayed.')),
+      h('p.small.muted', { id: 'token-hint' }, 'Paste a token or an API key, or any text that contains one. The secret part is checked but never displayed.')),
     expectation('scope', 'Required scope'), expectation('audience', 'Expected audience'));
 }
 
@@ -70,10 +72,11 @@ async function report({ token, scope, audience }) {
     hasScope('read') ? clusterStatus() : { members: [] },
   ]);
   if (result instanceof Error) return h('div', { role: 'status' }, notice('warn', 'This token cannot be explained', h('p', sentence(result.message))));
-  const claims = claimsOf(token), failure = result.steps.find(step => step.outcome === 'fail');
+  const failure = result.steps.find(step => step.outcome === 'fail');
   const revocation = await findRevocation(failure);
   // The subject, scopes and ID of an external issuer's token differ from its claims.
   const verified = result.valid ? await post('/tokens/verify', { token }) : {};
+  const claims = { ...verified.claims, ...claimsOf(token) };
   const verdict = result.valid ? 'Accepted' : `Rejected: ${describeReason(result.reason)}`;
   const explanation = verified.valid ? describeGrant(verified, claims, audience) : describeFailure(result, failure, revocation);
   const opinions = status.members.map(peer => ({ name: peer.name, ...opinionOf(peer, result, status, revocation) }));
