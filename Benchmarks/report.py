@@ -19,6 +19,7 @@ NAMES = {
     "envoy": "Envoy",
     "vault": "Vault",
     "etcd": "etcd",
+    "postgresql": "PostgreSQL",
     "nginx": "nginx alone",
 }
 VERIFICATION = re.compile(r"verification, (\d+) active: CPU µs per request")

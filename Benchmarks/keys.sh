@@ -1,0 +1,144 @@
+# shellcheck shell=bash
+# The benchmark of API keys: importing, restarting, verifying and listing, beside a PostgreSQL table. This file is sourced.
+
+# Writes keys.csv for the import and for PostgreSQL, and keys.present for wrk. The key with number N contains the MD5 hash of N, so
+# pgbench can choose a random key without reading a file.
+write_keys() { # count
+    python3 - "$1" "$work" "$scope" "$audience" <<'PYTHON'
+import hashlib, sys
+count, folder, scope, audience = int(sys.argv[1]), *sys.argv[2:]
+with open(f"{folder}/keys.csv", "w") as table, open(f"{folder}/keys.present", "w") as present:
+    table.write("sha256,subject,name,scopes,audience\n")
+    for number in range(count):
+        key = "acme_" + hashlib.md5(str(number).encode()).hexdigest()
+        table.write(f"{hashlib.sha256(key.encode()).hexdigest()},customer/{number:07},key-{number:07},{scope},{audience}\n")
+        present.write(f"customer/{number:07} Bearer {key}\n")
+PYTHON
+}
+
+import_keys() { # name count
+    head -n "$(($2 + 1))" "$work/keys.csv" >"$work/import.csv"
+    ask_member "$1" token import "$work/import.csv" --format json >"$work/import.json" 2>&1 || fail "$(tail -n 1 "$work/import.json")"
+    [ "$(jq .imported "$work/import.json")" = "$2" ] || fail "$1 did not import every key: $(jq -c . "$work/import.json")"
+}
+
+# Counts the readiness probes that the members fail, until the file $work/imported exists.
+watch_readiness() { # name...
+    local name failed=0
+    until [ -e "$work/imported" ]; do
+        for name in "$@"; do fetch "${url[$name]}/readyz" >/dev/null || failed=$((failed + 1)); done
+        sleep 0.25
+    done
+    say "$failed"
+}
+
+record_import() {
+    local began watcher
+    grow_cluster credence keys 3
+    watch_readiness keys1 keys2 keys3 >"$work/unready" &
+    watcher=$!
+    began="$(microseconds)"
+    import_keys keys1 "$key_count"
+    record "importing $key_count keys into three members: s" credence "$(divide $(($(microseconds) - began)) 1000000 1)"
+    touch "$work/imported"
+    wait "$watcher"
+    record "importing $key_count keys into three members: failed readiness probes" credence "$(cat "$work/unready")"
+    record "member after importing $key_count keys: MiB" credence "$(divide "$(resident_kibibytes keys1)" 1024 0)"
+    stop_servers
+}
+
+record_request_time() { # name count what curl-argument...
+    local taken
+    taken="$(fetch --unix-socket "$work/$1/credence.sock" --output /dev/null --write-out '%{time_total}' "${@:4}")" || fail "$1 could not $3"
+    record "$3, $2 keys: ms" credence "$(divide "$taken" 0.001 1)"
+}
+
+record_lookups() { # name count round
+    local number
+    number="$(printf '%07d' $(($2 - $3)))"
+    record_request_time "$1" "$2" "list a page of 100" "http://localhost/1.0/tokens?limit=100&order=newest"
+    record_request_time "$1" "$2" "look up a name" "http://localhost/1.0/tokens?name_or_id=key-$number"
+    record_request_time "$1" "$2" "look up a subject" "http://localhost/1.0/tokens?subject=customer/$number"
+    record_request_time "$1" "$2" "revoke an owner" --header 'Content-Type: application/json' --data "{\"text\": \"customer/$number\"}" \
+        http://localhost/1.0/revoke
+}
+
+start_postgresql() {
+    local as_user=()
+    install_program postgresql postgresql || { cannot "PostgreSQL, because it could not be installed" && return 1; }
+    database_programs="$(find /usr/lib/postgresql -mindepth 2 -maxdepth 2 -name bin | sort -V | tail -n 1)"
+    assign_ports postgresql
+    mkdir "$work/postgresql"
+    # PostgreSQL refuses to run as root.
+    if [ "$(id -u)" = 0 ]; then
+        as_user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
+        chmod a+x "$work" && chown 65534:65534 "$work/postgresql"
+    fi
+    (cd / && "${as_user[@]}" "$database_programs/initdb" --pgdata "$work/postgresql" --username bench --auth trust >"$work/postgresql.log")
+    env -C / taskset -c "$server_cpus" "${as_user[@]}" "$database_programs/postgres" -D "$work/postgresql" -p "${ports[postgresql]}" \
+        -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c shared_buffers=1GB -c autovacuum=off >>"$work/postgresql.log" 2>&1 &
+    pids[postgresql]=$!
+    await postgresql ask_database 'SELECT 1'
+    ask_database 'CREATE TABLE keys (hash text, subject text, name text, scopes text, audience text)'
+    ask_database 'COPY keys FROM STDIN (FORMAT csv, HEADER)' <"$work/keys.csv"
+    ask_database "ALTER TABLE keys ALTER hash TYPE bytea USING decode(hash, 'hex'), ADD PRIMARY KEY (hash)"
+    ask_database 'VACUUM ANALYZE keys'
+    ask_database CHECKPOINT
+    # \gset fails unless the query finds exactly one row.
+    printf '%s\n' "\\set number random(0, $((key_count - 1)))" \
+        "SELECT subject, scopes, audience FROM keys WHERE hash = sha256(('acme_' || md5(:number::int::text))::bytea) \\gset" >"$work/lookup.sql"
+}
+
+ask_database() { "$database_programs/psql" --host 127.0.0.1 --port "${ports[postgresql]}" --username bench --quiet --command "$1" postgres; }
+
+# The clock ticks that PostgreSQL's finished sessions have used.
+database_ticks() { awk '{ print $16 + $17 }' "/proc/${pids[postgresql]}/stat"; }
+
+has_no_session() { ! pgrep --parent "${pids[postgresql]}" --full 'bench postgres'; }
+
+look_up_in_postgresql() {
+    local before count
+    await postgresql has_no_session
+    before="$(database_ticks)"
+    count="$(taskset -c "$load_cpus" "$database_programs/pgbench" --host 127.0.0.1 --port "${ports[postgresql]}" --username bench --no-vacuum \
+        --protocol prepared --client "$connections" --time "$seconds" --file "$work/lookup.sql" postgres | awk '/actually processed/ { print $NF }')" ||
+        fail "PostgreSQL did not find every key"
+    await postgresql has_no_session
+    load_cpu="$(divide "$((($(database_ticks) - before) * 1000000 / $(getconf CLK_TCK)))" "$count" 1)"
+}
+
+row_keys() {
+    local round began has_postgresql=false small=$((key_count / 10)) measurement="verifying a random one of $key_count keys: CPU µs per request"
+    step "$key_count API keys"
+    need_tokens 1
+    write_keys "$key_count"
+    record_import
+    start_member credence keys-small
+    import_keys keys-small "$small"
+    start_pinned_member credence keys-large
+    import_keys keys-large "$key_count"
+    for round in $(seq "$rounds"); do
+        stop_server keys-large
+        began="$(microseconds)"
+        start_member credence keys-large --request-loops 1
+        record "start with $key_count keys: s until ready" credence "$(divide $(($(microseconds) - began)) 1000000 1)"
+        record "member with $key_count keys: MiB" credence "$(divide "$(resident_kibibytes keys-large)" 1024 0)"
+    done
+    taskset --all-tasks --pid --cpu-list "$server_cpus" "${pids[keys-large]}" >/dev/null
+    expect_status 401 keys-large "an unknown key" --header "Authorization: Bearer acme_$(printf '%032d' 0)" "${url[keys-large]}$verify_path"
+    if start_postgresql; then has_postgresql=true; fi
+    for round in $(seq "$rounds"); do
+        present keys-large "$verify_path" "$work/keys.present" "$key_count"
+        record "$measurement" credence "$load_cpu"
+        present keys-large "$verify_path" "$tokens" 1
+        record "verifying one cached JWT on the same member: CPU µs per request" credence "$load_cpu"
+        if $has_postgresql; then
+            look_up_in_postgresql
+            record "$measurement" postgresql "$load_cpu"
+        fi
+    done
+    for round in $(seq "$rounds"); do
+        record_lookups keys-small "$small" "$round"
+        record_lookups keys-large "$key_count" "$round"
+    done
+}
