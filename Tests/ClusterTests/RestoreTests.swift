@@ -70,6 +70,46 @@ extension ClusterTests {
             }
         }
 
+        @Test("an audit export repeats the rotation of an API key, and lets only ordinary renewals back in")
+        func rotationsAndRenewals() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
+                let renew = "credence trust renew --ca ca.crt --cert $name.crt --key $name.key --address"
+                let address = await cluster[0].address
+                try await shell.run(
+                    """
+                    credence config set renew_after_expiry_seconds=3600
+                    for name in kept forced revoked; do
+                        credence trust issue --name $name --out $name --restricted --renewable --expires-in 30
+                    done
+                    credence token create --api-key --subject customer --audience api > old.key
+                    credence snapshot save backup --key-in-clear
+                    credence token rotate customer --overlap 1h > new.key
+                    for name in kept revoked; do
+                        cp $name.crt first.crt
+                        while cmp -s $name.crt first.crt; do \(renew) \(address); sleep 0.5; done
+                    done
+                    name=forced
+                    \(renew) \(address) --force
+                    credence revoke revoked
+                    credence audit export later.audit
+                    """)
+                try await cluster.kill(cluster[0])
+                let restored = try await cluster.newMember("r1")
+                let done = try await restore("--audit-export later.audit", as: restored, shell)
+                try #require(done.exitCode == 0, "\(done.transcript)")
+                try await cluster.start(restored)
+                for name in ["old", "new"] {
+                    #expect(
+                        try await restored.verdict(on: shell.run("cat \(name).key"))["valid"] == .bool(name == "new"))
+                }
+                for name in ["kept", "forced", "revoked"] {
+                    let renewal = try await shell.attempt("name=\(name); \(renew) \(restored.address)")
+                    #expect((renewal.exitCode == 0) == (name == "kept"), "\(name): \(renewal.transcript)")
+                }
+            }
+        }
+
         @Test("a signing key that was revoked later stays revoked, and the restored cluster can issue tokens")
         func revokedKey() async throws {
             try await withCluster(["m1"]) { cluster in

@@ -14,12 +14,16 @@ struct LaterRevocations {
     private(set) var changes: [any Change] = []
     /// How many changes of each kind users made that are not repeated.
     private(set) var lostCounts: [String: Int] = [:]
+    /// The callers that rotated API keys, by the new secret. A revocation of their descendants must still reach the key.
+    private(set) var rotationTraces: [APIKeyHash: IssuanceTrace] = [:]
+    /// The current fingerprint of each entry that has only been renewed without force, with its fingerprint in the backup.
+    private var renewed: [String: String] = [:]
 
     init(_ entries: LaterEntries, after backup: TrustState, now: Int64) {
         self.backup = backup
         latest = backup
         for (index, command) in entries.commands { follow(command, at: index) }
-        changes += removals + retirements(now: now) + broadRevocations.compactMap(Self.revocation)
+        changes += removals(now: now) + retirements(now: now) + broadRevocations.compactMap(Self.revocation)
     }
 
     /// The algorithms with which the old cluster signed in the end.
@@ -33,7 +37,7 @@ struct LaterRevocations {
         let change: any Change = command.change
         let removedTokenExpiry: Int64? = (change as? RemoveNamedToken).flatMap { latest.namedTokens[$0.id]?.expiresAt }
         let effects = latest.apply(command, at: index)
-        guard !effects.isRepeat, case .done = effects.outcome else { return }
+        guard !effects.isRepeat, case .done(let result) = effects.outcome else { return }
         // Each change is created again, without the versions and roles that it referred to.
         switch change {
         case let token as RevokeToken:
@@ -48,6 +52,13 @@ struct LaterRevocations {
             if client.name != nil || client.scopes != nil || client.audiences != nil || client.exchangeFrom != nil {
                 lostCounts[change.kind.name, default: 0] += 1
             }
+        case let rotation as RotateAPIKey:
+            rotationTraces[rotation.hash] = command.actor.trace
+            changes.append(rotation.withoutOverlap)
+        case let renewal as RenewCertificate:
+            let old: String = renewal.subject(nil).id ?? ""
+            let first: String? = renewed.removeValue(forKey: old) ?? backup.certificates[old]?.fingerprint
+            if !renewal.terms.isForced { renewed[result.id] = first }
         case let issuer as RemoveIssuer: changes.append(RemoveIssuer(name: issuer.name))
         case let authority as RemoveAuthority:
             changes.append(RemoveAuthority(fingerprint: authority.fingerprint, name: authority.name))
@@ -59,10 +70,24 @@ struct LaterRevocations {
         }
     }
 
-    /// A certificate that was renewed or replaced is removed too, because its successor may have been revoked.
-    private var removals: [any Change] {
+    /// The entries of the backup whose holders have renewed, and could still renew in the end. They get back in by themselves.
+    private func stillRenewing(now: Int64) -> Set<String> {
+        let trusted: [String: String] = renewed.filter { current, _ in
+            guard let entry = latest.certificates[current], entry.history?.conflictAt == nil else { return false }
+            switch CertificateRenewalRules.obstacle(to: entry, on: RenewalTerms(), in: latest, at: now) {
+            case nil, .tooEarly, .expired: return true
+            case .unknown, .notRenewable, .revoked, .roleForbids, .tooOften: return false
+            }
+        }
+        return Set(trusted.values)
+    }
+
+    /// Any other certificate that was renewed or replaced is removed, because its key or its successor may be compromised.
+    private func removals(now: Int64) -> [any Change] {
         var removals: [any Change] = []
-        for fingerprint in backup.certificates.keys.sorted() where latest.certificates[fingerprint] == nil {
+        let kept: Set<String> = stillRenewing(now: now)
+        for fingerprint in backup.certificates.keys.sorted()
+        where latest.certificates[fingerprint] == nil && !kept.contains(fingerprint) {
             var until: Int64?
             let name: String = RevocationTarget.name(ofFormerCertificate: fingerprint)
             if case .formerCertificate(_, let end)? = latest.broadRevocations[name]?.target { until = end }

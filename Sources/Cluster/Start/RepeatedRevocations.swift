@@ -17,9 +17,10 @@ package struct RepeatedRevocations: Sendable {
     /// The revocations and removals that the restored state rejected, each with the reason.
     package private(set) var failures: [String] = []
 
-    /// The target was created after the backup, so the restored cluster does not trust it.
+    /// The target was created after the backup or has ended, so the restored cluster does not trust it.
     private static let unknownTargets: Set<RefusalCode> = [
         .namedTokenUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .signingKeyUnknown, .authorityUnknown,
+        .apiKeyUnknown, .apiKeyEnded,
     ]
 
     init(_ later: LaterEntries, after backup: TrustState, _ rebuilding: Rebuilding, dataKey: SecretBytes) throws {
@@ -29,8 +30,11 @@ package struct RepeatedRevocations: Sendable {
         for entry in rebuilding.entries where entry.kind == .command {
             try Rebuilding.check(state.apply(try Command(decoding: entry.payload), at: entry.index).outcome)
         }
-        for change in revocations.changes where append(change, to: &state, in: rebuilding.term) {
-            counts[change.kind.name, default: 0] += 1
+        for change in revocations.changes {
+            let trace: IssuanceTrace? = (change as? RotateAPIKey).flatMap { revocations.rotationTraces[$0.hash] }
+            if append(change, trace: trace, to: &state, in: rebuilding.term) {
+                counts[change.kind.name, default: 0] += 1
+            }
         }
         // The successor of a retired key is not in the backup. Without a new key, the cluster could not issue tokens.
         let custody = KeyCustody(dataKey: dataKey, clusterID: backup.cluster?.id ?? "")
@@ -46,14 +50,18 @@ package struct RepeatedRevocations: Sendable {
     }
 
     /// Returns false, and adds no entry, if the state rejects the change.
-    private mutating func append(_ change: any Change, to state: inout TrustState, in term: Term) -> Bool {
+    private mutating func append(
+        _ change: any Change, trace: IssuanceTrace? = nil, to state: inout TrustState, in term: Term
+    ) -> Bool {
         guard change.isKnown(at: state.featureLevel) else {
             fail(change, "the backup's feature level does not support it")
             return false
         }
         let last: LogIndex = state.lastCommandIndex
+        var actor: TrustStore.Actor = Rebuilding.operatorOfMachine
+        if let trace { actor.trace = trace }
         let proposal = TrustStore.Proposal(
-            requestID: .random(), proposedAfter: last, actor: Rebuilding.operatorOfMachine, change: change)
+            requestID: .random(), proposedAfter: last, actor: actor, change: change)
         let command = Command(proposal, stampedAtMilliseconds: WallClock.nowMilliseconds())
         let transition: Transition = state.applying(command, at: last.next)
         if case .refused(let refusal) = transition.outcome {

@@ -19,6 +19,10 @@ package struct RotateAPIKey: AppliedChange {
         self.overlapSeconds = overlapSeconds
     }
 
+    package var withoutOverlap: RotateAPIKey {
+        RotateAPIKey(id: id, hash: hash, prefix: prefix, lastFour: lastFour, overlapSeconds: 0)
+    }
+
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "token_id")
         visit("hash", &hash)
