@@ -145,6 +145,21 @@ struct APIKeyTests {
         }
     }
 
+    @Test("keys survive a rotation of the cluster's secrets, which reports the newest ones and counts the others")
+    func secretRotation() async throws {
+        try await ServedMember.with { served async throws in
+            _ = try await importing((0..<202).map { "legacy-0123456789abcdef-\($0)" }, served)
+            let result = try await served.operate("POST", "/1.0/cluster/rotate-secrets", ["since": 0])
+            let entries = result["still_works"]?.arrayValue ?? []
+            #expect(
+                entries.contains {
+                    $0["kind"] == "api_keys" && $0["summary"]?.stringValue?.hasPrefix("2 older") == true
+                })
+            #expect(entries.contains { $0["kind"] == "token" })
+            #expect(try await AudienceKit(served: served).reason("legacy-0123456789abcdef-0") == nil)
+        }
+    }
+
     @Test("api_key_seconds_max limits new keys and is their default lifetime")
     func setting() async throws {
         try await ServedMember.with { served async throws in

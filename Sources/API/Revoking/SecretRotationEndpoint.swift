@@ -20,7 +20,7 @@ enum SecretRotationEndpoint {
     private static let document = EndpointDocument(
         id: "rotateSecrets", tag: .cluster, access: .admin, result: SecretRotationResultFields.schema,
         summary:
-            "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has issued are rejected afterwards",
+            "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has signed are rejected afterwards",
         statuses: [200, 400, 409])
 
     private static let diskWarning: String =

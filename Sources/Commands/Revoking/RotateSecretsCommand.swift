@@ -7,7 +7,7 @@ struct RotateSecretsCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "rotate-secrets", abstract: "Replace the cluster's secrets after a backup or disk was stolen.",
         discussion: """
-            All tokens that the cluster has issued stop working, and clients need the new cluster CA. A new admin token is printed to standard output. If the command is interrupted, run it again on a member's machine.
+            All tokens that the cluster has signed stop working, and clients need the new cluster CA. API keys keep working. A new admin token is printed to standard output. If the command is interrupted, run it again on a member's machine.
 
             Example:
               credence cluster rotate-secrets --since 2d --dry-run

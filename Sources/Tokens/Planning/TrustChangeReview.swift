@@ -4,6 +4,8 @@ internal import TrustStore
 
 /// Describes recorded changes to trust as things that an operator must review.
 package struct TrustChangeReview {
+    private static let listedKeysMax: Int = 200
+
     private let view: TokenView
     private let now: Int64
     private let since: Int64
@@ -25,7 +27,28 @@ package struct TrustChangeReview {
         let changes: [TrustChangeRecord] = view.state.trustChanges.filter {
             $0.changedAt >= since && $0.kind != .key && $0.kind != .backup
         }
-        return (created + entries(for: changes) + gap).distinct
+        return (created + entries(for: changes) + gap + apiKeys).distinct
+    }
+
+    /// No signing key ends an API key, so a thief keeps those that they created, imported or rotated. A rotation adds
+    /// its caller and its time to the key's trace.
+    private var apiKeys: [PlanEntry] {
+        var (entries, othersCount): ([PlanEntry], Int) = ([], 0)
+        for record in view.state.tokensByCreation(newestFirst: true) where record.apiKey != nil {
+            guard record.createdAt >= since || record.trace.steps.contains(where: { $0.seconds >= since }),
+                StatusList.isGood(record, in: view, at: now)
+            else { continue }
+            if entries.count < Self.listedKeysMax {
+                entries.append(PlanEntry(view.item(of: record), note: ", an API key whose secret is from this period"))
+            } else {
+                othersCount += 1
+            }
+        }
+        guard othersCount > 0 else { return entries }
+        let others = PlanEntry(
+            kind: "api_keys", summary: "\(othersCount) older API keys whose secrets are from this period",
+            command: PlanEntry.auditCommand(since: since))
+        return [others] + entries
     }
 
     /// An entry if the records do not reach back far enough.
