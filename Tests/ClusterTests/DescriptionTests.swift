@@ -9,6 +9,14 @@ extension ClusterTests {
         /// Longer than the longest `wait` of `GET /1.0/audit`.
         private static let requestTimeoutSeconds = "90"
 
+        /// Writes a copy of the document for the fuzzer, and returns its path. The copy lacks the headers that control
+        /// waiting, because the correct response to a future index or to a timeout of zero is 503.
+        private static func fuzzedDescription(in directory: String) throws -> String {
+            let waiting = /\ +-\n +"\$ref": "#\/components\/parameters\/Credence-(?:Min-Index|Timeout)"\n/
+            try Files.write(Files.text(description).replacing(waiting, with: ""), to: "\(directory)/openapi.yaml")
+            return "\(directory)/openapi.yaml"
+        }
+
         @Test(
             "a generated client issues, verifies and revokes a token, with typed results",
             .enabled("no openapi-python-client: see cluster/test") { await PythonTool.has("openapi_python_client") })
@@ -40,7 +48,8 @@ extension ClusterTests {
                 _ = try await member.operate("cluster", "add", "m2")
                 _ = try await member.operate("revoke", "subject", "mallory")
                 let arguments: [String] = [
-                    "run", Self.description, "--url", "https://\(member.address)", "--tls-verify", "false", "--header",
+                    "run", try Self.fuzzedDescription(in: member.directory), "--url", "https://\(member.address)",
+                    "--tls-verify", "false", "--header",
                     "Authorization: Bearer \(await cluster.adminToken)", "--include-name-regex", "^GET /1[.]0",
                     "--exclude-path-regex", "events",
                     "--checks",
@@ -68,7 +77,8 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let arguments = [
-                    "run", Self.description, "--url", "https://\(member.address)", "--tls-verify", "false", "--header",
+                    "run", try Self.fuzzedDescription(in: member.directory), "--url", "https://\(member.address)",
+                    "--tls-verify", "false", "--header",
                     "Authorization: Bearer \(await cluster.adminToken)",
                     "--exclude-path-regex", "events|/rpc/|/crl$|^/auth/", "--checks", "all", "--exclude-checks",
                     "positive_data_acceptance,missing_required_header,ignored_auth",
