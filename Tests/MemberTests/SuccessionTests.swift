@@ -164,6 +164,21 @@ struct SuccessionTests {
         #expect(previous.recent(in: founded, now: start + PreviousMembers.lifetime).isEmpty)
     }
 
+    @Test("a late connection does not hide that a member has stopped, but a later one shows that it runs again")
+    func lateContact() {
+        let (previous, start) = (PreviousMembers(), MonotonicInstant(nanoseconds: 1))
+        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+        func states(after isSuperseded: Bool, at elapsed: Duration) -> [Bool] {
+            previous.note(
+                PreviousMember(name: "p", isSuperseded: isSuperseded), id: MemberID(high: 3, low: 1), index: .zero,
+                now: start + elapsed, logger: logger)
+            return previous.recent(in: founded, now: start + elapsed).map(\.isSuperseded)
+        }
+        #expect(states(after: true, at: .zero) == [true])
+        #expect(states(after: false, at: .seconds(1)) == [true])
+        #expect(states(after: false, at: PreviousMembers.lateContactMax) == [false])
+    }
+
     @Test("sweeps query a limited number of replicas, and reach all of them in turn")
     func sweeps() {
         let addresses: [String] = (0...SuccessorSearch.replicasPerSweepMax).map { "r\($0):1" }

@@ -22,6 +22,8 @@ final class PreviousMembers: Sendable {
     static let countMax: Int = 64
     /// This is longer than the interval at which a replica of the largest cluster sends its requests.
     static let lifetime: Duration = .seconds(180)
+    /// Connections that a member opened before it stopped can arrive for this long after its report that it has stopped.
+    static let lateContactMax: Duration = .seconds(5)
 
     private struct Contact {
         let member: PreviousMember
@@ -36,6 +38,11 @@ final class PreviousMembers: Sendable {
     func note(_ member: PreviousMember, id: MemberID, index: LogIndex, now: MonotonicInstant, logger: Logger) {
         let isNew: Bool = contacts.withLock { contacts in
             contacts = contacts.filter { now - $0.value.at < Self.lifetime }
+            if let last = contacts[id], last.member.isSuperseded, !member.isSuperseded,
+                now - last.at < Self.lateContactMax
+            {
+                return false
+            }
             guard contacts[id] != nil || contacts.count < Self.countMax else { return false }
             return contacts.updateValue(Contact(member: member, at: now, index: index), forKey: id)?.member != member
         }
