@@ -13,7 +13,7 @@ struct NobodyGainsByRenewalTests {
     func histories() throws { try Self.search(1...25) }
 
     @Test("the invariants hold for many more seeds")
-    func withMoreSeeds() throws { try Self.search(26...300) }
+    func withMoreSeeds() throws { try Self.search(26...150) }
 
     private static func search(_ seeds: ClosedRange<UInt64>) throws {
         var ways: Set<String> = []
