@@ -57,15 +57,20 @@ package struct YAML: Equatable, Sendable {
     }
 
     /// Parses a string with a single document. Returns nil if it has no document.
-    package static func document(_ text: String) throws(Mistake) -> YAML? {
-        var composer = Composer(parser: try YAMLParser(SurrogatePairs.rewritten(in: text)))
+    ///
+    /// - Parameter valuesMax: The limit on the elements of sequences and the values of mappings. Parsing stops at the
+    ///   first value above it. An alias counts as one value.
+    package static func document(_ text: String, valuesMax: Int = .max) throws(Mistake) -> YAML? {
+        var composer = Composer(parser: try YAMLParser(SurrogatePairs.rewritten(in: text)), valuesMax: valuesMax)
         return try composer.onlyDocument()
     }
 }
 
 private struct Composer {
     let parser: YAMLParser
+    let valuesMax: Int
     var anchors: [String: YAML] = [:]
+    var valueCount: Int = 0
 
     mutating func onlyDocument() throws(YAML.Mistake) -> YAML? {
         guard let root = try node(within: 0) else { return nil }
@@ -102,7 +107,14 @@ private struct Composer {
     private mutating func children(of event: YAMLParser.Event, within depth: Int) throws(YAML.Mistake) -> [YAML] {
         try check(depth + 1, at: event.place)
         var children: [YAML] = []
-        while let child = try node(within: depth + 1) { children.append(child) }
+        while let child = try node(within: depth + 1) {
+            children.append(child)
+            if case .mapping = event.kind, !children.count.isMultiple(of: 2) { continue }
+            valueCount += 1
+            guard valueCount <= valuesMax else {
+                throw YAML.Mistake(place: event.place, problem: "the file has more than \(valuesMax) values")
+            }
+        }
         return children
     }
 

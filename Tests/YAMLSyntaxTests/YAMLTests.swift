@@ -25,6 +25,15 @@ struct YAMLTests {
         #expect(try mistake(in: "a: &x [*x]").problem == "found undefined alias")
     }
 
+    @Test("parsing stops at the first value above the limit, and keys do not count")
+    func valueLimit() throws {
+        #expect(try YAML.document("a: [1, 2]\nb: {c: 3}", valuesMax: 5) != nil)
+        for text in ["a: [1, 2]\nb: {c: 3}", "[1, 2, 3, 4, 5, 6, *undefined]", "[&a 1, *a, *a, *a, *a]"] {
+            let mistake = try #require(throws: YAML.Mistake.self) { try YAML.document(text, valuesMax: 4) }
+            #expect(mistake.problem == "the file has more than 4 values")
+        }
+    }
+
     @Test("input with only comments has no document, and a second document is rejected")
     func documents() throws {
         #expect(try YAML.document("") == nil && YAML.document("# nothing\n") == nil)

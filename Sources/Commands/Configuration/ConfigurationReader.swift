@@ -8,7 +8,7 @@ import YAMLSyntax
 struct ConfigurationReader {
     /// A file with the largest number of certificates that a cluster can hold is smaller than this.
     static let bytesMax: Int = 256 << 20
-    /// Limits how far YAML aliases can expand a small file.
+    /// Limits the memory for a large file, and how far YAML aliases can expand a small one.
     static let valuesMax: Int = 4_000_000
 
     private var problems: [ConfigurationProblem] = []
@@ -17,7 +17,7 @@ struct ConfigurationReader {
     static func read(_ text: String, valuesMax: Int = valuesMax) throws(ConfigurationProblems) -> TrustConfiguration {
         let root: YAML?
         do throws(YAML.Mistake) {
-            root = try YAML.document(text)
+            root = try YAML.document(text, valuesMax: valuesMax)
         } catch {
             throw ConfigurationProblems(all: [ConfigurationProblem(line: error.place.line, message: error.problem)])
         }
