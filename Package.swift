@@ -152,6 +152,21 @@ let package = Package(
     ]
 )
 
+/// `cluster/fuzz` sets this variable to the path of libFuzzer. No other build has the fuzz targets or the instrumentation.
+if let libFuzzer = Context.environment["CREDENCE_LIBFUZZER"] {
+    let parsing: Set = ["Notation", "YAMLSyntax", "EventLoop", "CredenceCrypto", "HTTP", "JOSE", "Intake", "Raft"]
+    for target in package.targets where target.type == .regular {
+        target.swiftSettings = strict + (parsing.contains(target.name) ? optimised : plain) + [.unsafeFlags(["-sanitize=fuzzer"])]
+    }
+    package.targets += [
+        .systemLibrary(name: "CLibFuzzer", path: "Tests/Fuzz/CLibFuzzer"),
+        .executableTarget(
+            name: "Fuzz",
+            dependencies: ["CLibFuzzer", "API", "Commands", "Cluster", "MemberCore", "Storage", "Tokens", "TrustStore", "Raft", "Intake", "JOSE", "HTTP", crypto, "EventLoop", "Notation", httpTypes, logging],
+            path: "Tests/Fuzz/Targets", swiftSettings: strict + optimised, linkerSettings: [.unsafeFlags(["-Xlinker", libFuzzer]), .linkedLibrary("stdc++")]),
+    ]
+}
+
 for target in package.targets where target.dependencies.contains(where: { if case .byNameItem("CredenceCrypto", _) = $0 { true } else { false } }) {
     target.swiftSettings?.append(.unsafeFlags(["-module-alias", "Crypto=CredenceCrypto"]))
 }
