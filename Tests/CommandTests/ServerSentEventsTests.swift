@@ -31,6 +31,15 @@ struct ServerSentEventsTests {
         #expect(parser.read([0x61]) == nil)
     }
 
+    @Test("the bound also applies to an event with many lines of data, and to each event separately")
+    func manyLines() {
+        let line: [UInt8] = Array("data:\(String(repeating: "a", count: 1_019))\n".utf8)
+        let full: [UInt8] = Array(repeatElement(line, count: ServerSentEvents.lineBytesMax / 1_024).joined())
+        var parser = ServerSentEvents()
+        #expect(parser.read(full + [0x0A] + full)?.count == 1)
+        #expect(parser.read(line) == nil)
+    }
+
     @Test("an event is one line for people, without what a terminal would obey")
     func line() throws {
         let event = try JSON(parsing: Array(

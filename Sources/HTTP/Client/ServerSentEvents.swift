@@ -5,7 +5,7 @@ package struct ServerSentEvents {
         package var data: String
     }
 
-    /// Of one line. What sends a longer one is no member.
+    /// Of one line, together with the earlier data of its event. What sends a longer one is no member.
     package static let lineBytesMax = 1 << 20
 
     /// What to say to the server when connecting again.
@@ -13,6 +13,7 @@ package struct ServerSentEvents {
     private var line: [UInt8] = []
     private var name = ""
     private var data: [String] = []
+    private var dataByteCount: Int = 0
     private var isAfterReturn = false
 
     package init() {}
@@ -29,7 +30,7 @@ package struct ServerSentEvents {
                 if let event = endLine() { events.append(event) }
                 continue
             }
-            guard line.count < Self.lineBytesMax else { return nil }
+            guard dataByteCount + line.count < Self.lineBytesMax else { return nil }
             line.append(byte)
         }
         return events
@@ -40,6 +41,7 @@ package struct ServerSentEvents {
         line = []
         name = ""
         data = []
+        dataByteCount = 0
         isAfterReturn = false
     }
 
@@ -49,6 +51,7 @@ package struct ServerSentEvents {
             defer {
                 name = ""
                 data = []
+                dataByteCount = 0
             }
             return data.isEmpty ? nil : Event(name: name.isEmpty ? "message" : name, data: data.joined(separator: "\n"))
         }
@@ -58,7 +61,9 @@ package struct ServerSentEvents {
         let text = String(decoding: value, as: UTF8.self)
         switch String(decoding: parts[0], as: UTF8.self) {
         case "event": name = text
-        case "data": data.append(text)
+        case "data":
+            data.append(text)
+            dataByteCount += line.count
         case "id": if !value.contains(0) { lastEventID = text }
         default: break
         }
