@@ -124,6 +124,25 @@ struct ConfigurationFileTests {
         }
     }
 
+    @Test("the limit on values is checked before the rest of the file is parsed")
+    func valueLimit() {
+        let error: ConfigurationProblems? = #expect(throws: ConfigurationProblems.self) {
+            try ConfigurationReader.read("roles: [1, 2, 3, 4, *undefined]", valuesMax: 3)
+        }
+        #expect(error?.all.map(\.message) == ["the file has more than 3 values"])
+    }
+
+    @Test(
+        "reading stops after too many problems",
+        arguments: [("{", "unknown: 1,", "}"), ("roles: [", "1,", "]"), ("roles: [{name: a, allow: [", "[],", "]}]")])
+    func problemLimit(start: String, mistake: String, end: String) {
+        let countedMax: Int = ConfigurationProblems.countedMax
+        let all: [ConfigurationProblem] = Self.problems(start + String(repeating: mistake, count: 2 * countedMax) + end)
+        #expect(all.count == countedMax)
+        let message: String = ConfigurationProblems(all: all).failure(in: "file", status: .usage).message
+        #expect(message.hasSuffix("at least 950 more problems are not shown"))
+    }
+
     @Test("merge keys cannot expand a file beyond the limit")
     func mergeLimit() {
         var text: String = "roles:\n- &r0 {name: a}\n"

@@ -10,8 +10,14 @@ enum TokenIDList {
     static func ids(in text: String, file: String, anyFormat: Bool) throws(CommandFailure) -> [String] {
         var ids: [String] = []
         var seen: Set<String> = []
-        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        for (offset, line) in lines.enumerated() {
+        // An array of all lines could be 32 times as large as the file.
+        let lines = sequence(state: text[...]) { rest -> Substring? in
+            guard !rest.isEmpty else { return nil }
+            let line: Substring = rest.prefix { !$0.isNewline }
+            rest = rest[line.endIndex...].dropFirst()
+            return line
+        }
+        for (offset, line) in lines.enumerated() where !line.isEmpty {
             let id = TokenIDText.unwrapped(line)
             if !TokenIDText.isStandard(id) {
                 if isLayout(line, anyFormat: anyFormat) || ids.isEmpty && isColumnName(id) { continue }

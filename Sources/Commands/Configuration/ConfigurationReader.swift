@@ -14,6 +14,9 @@ struct ConfigurationReader {
     private var problems: [ConfigurationProblem] = []
     private var valuesLeft: Int
 
+    /// The rest of the file is then skipped, because explaining millions of problems would take minutes.
+    private var hasTooManyProblems: Bool { problems.count >= ConfigurationProblems.countedMax }
+
     static func read(_ text: String, valuesMax: Int = valuesMax) throws(ConfigurationProblems) -> TrustConfiguration {
         let root: YAML?
         do throws(YAML.Mistake) {
@@ -82,6 +85,7 @@ struct ConfigurationReader {
 
     /// Returns nil after reporting a problem with any field.
     private mutating func object(_ node: YAML, _ what: String, _ fields: [ResourceField]) -> (JSON, [String: Int])? {
+        guard !hasTooManyProblems else { return nil }
         let problemsBefore: Int = problems.count
         var object = JSONObject()
         var lines: [String: Int] = [:]
@@ -213,7 +217,7 @@ struct ConfigurationReader {
     /// A single string is read as a list with one element.
     private mutating func texts(_ node: YAML, _ name: String) -> JSON {
         let nodes: [YAML] = node.text == nil || node.isNull ? elements(node, name) : [node]
-        return .strings(nodes.compactMap { text($0, name) })
+        return .strings(nodes.compactMap { hasTooManyProblems ? nil : text($0, name) })
     }
 
     private mutating func elements(_ node: YAML, _ name: String) -> [YAML] {
@@ -236,7 +240,7 @@ struct ConfigurationReader {
         var seen: Set<String> = []
         var merged: [(name: String, value: YAML)] = []
         let own: [(name: String, value: YAML)] = pairs.compactMap { pair in
-            guard let name = text(pair.key, "a field name") else { return nil }
+            guard !hasTooManyProblems, let name = text(pair.key, "a field name") else { return nil }
             if let names, !names.contains(name), !pair.key.isMergeKey {
                 report(pair.key, Self.explanation(ofUnknown: name, among: names))
             } else if !seen.insert(name).inserted {
