@@ -145,6 +145,13 @@ private struct CertificateWalk {
         guard looksForNamesakes, let name = certificate.subjectCommonName,
             let record = view.state.certificates(named: name).first
         else { return nil }
+        // Replacing the certificate by hand would end the entry's automatic renewal.
+        if record.isRenewable,
+            RenewalSerial(certificate.serial).flatMap(view.state.certificateEntry(renewedWith:)) != nil
+        {
+            return
+                "this certificate is an earlier or a lost renewal of \(QuotedText.quoted(name)); after a restore, run `credence trust renew` on the client"
+        }
         return
             "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run: credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE"
     }
