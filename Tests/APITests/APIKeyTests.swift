@@ -241,13 +241,21 @@ struct APIKeyTests {
                     #expect([400, 404].contains(response.status), "\(path) \(response.status)")
                     seen += response.text
                 }
+                for target in [
+                    "/1.0/tokens/\(key)", "/1.0/tokens?name_or_id=\(key)&limit=1", "/auth/envoy/orders?k=\(key)",
+                ] {
+                    _ = try await served.send("GET", target)
+                }
                 seen += try await served.operate("POST", "/1.0/tokens/explain", ["token": text]).encodedString
                 seen += try await served.operate("POST", "/1.0/revoke", ["text": text]).encodedString
             }
             for path in ["/1.0/audit", "/1.0/tokens", "/1.0/revocations"] {
                 seen += try await served.operate("GET", path).encodedString
             }
-            #expect(seen.contains("import_api_keys") && !keys.contains { seen.contains($0) })
+            seen += served.log.text
+            #expect(
+                seen.contains("import_api_keys") && seen.contains("name_or_id=REDACTED&limit=1")
+                    && !keys.contains { seen.contains($0) })
         }
     }
 }

@@ -147,7 +147,7 @@ extension APIHandler {
     }
 
     func loggedTarget(_ head: HTTPHead) -> String {
-        LoggedTarget.redacted(head.bytes[head.targetRange])
+        LoggedTarget.redacted(LoggedTarget.withoutKeys(head.bytes[head.targetRange], isKey: member.view.tokens.isAPIKey))
     }
 }
 

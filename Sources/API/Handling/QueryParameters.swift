@@ -47,8 +47,9 @@ struct QueryParameters: Sendable {
 /// A request target fit for a log line.
 enum LoggedTarget {
     static let bytesMax = 512
+    private static let keyBytesMin: Int = 16
 
-    private static let secretNames: Set = ["access_token", "token", "secret", "client_secret"]
+    private static let secretNames: Set = ["access_token", "token", "secret", "client_secret", "key", "apikey", "api_key", "api-key", "x-api-key"]
 
     /// Secret parameters are blanked and the whole is shortened. Works on the raw bytes, since a
     /// target that does not parse is logged too.
@@ -67,6 +68,17 @@ enum LoggedTarget {
             }
         }
         return shortened(output[...])
+    }
+
+    /// Blanks each path segment and parameter value that is an API key. Only as much as can be logged is searched.
+    static func withoutKeys(_ target: ArraySlice<UInt8>, isKey: (String) -> Bool) -> ArraySlice<UInt8> {
+        var output: ArraySlice<UInt8> = target.prefix(4 * bytesMax)
+        for word in output.split(whereSeparator: "/?&=".utf8.contains).reversed() where word.count >= keyBytesMin {
+            if isKey((try? PercentEncoding.decode(word, plusIsSpace: false)) ?? String(decoding: word, as: UTF8.self)) {
+                output.replaceSubrange(word.indices, with: "REDACTED".utf8)
+            }
+        }
+        return output
     }
 
     /// A name may itself be escaped (`acces%73_token`), and the server would honour it. One that
