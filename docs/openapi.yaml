@@ -116,9 +116,27 @@ paths:
           description: "Name of the member to describe. Default: the member that handles the request."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -162,6 +180,17 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -177,6 +206,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -238,6 +270,17 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -253,6 +296,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -310,12 +356,21 @@ paths:
       operationId: createToken
       tags:
         - tokens
-      summary: "Issue a token. A record of it is stored if it has a name or the admin scope"
+      summary: "Issue a JWT or an API key. A record is stored for a key, and for a JWT that has a name or the admin scope"
       x-credence-scope: admin
       security:
         -
           bearer: []
       x-credence-role: tokens
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -372,6 +427,21 @@ paths:
                     - string
                     - "null"
                   description: "Bind the token to the client certificate with this fingerprint (hexadecimal SHA-256 of the DER)."
+                api_key:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Issue an API key instead of a JWT. It needs an audience, and does not expire by default."
+                prefix:
+                  type:
+                    - string
+                    - "null"
+                  description: "Prefix of the API key. Default: crd."
+                metadata:
+                  type:
+                    - object
+                    - "null"
+                  description: "Up to 1 KiB of JSON that is returned as the API key's claim metadata."
               additionalProperties: false
               required:
                 - subject
@@ -380,6 +450,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -430,7 +503,7 @@ paths:
       operationId: listTokens
       tags:
         - tokens
-      summary: "List stored tokens, oldest first: named tokens and all tokens with the admin scope"
+      summary: "List stored tokens, oldest first: API keys, named tokens and all tokens with the admin scope"
       x-credence-scope: read
       security:
         -
@@ -498,6 +571,21 @@ paths:
           description: "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -553,6 +641,21 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -607,9 +710,20 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -658,6 +772,13 @@ paths:
       summary: "Verify a token. Unauthenticated callers are rate-limited, and any reason that cannot be derived from the token itself is reported to them as invalid_token"
       x-credence-scope: none
       security: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -684,6 +805,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
           content:
             "application/json":
               schema:
@@ -741,6 +865,13 @@ paths:
         -
           bearer: []
       x-credence-role: "tokens or revoke"
+      parameters:
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -813,6 +944,197 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/tokens/{id}/rotate":
+    post:
+      operationId: rotateAPIKey
+      tags:
+        - tokens
+      summary: "Give an API key a new secret. Its ID and everything else stay the same"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-role: tokens
+      parameters:
+        -
+          name: id
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                overlap_seconds:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Seconds for which the previous secret remains valid. Default: 0."
+                prefix:
+                  type:
+                    - string
+                    - "null"
+                  description: "Prefix of the new secret. Default: the current prefix."
+              additionalProperties: false
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/IssuedTokenResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/tokens/import":
+    post:
+      operationId: importAPIKeys
+      tags:
+        - tokens
+      summary: "Import the hashes of up to 10000 API keys. Repeating the request is safe"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                keys:
+                  type: array
+                  items:
+                    type: object
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "When to respond. Default: everywhere, which is when the keys work on every member."
+              additionalProperties: false
+              required:
+                - keys
+        required: true
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/APIKeyImportResultResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/revoke":
     post:
       operationId: revokeCredential
@@ -824,6 +1146,15 @@ paths:
         -
           bearer: []
       x-credence-role: revoke
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -875,6 +1206,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -964,6 +1298,21 @@ paths:
           description: "Return only revocations whose ID, subject, certificate, certificate name, actor or reason contains this string."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1018,6 +1367,14 @@ paths:
           description: "Set to everywhere for the same effect as wait in the body, which it overrides."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -1085,6 +1442,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -1155,6 +1515,21 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1208,9 +1583,20 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -1275,6 +1661,21 @@ paths:
           schema:
             type: integer
             format: int64
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1316,6 +1717,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -1357,6 +1767,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -1479,6 +1892,21 @@ paths:
           schema:
             type: integer
             format: int64
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1527,6 +1955,22 @@ paths:
         -
           bearer: []
       x-credence-role: audit
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1576,6 +2020,21 @@ paths:
           description: "Set to clear to store the encryption key in plaintext. Anyone who can read the file then has every key of the cluster."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1623,6 +2082,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -1639,6 +2107,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/vnd.credence.snapshot":
               schema:
@@ -1711,6 +2182,23 @@ paths:
           schema:
             type: integer
             format: int64
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Last-Event-ID"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "101":
           description: "Switched to the WebSocket protocol"
@@ -1766,6 +2254,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1806,6 +2310,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -1827,6 +2340,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -1890,6 +2406,21 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -1952,9 +2483,20 @@ paths:
             x-extensible-enum:
               - "true"
               - "false"
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2012,6 +2554,14 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2027,6 +2577,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2089,6 +2642,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2140,12 +2702,18 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/KeyResponse"
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2202,6 +2770,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -2243,6 +2827,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2269,6 +2862,9 @@ paths:
       responses:
         "202":
           description: "Operation created"
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2334,6 +2930,21 @@ paths:
             x-extensible-enum:
               - "0"
               - "1"
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -2375,6 +2986,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -2416,6 +3043,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2431,6 +3067,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2493,6 +3132,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2502,6 +3150,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2557,6 +3208,15 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: join-token
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2566,6 +3226,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2621,6 +3284,15 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: cluster-secret
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2635,6 +3307,11 @@ paths:
                     - string
                     - "null"
                   description: "Name of the member to create a join token for."
+                address:
+                  type:
+                    - string
+                    - "null"
+                  description: "The address that the caller dialed."
               additionalProperties: true
               required:
                 - proof
@@ -2642,10 +3319,122 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/BootstrapResultResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/cluster/successor":
+    post:
+      operationId: findSuccessor
+      tags:
+        - cluster
+      summary: "Report whether this cluster has replaced the caller's cluster (used internally by members)"
+      x-credence-scope: none
+      security: []
+      x-credence-needs: member-key
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                member_id:
+                  type: string
+                server_name:
+                  type: string
+                certificate:
+                  type: string
+                  description: "The caller's member certificate, in base64url."
+                proof:
+                  type: string
+                  description: "Signature of the TLS channel binding, in base64url."
+                address:
+                  type: string
+                  description: "The address that the caller dialed."
+                rebuilt_at:
+                  type: integer
+                  description: "When the caller's cluster may last have been rebuilt."
+                rebuilt_index:
+                  type: integer
+                  description: "The log index of that rebuild."
+                superseded:
+                  type: boolean
+                  description: "Whether the caller has stopped verifying tokens."
+              additionalProperties: true
+              required:
+                - member_id
+                - server_name
+                - certificate
+                - proof
+                - address
+                - rebuilt_at
+                - rebuilt_index
+                - superseded
+        required: true
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/SuccessorResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -2705,9 +3494,27 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -2758,6 +3565,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2809,6 +3626,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -2883,6 +3703,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -2934,6 +3764,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3008,6 +3841,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -3024,6 +3867,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3098,9 +3944,20 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3151,6 +4008,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -3171,6 +4037,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3226,9 +4095,21 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3273,9 +4154,21 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3315,11 +4208,20 @@ paths:
       operationId: rotateSecrets
       tags:
         - cluster
-      summary: "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has issued are rejected afterwards"
+      summary: "Replace every secret that a backup or a member's disk reveals. All tokens that the cluster has signed are rejected afterwards"
       x-credence-scope: admin
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -3341,6 +4243,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3397,7 +4302,23 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -3438,9 +4359,21 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3485,6 +4418,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -3525,6 +4474,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -3540,6 +4498,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3596,9 +4557,21 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3649,9 +4622,28 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -3689,6 +4681,17 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -3730,6 +4733,11 @@ paths:
                     - integer
                     - "null"
                   description: "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long."
+                api_key_seconds_max:
+                  type:
+                    - integer
+                    - "null"
+                  description: "Maximum and default lifetime of a new API key; 0 allows keys that do not expire."
                 key_rotation_seconds:
                   type:
                     - integer
@@ -3780,6 +4788,11 @@ paths:
                     - integer
                     - "null"
                   description: "Interval at which members report used credentials to the leader, and at which the leader records them."
+                renew_after_expiry_seconds:
+                  type:
+                    - integer
+                    - "null"
+                  description: "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time."
                 issuer:
                   type:
                     - string
@@ -3789,6 +4802,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3851,6 +4867,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -3869,6 +4894,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -3936,6 +4964,21 @@ paths:
             x-extensible-enum:
               - "0"
               - "1"
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -3985,6 +5028,21 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -4039,9 +5097,20 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4134,6 +5203,21 @@ paths:
           description: "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -4183,6 +5267,15 @@ paths:
           bearer: []
       x-credence-needs: "admin or add-token"
       x-credence-role: certificates
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -4240,12 +5333,18 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/CreateCertificateResponse"
         "202":
           description: "Operation created"
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4310,9 +5409,27 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -4363,6 +5480,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -4415,6 +5542,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4489,6 +5619,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -4541,6 +5681,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4616,9 +5759,22 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4675,6 +5831,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -4691,6 +5856,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4757,6 +5925,21 @@ paths:
             x-extensible-enum:
               - "0"
               - "1"
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -4797,6 +5980,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -4855,6 +6047,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -4918,9 +6113,27 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -4971,6 +6184,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -5018,6 +6241,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5101,9 +6327,22 @@ paths:
             x-extensible-enum:
               - "true"
               - "false"
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5167,6 +6406,14 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/pkix-crl":
@@ -5176,6 +6423,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5245,6 +6495,14 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -5254,6 +6512,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5322,6 +6583,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -5363,6 +6640,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -5403,6 +6696,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -5477,6 +6779,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5540,9 +6845,27 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -5593,6 +6916,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -5664,6 +6997,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5738,9 +7074,22 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5804,6 +7153,14 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -5845,6 +7202,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -5914,6 +7274,12 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -6019,9 +7385,20 @@ paths:
             x-extensible-enum:
               - "true"
               - "false"
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6070,6 +7447,22 @@ paths:
       summary: "List identity providers for sign-in (issuers that have a client ID)"
       x-credence-scope: none
       security: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -6206,6 +7599,15 @@ paths:
         -
           bearer: []
       x-credence-role: certificates
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -6232,7 +7634,7 @@ paths:
                   type:
                     - boolean
                     - "null"
-                  description: "If true, the holder can renew the certificate. Requires the admin scope."
+                  description: "If true, the holder can renew the certificate. If a role issues it, it renews only while the role allows it."
                 restricted:
                   type:
                     - boolean
@@ -6258,6 +7660,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6397,6 +7802,15 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: renewable-certificate
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -6406,6 +7820,11 @@ paths:
                 certificate_request:
                   type: string
                   description: "PKCS #10 request in PEM. Only its public key is used."
+                force:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "If true, renew even if the certificate is not due, and stop trusting it immediately. The key must be new."
               additionalProperties: false
               required:
                 - certificate_request
@@ -6413,6 +7832,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6447,6 +7869,61 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    get:
+      operationId: getCertificateRenewal
+      tags:
+        - certificates
+      summary: "Get the time at which the client certificate of this TLS connection should be renewed. The status is 403 if it cannot be renewed"
+      x-credence-scope: none
+      security: []
+      x-credence-needs: renewable-certificate
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/RenewalScheduleResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
           content:
             "application/json":
               schema:
@@ -6511,6 +7988,21 @@ paths:
           description: "Return only items that have not been used on this UTC day (YYYY-MM-DD) or later. Items that have been tracked only since a later day are omitted. The status is 409 if the cluster does not track use."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -6557,6 +8049,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -6593,6 +8094,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6656,9 +8160,27 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -6709,6 +8231,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -6745,6 +8277,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6819,9 +8354,22 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6885,6 +8433,14 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -6900,6 +8456,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -6962,7 +8521,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
       parameters:
         -
           name: limit
@@ -6977,6 +8536,21 @@ paths:
           description: "ID of the last item of the previous page."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -7023,6 +8597,15 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -7036,7 +8619,7 @@ paths:
                   type: array
                   items:
                     type: string
-                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup."
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
                 subjects:
                   type:
                     - array
@@ -7057,7 +8640,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of tokens. Required for tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens."
                 projects:
                   type:
                     - array
@@ -7078,6 +8661,9 @@ paths:
       responses:
         "201":
           description: Created
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -7134,7 +8720,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
       parameters:
         -
           name: name
@@ -7142,9 +8728,27 @@ paths:
           required: true
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            ETag:
+              "$ref": "#/components/headers/ETag"
           content:
             "application/json":
               schema:
@@ -7195,6 +8799,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -7207,7 +8821,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup."
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
                 subjects:
                   type:
                     - array
@@ -7228,7 +8842,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of tokens. Required for tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens."
                 projects:
                   type:
                     - array
@@ -7245,6 +8859,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -7319,9 +8936,22 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/If-Match"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -7385,6 +9015,14 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/json":
@@ -7402,7 +9040,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup."
+                  description: "Permissions of the role: tokens, certificates, revoke, audit, backup, introspect."
                 subjects:
                   type:
                     - array
@@ -7423,7 +9061,7 @@ paths:
                     - "null"
                   items:
                     type: string
-                  description: "Patterns for the audiences of tokens. Required for tokens."
+                  description: "Patterns for the audiences of the tokens that the role issues or introspects. Required for tokens."
                 projects:
                   type:
                     - array
@@ -7440,6 +9078,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
           content:
             "application/json":
               schema:
@@ -7651,14 +9292,38 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -7710,14 +9375,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -7769,14 +9449,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -7828,14 +9523,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -7887,14 +9597,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -7946,14 +9671,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -7999,9 +9739,18 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8046,9 +9795,18 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8093,9 +9851,18 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8140,9 +9907,18 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8187,9 +9963,18 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8234,9 +10019,18 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Scope"
+        -
+          "$ref": "#/components/parameters/Credence-Audience"
+        -
+          "$ref": "#/components/parameters/Credence-Claims"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8288,9 +10082,27 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8341,9 +10153,18 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8394,9 +10215,18 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8447,9 +10277,18 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8500,9 +10339,18 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8553,9 +10401,18 @@ paths:
           description: "Project that a restricted certificate must have."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8601,9 +10458,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Client-Cert"
+        -
+          "$ref": "#/components/parameters/Credence-Project"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8648,9 +10512,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Client-Cert"
+        -
+          "$ref": "#/components/parameters/Credence-Project"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8695,9 +10566,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Client-Cert"
+        -
+          "$ref": "#/components/parameters/Credence-Project"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8742,9 +10620,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Client-Cert"
+        -
+          "$ref": "#/components/parameters/Credence-Project"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8789,9 +10674,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Client-Cert"
+        -
+          "$ref": "#/components/parameters/Credence-Project"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8836,9 +10728,16 @@ paths:
           required: true
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Client-Cert"
+        -
+          "$ref": "#/components/parameters/Credence-Project"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8897,14 +10796,38 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -8962,14 +10885,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -9027,14 +10965,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -9092,14 +11045,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -9157,14 +11125,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -9222,14 +11205,29 @@ paths:
           schema:
             type: string
         -
+          name: from
+          in: query
+          description: "Other places to read the token or API key from: basic (the password of HTTP Basic authentication), x-api-key (that header), or both separated by a comma."
+          schema:
+            type: string
+        -
           name: claims
           in: query
           description: "Names of up to 32 claims to return in X-Auth-Claims, separated by spaces."
           schema:
             type: string
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -9338,6 +11336,22 @@ paths:
       summary: "Authorization endpoint. Always returns an error, because Credence has no browser authorization flow"
       x-credence-scope: none
       security: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "400":
           description: "Invalid request; the error gives the reason"
@@ -9367,6 +11381,22 @@ paths:
       security:
         -
           bearer: []
+      x-credence-role: introspect
+      parameters:
+        -
+          name: exp
+          in: query
+          description: "With bounded, exp and expires_in are lowered to the time until which the response may be cached."
+          schema:
+            type: string
+            x-extensible-enum:
+              - bounded
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/x-www-form-urlencoded":
@@ -9389,6 +11419,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
           content:
             "application/json":
               schema:
@@ -9454,6 +11487,13 @@ paths:
           bearer: []
       x-credence-needs: "admin or that-token"
       x-credence-role: revoke
+      parameters:
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/x-www-form-urlencoded":
@@ -9530,6 +11570,13 @@ paths:
       x-credence-scope: none
       security: []
       x-credence-needs: "client-certificate or client-secret"
+      parameters:
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       requestBody:
         content:
           "application/x-www-form-urlencoded":
@@ -9719,6 +11766,9 @@ paths:
       responses:
         "200":
           description: Done
+          headers:
+            Credence-Valid-For:
+              "$ref": "#/components/headers/Credence-Valid-For"
           content:
             "application/json":
               schema:
@@ -10092,6 +12142,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -10133,6 +12199,22 @@ paths:
       security:
         -
           bearer: []
+      parameters:
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -10201,6 +12283,21 @@ paths:
           description: "ID of the last item of the previous page."
           schema:
             type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -10256,6 +12353,21 @@ paths:
           schema:
             type: integer
             format: int64
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
       responses:
         "200":
           description: Done
@@ -10470,7 +12582,7 @@ paths:
       security:
         -
           bearer: []
-      x-credence-role: "tokens or certificates or revoke or audit or backup"
+      x-credence-role: "tokens or certificates or revoke or audit or backup or introspect"
       requestBody:
         content:
           "application/json":
@@ -10761,7 +12873,142 @@ components:
       type: http
       scheme: bearer
       bearerFormat: JWT
+  parameters:
+    Client-Cert:
+      name: Client-Cert
+      in: header
+      description: "The client certificate (RFC 9440)."
+      schema:
+        type: string
+    Credence-Audience:
+      name: Credence-Audience
+      in: header
+      description: "Required audience (aud)."
+      schema:
+        type: string
+    Credence-Claims:
+      name: Credence-Claims
+      in: header
+      description: "Names of the claims to return in X-Auth-Claims, separated by spaces."
+      schema:
+        type: string
+    Credence-Min-Index:
+      name: Credence-Min-Index
+      in: header
+      description: "The Credence-Index of an earlier response. The member waits until it has applied that index."
+      schema:
+        type: integer
+        format: int64
+    Credence-Project:
+      name: Credence-Project
+      in: header
+      description: "Project that a restricted certificate must have."
+      schema:
+        type: string
+    Credence-Scope:
+      name: Credence-Scope
+      in: header
+      description: "Required scopes, separated by spaces."
+      schema:
+        type: string
+    Credence-Timeout:
+      name: Credence-Timeout
+      in: header
+      description: "How long to wait for a leader or an index, such as 5s or 250ms. The maximum is 60s."
+      schema:
+        type: string
+    Idempotency-Key:
+      name: Idempotency-Key
+      in: header
+      description: "A unique value of up to 255 ASCII characters. A retry with the same key and body does not repeat the change."
+      schema:
+        type: string
+    If-Match:
+      name: If-Match
+      in: header
+      description: "The ETag of an earlier GET. The response is 412 if the resource has changed since."
+      schema:
+        type: string
+    Last-Event-ID:
+      name: Last-Event-ID
+      in: header
+      description: "The ID of the last event that was received. The stream resumes after it."
+      schema:
+        type: string
+    X-Request-Id:
+      name: X-Request-Id
+      in: header
+      description: "An ID that is echoed in the response and written to the member's log."
+      schema:
+        type: string
+  headers:
+    Credence-Index:
+      description: "A log index that contains the change. Send it as Credence-Min-Index to read the change on another member."
+      schema:
+        type: integer
+        format: int64
+    Credence-Valid-For:
+      description: "Present if the credential is accepted. The caller may rely on that for this many milliseconds, counted from when it sent the request."
+      schema:
+        type: integer
+        format: int64
+    ETag:
+      description: "The version of the resource, for If-Match."
+      schema:
+        type: string
   schemas:
+    APIKeyImportResult:
+      type: object
+      required:
+        - imported
+        - already_stored
+        - revoked
+        - expired
+      properties:
+        imported:
+          type: integer
+          format: int64
+        already_stored:
+          type: integer
+          format: int64
+          description: "These keys were left unchanged."
+        revoked:
+          type: integer
+          format: int64
+          description: "These keys were skipped, because they or their subjects are revoked."
+        expired:
+          type: integer
+          format: int64
+          description: "These keys were skipped, because they have expired."
+      description: "The number of keys with each outcome."
+    APIKeyImportResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/APIKeyImportResult"
+      description: "An envelope whose metadata field holds the result."
     AccessItem:
       type: object
       required:
@@ -11580,7 +13827,7 @@ components:
             - integer
             - "null"
           format: int64
-          description: "The lifetime of each renewed certificate."
+          description: "The lifetime of each renewed certificate. Null if it is not renewable, or if its role no longer allows it."
         former_fingerprints:
           type: array
           items:
@@ -12546,11 +14793,18 @@ components:
           type: string
         sub:
           type: string
+        username:
+          type: string
+          description: "The same value as sub."
         jti:
           type: string
         exp:
           type: integer
           format: int64
+        expires_in:
+          type: integer
+          format: int64
+          description: "Seconds until exp, rounded down."
         client_id:
           type: string
         iss:
@@ -12610,6 +14864,9 @@ components:
         authority:
           type: string
           description: "The certificate of the cluster CA in PEM."
+        recovery_certificate:
+          type: string
+          description: "Only from a renewal during a CA rotation: a certificate in PEM for the same key. If a backup from before the rotation is restored, present it for the next renewal."
       description: "A client certificate that the cluster CA issued."
     IssuedCertificateResponse:
       type: object
@@ -12649,7 +14906,7 @@ components:
       properties:
         token:
           type: string
-          description: "The JWT. It is returned only once."
+          description: "The JWT or the API key. It is returned only once."
         id:
           type: string
           description: "The token ID (jti)."
@@ -13521,6 +15778,7 @@ components:
         - accepted_total
         - refused_total
         - use_reported_at
+        - trouble
       properties:
         name:
           type: string
@@ -13604,6 +15862,11 @@ components:
             - "null"
           format: date-time
           description: "When the member last reported the use of credentials to a leader."
+        trouble:
+          type:
+            - string
+            - "null"
+          description: "A problem that an online member reports: storage (it cannot write its log), recovering or out_of_service."
       description: "The status of a member. Unknown values are null."
     MemberUseReport:
       type: object
@@ -14289,6 +16552,10 @@ components:
           type: integer
           format: int64
           description: "The number of usable enrollment tokens that the change invalidates."
+        stopped_renewals:
+          type: integer
+          format: int64
+          description: "The number of certificates that can no longer be renewed. Absent if there are none."
       description: "What remains of a deleted role."
     RemovedRoleResponse:
       type: object
@@ -14349,6 +16616,64 @@ components:
               "$ref": "#/components/schemas/Empty"
             -
               type: "null"
+      description: "An envelope whose metadata field holds the result."
+    RenewalSchedule:
+      type: object
+      required:
+        - time
+        - renew_at
+        - cause
+        - authorities
+      properties:
+        time:
+          type: string
+          format: date-time
+          description: "The cluster's current time."
+        renew_at:
+          type: string
+          format: date-time
+          description: "The certificate is due if this is not later than time."
+        cause:
+          type: string
+          x-extensible-enum:
+            - age
+            - new_authority
+            - restore
+            - superseded
+          description: "Why the certificate is or will be due."
+        authorities:
+          type: array
+          items:
+            type: string
+          description: "The cluster CA in PEM, followed by the previous CA during a rotation."
+      description: "When the holder of a renewable certificate should renew it."
+    RenewalScheduleResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/RenewalSchedule"
       description: "An envelope whose metadata field holds the result."
     Revocation:
       type: object
@@ -14745,6 +17070,7 @@ components:
               - revoke
               - audit
               - backup
+              - introspect
         subjects:
           type: array
           items:
@@ -14826,6 +17152,10 @@ components:
           type: integer
           format: int64
           description: "The number of usable enrollment tokens that the change invalidates."
+        stopped_renewals:
+          type: integer
+          format: int64
+          description: "The number of certificates that can no longer be renewed. Absent if there are none."
         warnings:
           type: array
           items:
@@ -15139,6 +17469,7 @@ components:
         - add_token_seconds
         - token_seconds_default
         - token_seconds_max
+        - api_key_seconds_max
         - key_rotation_seconds
         - voters_max
         - replace_after_seconds
@@ -15149,6 +17480,7 @@ components:
         - audit_tokens
         - track_use
         - use_report_seconds
+        - renew_after_expiry_seconds
         - issuer
       properties:
         nbf_leeway_seconds:
@@ -15178,6 +17510,10 @@ components:
           type: integer
           format: int64
           description: "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long."
+        api_key_seconds_max:
+          type: integer
+          format: int64
+          description: "Maximum and default lifetime of a new API key; 0 allows keys that do not expire."
         key_rotation_seconds:
           type: integer
           format: int64
@@ -15213,6 +17549,10 @@ components:
           type: integer
           format: int64
           description: "Interval at which members report used credentials to the leader, and at which the leader records them."
+        renew_after_expiry_seconds:
+          type: integer
+          format: int64
+          description: "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time."
         issuer:
           type: string
           description: "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid."
@@ -15358,6 +17698,7 @@ components:
               - revoke
               - audit
               - backup
+              - introspect
         subjects:
           type: array
           items:
@@ -15396,6 +17737,10 @@ components:
           type: integer
           format: int64
           description: "The number of usable enrollment tokens that the change invalidates."
+        stopped_renewals:
+          type: integer
+          format: int64
+          description: "The number of certificates that can no longer be renewed. Absent if there are none."
       description: "A role that was just created or updated."
     StoredRoleResponse:
       type: object
@@ -15425,6 +17770,51 @@ components:
         metadata:
           "$ref": "#/components/schemas/StoredRole"
       description: "An envelope whose metadata field holds the result."
+    SuccessorResult:
+      type: object
+      required:
+        - member_id
+        - server_name
+        - proofs
+      properties:
+        member_id:
+          type: string
+        server_name:
+          type: string
+        proofs:
+          type: array
+          items:
+            type: string
+          description: "Proofs of the cluster's keys. Empty if it has not."
+      description: "Whether this cluster has replaced the caller's. Internal to Credence."
+    SuccessorResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/SuccessorResult"
+      description: "An envelope whose metadata field holds the result."
     Token:
       type: object
       required:
@@ -15452,6 +17842,7 @@ components:
             type: string
         key_id:
           type: string
+          description: "The signing key. It is empty for an API key."
         created_at:
           type: string
           format: date-time
@@ -15465,6 +17856,7 @@ components:
         expires_at:
           type: string
           format: date-time
+          description: "For an API key that does not expire, this is the end of the year 9999."
         revoked:
           type: boolean
         role:
@@ -15489,7 +17881,23 @@ components:
             - string
             - "null"
           description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
-      description: "The record of a stored token. It does not contain the JWT."
+        api_key:
+          type: boolean
+          description: "True if the token is an API key."
+        prefix:
+          type: string
+          description: "The prefix of the key. An imported key has none."
+        last_four:
+          type: string
+          description: "The last four characters of the key, if they are known."
+        metadata:
+          type: object
+          additionalProperties: true
+        previous_expires_at:
+          type: string
+          format: date-time
+          description: "The end of the overlap, while the key's previous secret is still valid."
+      description: "The record of a stored token. It does not contain the JWT or the API key."
     TokenExplanation:
       type: object
       required:
