@@ -33,6 +33,9 @@ struct BadInputTests {
         }
         // A sample token is parsed when the body is read.
         if endpoint.path.template == "/1.0/issuers/{name}/test" { body["token"] = "eyJhbGciOiJFUzI1NiJ9.eyJzdWIiOiJ4In0.AAAA" }
+        if endpoint.path.template == "/1.0/cluster/successor" {
+            (body["member_id"], body["certificate"], body["address"]) = (.string(String(repeating: "1", count: 32)), "AAAA", "x:1")
+        }
         return body
     }
 

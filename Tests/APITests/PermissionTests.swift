@@ -261,6 +261,7 @@ struct PermissionTests {
         let expected: [String: Set<String>] = [
             "tokens": revocations.union([
                 "POST /1.0/tokens", "GET /1.0/tokens", "GET /1.0/tokens/{id}", "POST /1.0/tokens/explain",
+                "POST /1.0/tokens/{id}/rotate",
             ]),
             "certificates": revocations.union([
                 "POST /1.0/certificates/issue", "POST /1.0/certificates", "GET /1.0/certificates",

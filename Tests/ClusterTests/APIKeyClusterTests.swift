@@ -57,7 +57,7 @@ extension ClusterTests {
                 #expect(try await statuses(of: imported[0], at: all) == [401])
 
                 let backup = "\(cluster.directory)/backup"
-                _ = try output(await first.operate("snapshot", "save", backup))
+                _ = try output(await first.operate("snapshot", "save", backup, "--key-in-clear"))
                 for member in voters { try await cluster.kill(member) }
                 _ = try await eventually("the verifier is stale") {
                     try await statuses(of: new, at: [all[3]]) == [503] ? true : nil

@@ -65,7 +65,7 @@ def holder(desk, cluster):
         desk.go(page, path)
         page.sees(text)
         assert "billing" not in page.run("document.documentElement.outerHTML"), path
-        assert set(buttons(page)) <= {"Revoke access", "Create token"}, buttons(page)
+        assert set(buttons(page)) <= {"Revoke access", "Create API key", "Create token"}, buttons(page)
         looks.check(page, f"{path} for the holder of a role")
         picture(page, path.split("?")[0].replace("/", "-"))
     desk.go(page, "debugger")
