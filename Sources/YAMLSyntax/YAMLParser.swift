@@ -54,9 +54,10 @@ import CYAML
         }
         // For a character that YAML does not allow, libyaml reports only the byte offset.
         let before = unsafe Array(input.dropLast().prefix(parser.pointee.problem_offset))
-        let lines = before.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        let column = String(decoding: lines.last ?? [], as: UTF8.self).unicodeScalars.count + 1
-        return YAML.Mistake(place: YAML.Place(line: lines.count, column: column), problem: problem)
+        let lineStart: Int = (before.lastIndex(of: UInt8(ascii: "\n")) ?? -1) + 1
+        let line: Int = before.count { $0 == UInt8(ascii: "\n") } + 1
+        let column = String(decoding: before[lineStart...], as: UTF8.self).unicodeScalars.count + 1
+        return YAML.Mistake(place: YAML.Place(line: line, column: column), problem: problem)
     }
 }
 
