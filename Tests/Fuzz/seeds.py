@@ -187,6 +187,16 @@ def peer_frames():
     return [bytes([kind]) + fill * count for kind in range(1, 32) for fill in (b"\0", b"\2") for count in (8, 32, 128)]
 
 
+def with_extreme_numbers(seed):
+    """Random changes rarely give the numbers that overflow, so each of the seed's last numbers is replaced with those."""
+    yield seed
+    for number in list(re.finditer(rb"(?<![\w./])\d+(?![\d.])", seed))[-6:] if len(seed) < 8_192 else []:
+        for extreme in (0, 253_402_300_799, 2**53, 2**63 - 1, -(2**63), 2**64 - 1):
+            yield seed[: number.start()] + b"%d" % extreme + seed[number.end() :]
+
+
+WITH_NUMBERS = {"handler", "jws", "command", "snapshot", "backup", "configuration", "text", "api-keys"}
+
 # For each target: the test files whose literals are its inputs and its dictionary, and a function for further inputs.
 TARGETS = {
     "handler": (["APITests/*"], api_requests),
@@ -220,7 +230,10 @@ for target in sys.argv[2:]:
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir(parents=True)
     texts = literals(*patterns)
-    for seed in {*texts, *more()}:
+    seeds = {*texts, *more()}
+    if target in WITH_NUMBERS:
+        seeds |= {variant for seed in seeds for variant in with_extreme_numbers(seed)}
+    for seed in seeds:
         (directory / hashlib.sha1(seed).hexdigest()).write_bytes(seed)
     words = ["".join(f"\\x{byte:02x}" for byte in text) for text in texts if 1 < len(text) <= 32]
     directory.with_suffix(".dict").write_text("".join(f'"{word}"\n' for word in words or ["\\x00"]))
