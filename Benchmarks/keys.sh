@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # The benchmark of API keys: importing, restarting, verifying and listing, beside a PostgreSQL table. This file is sourced.
+# The default number of keys is just below a million, because the same table also holds the admin token.
 
 # Writes keys.csv for the import and for PostgreSQL, and keys.present for wrk. The key with number N contains the MD5 hash of N, so
 # pgbench can choose a random key without reading a file.
