@@ -14,10 +14,10 @@ struct APIKeyFileTests {
     private static let hex = Hex.encode(digest)
 
     private static func keys(_ bytes: [UInt8], secondsMax: Int64 = 0) throws -> [ImportAPIKeys.Key] {
-        var file = APIKeyFile(bytes, defaults: ["audience": ["api"]])
-        let count = try file.check(secondsMax: secondsMax, now: now)
-        let entries = try file.nextBatch(countMax: .max, bytesMax: .max)
-        #expect(entries.count == count)
+        var batches = try APIKeyFile(bytes, defaults: ["audience": ["api"]]).check(secondsMax: secondsMax, now: now)
+        var entries: [JSON] = []
+        while case let batch = batches.next(countMax: 7, bytesMax: 500), !batch.isEmpty { entries += batch }
+        #expect(entries.count == batches.count)
         return try entries.map { try APIKeyEntry.key($0, secondsMax: secondsMax, now: now) }
     }
 
@@ -65,6 +65,16 @@ struct APIKeyFileTests {
     func flaws(text: String, line: Int, hint: String) throws {
         let flaw = try #require(throws: APIKeyFile.Flaw.self) { try Self.keys(Array(text.utf8)) }
         #expect(flaw.line == line && flaw.message.contains(hint) && !flaw.message.contains(Self.key), "\(flaw)")
+    }
+
+    @Test("every key is sent once, in the order of the IDs")
+    func order() throws {
+        let hashes = (0..<100).map { number in
+            let key = Array("key \(number)".utf8)
+            return APIKeyHash(ofKey: key.span)
+        }
+        let text = "sha256,subject\n" + hashes.map { "\($0.text),a\n" }.joined()
+        #expect(try Self.keys(Array(text.utf8)).map(\.hash.tokenID) == hashes.map(\.tokenID).sorted())
     }
 
     @Test("a subject in a legacy encoding is an error, because it would become another subject")

@@ -74,11 +74,9 @@ extension TokenCommand {
             guard let secondsMax: Int64 = settings[ClusterSetting.apiKeySecondsMax.rawValue]?.integerValue else {
                 throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
             }
-            var keys = APIKeyFile(try FileArgument.read(file, bytesMax: Self.fileBytesMax), defaults: defaults)
-            let now: Int64 = try await Moment.now(for: "now", at: connection)
-            let total: Int = try reading { () throws(APIKeyFile.Flaw) in
-                try keys.check(secondsMax: secondsMax, now: now)
-            }
+            var keys: APIKeyBatches = try read(
+                secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
+            let total: Int = keys.count
             guard total > 0 else { throw .usage("\(StreamArgument.name(ofInput: file)) contains no keys") }
             let progress = Progress("importing", of: total)
             defer { progress.end() }
@@ -88,9 +86,8 @@ extension TokenCommand {
             var done: Int = 0
             while done < total {
                 progress.show(done)
-                let batch: [JSON] = try reading { () throws(APIKeyFile.Flaw) in
-                    try keys.nextBatch(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
-                }
+                let batch: [JSON] = keys.next(
+                    countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
                 let part: Body<APIKeyImportResultFields> = try await send(batch, after: done, of: total, to: remote)
                 result.imported += part.imported
                 result.alreadyStored += part.alreadyStored
@@ -109,13 +106,13 @@ extension TokenCommand {
             return values
         }
 
-        private func reading<Value>(_ read: () throws(APIKeyFile.Flaw) -> Value) throws(CommandFailure) -> Value {
+        private func read(secondsMax: Int64, now: Int64) throws(CommandFailure) -> APIKeyBatches {
+            let keys = APIKeyFile(try FileArgument.read(file, bytesMax: Self.fileBytesMax), defaults: defaults)
             do throws(APIKeyFile.Flaw) {
-                return try read()
+                return try keys.check(secondsMax: secondsMax, now: now)
             } catch {
-                throw .usage(
-                    "line \(error.line) of \(StreamArgument.name(ofInput: file)): \(error.message); nothing was imported"
-                )
+                let place: String = "line \(error.line) of \(StreamArgument.name(ofInput: file))"
+                throw .usage("\(place): \(error.message); nothing was imported")
             }
         }
 
@@ -135,7 +132,7 @@ extension TokenCommand {
                 throw CommandFailure(
                     status: error.status,
                     message:
-                        "\(error.message) (the first \(done) of \(total) keys are done; run this command again to continue)"
+                        "\(error.message) (\(done) of \(total) keys are done; run this command again to continue)"
                 )
             }
         }

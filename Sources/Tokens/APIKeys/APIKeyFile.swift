@@ -2,7 +2,7 @@ internal import Intake
 package import JOSE
 internal import TrustStore
 
-/// Reads a JSON Lines or CSV file of API keys, one entry at a time. A copy continues from the same place.
+/// Reads a JSON Lines or CSV file of API keys.
 package struct APIKeyFile: Sendable {
     package struct Flaw: Error, Equatable, Sendable {
         package let line: Int
@@ -25,12 +25,13 @@ package struct APIKeyFile: Sendable {
         rows = first == UInt8(ascii: "{") || first == UInt8(ascii: "[") ? nil : DelimitedRows(bytes)
     }
 
-    /// Checks every remaining entry, and returns their number.
+    /// Checks every entry, and returns them for sending.
     ///
     /// - Parameter secondsMax: the setting `api_key_seconds_max`.
-    package func check(secondsMax: Int64, now: Int64) throws(Flaw) -> Int {
+    package func check(secondsMax: Int64, now: Int64) throws(Flaw) -> APIKeyBatches {
         var file: APIKeyFile = self
         var lines: [APIKeyHash: Int] = [:]
+        var batches = APIKeyBatches()
         while let entry: JSON = try file.next() {
             let hash: APIKeyHash
             do throws(JSONFieldError) {
@@ -44,19 +45,10 @@ package struct APIKeyFile: Sendable {
             guard lines.count <= StateLimits.namedTokensMax else {
                 throw file.flaw("a cluster stores at most \(StateLimits.namedTokensMax) keys")
             }
+            batches.add(entry, id: hash.tokenID)
         }
-        return lines.count
-    }
-
-    /// The next entries for one request. The result is empty at the end of the file.
-    package mutating func nextBatch(countMax: Int, bytesMax: Int) throws(Flaw) -> [JSON] {
-        var batch: [JSON] = []
-        var byteCount: Int = 0
-        while batch.count < countMax, byteCount < bytesMax, let entry: JSON = try next() {
-            byteCount += entry.encoded().count + 1
-            batch.append(entry)
-        }
-        return batch
+        batches.sort()
+        return batches
     }
 
     private mutating func next() throws(Flaw) -> JSON? {

@@ -55,10 +55,10 @@ enum FileTargets {
 
     /// The import checks the whole file before it sends anything, so a checked file must give all of its entries.
     static func apiKeys(_ input: [UInt8]) {
-        var file = APIKeyFile(input)
-        guard var remaining: Int = try? file.check(secondsMax: 86_400_000, now: now) else { return }
-        while let batch: [JSON] = try? file.nextBatch(countMax: 2, bytesMax: 256), !batch.isEmpty {
-            remaining -= batch.count
+        guard var keys: APIKeyBatches = try? APIKeyFile(input).check(secondsMax: 86_400_000, now: now) else { return }
+        var remaining: Int = keys.count
+        while case let batch = keys.next(countMax: 2, bytesMax: 256), !batch.isEmpty {
+            remaining -= batch.count { $0 != .null }
         }
         require(remaining == 0, "the batches have other entries than the check counted")
     }
