@@ -51,7 +51,8 @@ extension ClusterTests {
                     "run", try Self.fuzzedDescription(in: member.directory), "--url", "https://\(member.address)",
                     "--tls-verify", "false", "--header",
                     "Authorization: Bearer \(await cluster.adminToken)", "--include-name-regex", "^GET /1[.]0",
-                    "--exclude-path-regex", "events",
+                    // A renewal needs a client certificate, so it rejects the administrator's token.
+                    "--exclude-path-regex", "events|certificates/renew",
                     "--checks",
                     "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
                     "--phases", "coverage,fuzzing", "--max-examples", "5", "--seed", "1", "--continue-on-failure",
