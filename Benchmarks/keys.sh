@@ -34,15 +34,17 @@ watch_readiness() { # name...
 }
 
 record_import() {
-    local began watcher
+    local began
     grow_cluster credence keys 3
     watch_readiness keys1 keys2 keys3 >"$work/unready" &
-    watcher=$!
+    # Listing it lets a failed run stop it.
+    pids[watcher]=$!
     began="$(microseconds)"
     import_keys keys1 "$key_count"
     record "importing $key_count keys into three members: s" credence "$(divide $(($(microseconds) - began)) 1000000 1)"
     touch "$work/imported"
-    wait "$watcher"
+    wait "${pids[watcher]}"
+    unset "pids[watcher]"
     record "importing $key_count keys into three members: failed readiness probes" credence "$(cat "$work/unready")"
     record "member after importing $key_count keys: MiB" credence "$(divide "$(resident_kibibytes keys1)" 1024 0)"
     stop_servers
@@ -104,6 +106,7 @@ look_up_in_postgresql() {
     count="$(taskset -c "$load_cpus" "$database_programs/pgbench" --host 127.0.0.1 --port "${ports[postgresql]}" --username bench --no-vacuum \
         --protocol prepared --client "$connections" --time "$seconds" --file "$work/lookup.sql" postgres | awk '/actually processed/ { print $NF }')" ||
         fail "PostgreSQL did not find every key"
+    [ "$count" -gt 0 ] || fail "PostgreSQL answered no query"
     await postgresql has_no_session
     load_cpu="$(divide "$((($(database_ticks) - before) * 1000000 / $(getconf CLK_TCK)))" "$count" 1)"
 }
