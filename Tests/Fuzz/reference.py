@@ -64,7 +64,14 @@ def request(data, start, fields, body, rest):
     same("request line", head.method + b" " + head.target, start)
 
 
+def without_empty_lines(data):
+    """Credence skips empty lines before a response and after each interim one, as it does before a request."""
+    interim, rest = re.fullmatch(rb"(?:\r\n)*(HTTP/1\.[01] 1.*?\r\n\r\n)?(.*)", data, re.S).groups()
+    return interim + without_empty_lines(rest) if interim else rest
+
+
 def response(data, status, fields, body, rest):
+    data = without_empty_lines(data)
     connection = h11.Connection(h11.CLIENT)
     connection.send(h11.Request(method="GET", target="/", headers=[("Host", "a")]))
     connection.send(h11.EndOfMessage())
@@ -72,7 +79,7 @@ def response(data, status, fields, body, rest):
         same("status", message(connection, data, fields, body, rest).status_code, int(status))
     except h11.RemoteProtocolError as error:
         # RFC 9112 §6.3: these responses have no content, whatever their fields say. h11 validates the fields anyway.
-        if not (is_about_framing_field(error) and re.match(rb"(\r\n)*HTTP/1\.[01] (1..|204|304)", data)):
+        if not (is_about_framing_field(error) and re.match(rb"HTTP/1\.[01] (1..|204|304)", data)):
             raise
 
 
