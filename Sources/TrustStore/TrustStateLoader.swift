@@ -28,6 +28,8 @@ package struct TrustStateLoader {
     private var state = TrustState()
     private var revokedTokens = RevocationTableLoader()
     private var sharing = TokenValueSharing()
+    /// The entries of each index of stored tokens. They are collected while a record is in the processor's cache.
+    private var tokenEntries = [[IndexEntry]](repeating: [], count: NamedTokenRecord.indexes.count)
     private var rowsCount = 0
     private var hasMeta = false
 
@@ -58,8 +60,8 @@ package struct TrustStateLoader {
     package consuming func finish() throws(StateLoadError) -> TrustState {
         guard hasMeta || rowsCount == 0 else { throw .missingMeta }
         state.revokedTokens = revokedTokens.finish()
-        for index in NamedTokenRecord.indexes {
-            state.indexes.build(index.name, from: state.namedTokens.values.compactMap(index.entry))
+        for (position, index) in NamedTokenRecord.indexes.enumerated() {
+            state.indexes.build(index.name, from: exchange(&tokenEntries[position], with: []))
         }
         return state
     }
@@ -72,9 +74,13 @@ package struct TrustStateLoader {
             return record.rowKey
         }
         if collection == .namedTokens {
-            // `finish` builds the indexes.
             let record: NamedTokenRecord = sharing.shared(try NamedTokenRecord(json: json))
-            state.namedTokens[record.id] = record
+            guard state.namedTokens.updateValue(record, forKey: record.id) == nil else {
+                throw JSONFieldError(field: "id", "must not appear in two rows")
+            }
+            for (position, index) in NamedTokenRecord.indexes.enumerated() {
+                if let entry: IndexEntry = index.entry(of: record) { tokenEntries[position].append(entry) }
+            }
             return record.id
         }
         guard let type = Registry.rows[collection.rawValue] else { return "" }

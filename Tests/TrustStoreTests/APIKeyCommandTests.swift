@@ -141,6 +141,12 @@ struct APIKeyCommandTests {
         #expect(log.state.oneTokenOfEachIssuer.map { Array(log.state.tokens(withIssuerOf: $0)).count } == [120])
     }
 
+    @Test("a token in two rows stops the load, because its indexes would be wrong")
+    func repeatedRow() throws {
+        let row = try #require(LoadingTests.rows.first { $0.collection == "named_tokens" })
+        #expect(throws: StateLoadError.self) { try TrustState.load(LoadingTests.rows + [row]) }
+    }
+
     @Test("the search for obsolete tokens stops at its limit, and takes the oldest")
     func obsoleteLimit() {
         var log = Self.log()
