@@ -18,7 +18,7 @@ enum CertificateEndpoints {
             let limit = exchange.query.isGiven("limit") ? page.limit : .max
             return try await exchange.list {
                 let certificates = CertificateLookup(exchange: exchange).certificates(filter, after: page.after)
-                return .array(certificates.lazy.filter { narrowing.admits($0) }.prefix(limit).map { isRecursive ? $0.json : .string($0.url) })
+                return .array(Array(certificates.lazy.filter { narrowing.admits($0) }.prefix(limit)).map { isRecursive ? $0.json : .string($0.url) })
             }
         },
         .getWaiting("/1.0/certificates/{fingerprint}", EndpointDocument(

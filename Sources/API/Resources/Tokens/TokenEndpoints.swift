@@ -40,7 +40,13 @@ enum TokenEndpoints {
                         previous.map { ($0.createdAt, $0.id) < (token.createdAt, token.id) } ?? true
                     })
                 }
-                return .array((resolved ?? tokens).lazy.filter { isListed($0) && filter.admits($0) }.prefix(page.limit).map { json($0, in: view, at: now) })
+                // In a chain of `filter`, `prefix` and `map`, the compiler chooses the eager `filter`, which reads every token.
+                var items: [JSON] = []
+                for token in resolved ?? tokens where isListed(token) && filter.admits(token) {
+                    items.append(json(token, in: view, at: now))
+                    if items.count == page.limit { break }
+                }
+                return .array(items)
             }
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, access: .read, role: .tokens, result: TokenFields.schema, summary: "Get a stored token's record")) {
