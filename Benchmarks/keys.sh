@@ -87,6 +87,8 @@ start_postgresql() {
     ask_database "ALTER TABLE keys ALTER hash TYPE bytea USING decode(hash, 'hex'), ADD PRIMARY KEY (hash)"
     ask_database 'VACUUM ANALYZE keys'
     ask_database CHECKPOINT
+    sleep 1
+    idle_database_processes="$(database_processes)"
     # \gset fails unless the query finds exactly one row.
     printf '%s\n' "\\set number random(0, $((key_count - 1)))" \
         "SELECT subject, scopes, audience FROM keys WHERE hash = sha256(('acme_' || md5(:number::int::text))::bytea) \\gset" >"$work/lookup.sql"
@@ -97,7 +99,9 @@ ask_database() { "$database_programs/psql" --host 127.0.0.1 --port "${ports[post
 # The clock ticks that PostgreSQL's finished sessions have used.
 database_ticks() { awk '{ print $16 + $17 }' "/proc/${pids[postgresql]}/stat"; }
 
-has_no_session() { ! pgrep --parent "${pids[postgresql]}" --full 'bench postgres'; }
+# A session's time is counted only when the server has reaped its process.
+database_processes() { pgrep --count --parent "${pids[postgresql]}"; }
+has_no_session() { [ "$(database_processes)" -le "$idle_database_processes" ]; }
 
 look_up_in_postgresql() {
     local before count
