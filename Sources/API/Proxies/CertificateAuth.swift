@@ -126,7 +126,7 @@ struct CertificateAuth {
         bytes += "\r\nX-Auth-Method: certificate\r\n".utf8
     }
 
-    /// - Parameter certificate: Nil unless a trusted CA vouches for the names. A client with a trust store entry may have
+    /// - Parameter certificate: Nil unless a trusted CA certified the names. A client with a trust store entry may have
     ///   signed its own certificate, with any names.
     private static func appendAlternativeNames(of certificate: Certificate?, to bytes: inout [UInt8]) {
         func append(_ prefix: String, _ names: [String]?) {
