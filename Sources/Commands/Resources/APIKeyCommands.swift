@@ -38,7 +38,7 @@ extension TokenCommand {
             ).decoded(as: IssuedTokenFields.self)
             if let text: String = connection.format.text(of: rotated.json) { return Terminal.out(text) }
             let previous: String =
-                body.overlapSeconds > 0 ? "stays valid for \(Table.printable(overlap ?? ""))" : "no longer works"
+                body.overlapSeconds > 0 ? "stays valid for \(Table.printable(overlap ?? ""))" : "has no overlap"
             Terminal.error("id \(Table.printable(rotated.id)); the previous secret \(previous)")
             Terminal.out(rotated.token)
         }
