@@ -1,8 +1,8 @@
+import API
 import Glibc
 import Testing
 
 @testable import Commands
-@testable import credence
 
 @Suite("A member's log lines on standard error", .timeLimit(.minutes(5)))
 struct ErrorLinesTests {

@@ -1,3 +1,4 @@
+import API
 import ArgumentParser
 import FoundationEssentials
 import JOSE

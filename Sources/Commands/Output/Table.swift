@@ -1,5 +1,6 @@
 package import Bodies
 package import JOSE
+import Notation
 
 /// Text in columns, for people.
 package struct Table {
@@ -110,15 +111,5 @@ package struct Table {
         }
     }
 
-    package static func printable(_ text: String) -> String {
-        if text.utf8.allSatisfy({ (0x20..<0x7F).contains($0) }) { return text }
-        return String(
-            String.UnicodeScalarView(
-                text.unicodeScalars.map { scalar in
-                    switch scalar.properties.generalCategory {
-                    case .control, .format, .lineSeparator, .paragraphSeparator: "\u{FFFD}"
-                    default: scalar
-                    }
-                }))
-    }
+    package static func printable(_ text: String) -> String { PrintableText.of(text) }
 }

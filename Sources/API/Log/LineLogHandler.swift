@@ -1,24 +1,23 @@
-import Commands
 import EventLoop
 import JOSE
-import Logging
+package import Logging
 import Notation
 import Synchronization
 
-enum LogFormat: String {
+package enum LogFormat: String, Sendable {
     case text, json
 }
 
 /// What is logged at the moment: asked at every event from any thread, changed by a reload.
-final class SharedLogLevel: Sendable {
+package final class SharedLogLevel: Sendable {
     private let value: Mutex<Logger.Level>
 
-    init(_ level: Logger.Level) { value = Mutex(level) }
+    package init(_ level: Logger.Level) { value = Mutex(level) }
 
-    var level: Logger.Level { value.withLock { $0 } }
+    package var level: Logger.Level { value.withLock { $0 } }
 
     /// - Returns: the former one.
-    @discardableResult func change(to level: Logger.Level) -> Logger.Level {
+    @discardableResult package func change(to level: Logger.Level) -> Logger.Level {
         value.withLock { current in
             defer { current = level }
             return current
@@ -27,32 +26,32 @@ final class SharedLogLevel: Sendable {
 }
 
 /// One line per event on standard error, for systemd's journal and for people, or as JSON for collectors.
-struct LineLogHandler: LogHandler {
+package struct LineLogHandler: LogHandler {
     let format: LogFormat
     private let lines: ErrorLines
     private let shared: SharedLogLevel
     /// Of a logger that was given one of its own.
     private var own: Logger.Level?
-    var metadata: Logger.Metadata = [:]
-    var metadataProvider: Logger.MetadataProvider?
+    package var metadata: Logger.Metadata = [:]
+    package var metadataProvider: Logger.MetadataProvider?
 
-    init(format: LogFormat, logLevel: SharedLogLevel, to lines: ErrorLines) {
+    package init(format: LogFormat, logLevel: SharedLogLevel, to lines: ErrorLines) {
         self.format = format
         self.lines = lines
         shared = logLevel
     }
 
-    var logLevel: Logger.Level {
+    package var logLevel: Logger.Level {
         get { own ?? shared.level }
         set { own = newValue }
     }
 
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+    package subscript(metadataKey key: String) -> Logger.Metadata.Value? {
         get { metadata[key] }
         set { metadata[key] = newValue }
     }
 
-    func log(event: LogEvent) {
+    package func log(event: LogEvent) {
         let all = metadata.isEmpty ? event.metadata ?? [:] : metadata.merging(event.metadata ?? [:]) { _, newer in newer }
         lines.add(
             Self.line(
@@ -62,7 +61,7 @@ struct LineLogHandler: LogHandler {
 
     /// What strangers sent may stand in it; a control character must not reach a terminal, nor a
     /// line break make one event look like two.
-    static func line(
+    package static func line(
         _ format: LogFormat, at milliseconds: Int64, _ level: Logger.Level, _ message: String,
         _ metadata: [(String, String)]
     ) -> String {
@@ -75,12 +74,12 @@ struct LineLogHandler: LogHandler {
             line.append(UInt8(ascii: " "))
             line += level.rawValue.utf8
             line += repeatElement(UInt8(ascii: " "), count: 1 + max(0, 8 - level.rawValue.utf8.count))
-            line += Table.printable(message).utf8
+            line += PrintableText.of(message).utf8
             for (name, value) in metadata {
                 line.append(UInt8(ascii: " "))
                 line += name.utf8
                 line.append(UInt8(ascii: "="))
-                line += quoted(Table.printable(value)).utf8
+                line += quoted(PrintableText.of(value)).utf8
             }
             return String(decoding: line, as: UTF8.self)
         case .json:

@@ -1,20 +1,18 @@
-import Commands
-import EventLoop
-import Logging
+package import EventLoop
 import Synchronization
 
 /// Queues a member's standard error output and writes it on a dedicated thread. Logging therefore never blocks on the
 /// reader, such as a stopped terminal, a full pipe or a hung log collector.
-final class ErrorLines: Sendable {
+package final class ErrorLines: Sendable {
     /// The queue limit. Further lines are dropped, and a notice with their count is written instead.
-    static let waitingBytesMax = 4 << 20
+    package static let waitingBytesMax = 4 << 20
     /// Pipe writes up to this size are atomic (PIPE_BUF in pipe(7)), so a process that exits leaves no partial line.
     private static let pieceBytesMax = 4_096
     /// After a write, lines are collected for this long. Waking the thread for each line would cost more than writing
     /// it.
     private static let gatheringTime: Duration = .milliseconds(10)
     /// How long the process waits for the reader when it exits.
-    static let endPatience: Duration = .seconds(2)
+    package static let endPatience: Duration = .seconds(2)
 
     private struct Waiting {
         var lines: [String] = []
@@ -34,7 +32,7 @@ final class ErrorLines: Sendable {
     /// - Parameters:
     ///   - write: May block for any length of time.
     ///   - notice: Returns the line that reports the number of dropped lines.
-    init(
+    package init(
         bytesMax: Int = ErrorLines.waitingBytesMax, write: @escaping @Sendable (String) -> Void,
         notice: @escaping @Sendable (Int) -> String
     ) throws(EventLoopError) {
@@ -45,7 +43,7 @@ final class ErrorLines: Sendable {
     }
 
     /// Never waits for the reader.
-    func add(_ line: String) {
+    package func add(_ line: String) {
         let size = line.utf8.count + 1
         let isFirst = waiting.withLock { waiting in
             // After one line is dropped, all later ones are dropped too, so that the notice appears exactly at the gap.
@@ -92,7 +90,7 @@ final class ErrorLines: Sendable {
     }
 
     /// Returns when all lines are written or `patience` has elapsed. Call it once, at exit.
-    func finish(within patience: Duration = ErrorLines.endPatience) async {
+    package func finish(within patience: Duration = ErrorLines.endPatience) async {
         await withCheckedContinuation { continuation in
             let isDone = waiting.withLock { waiting in
                 if waiting.isWriting { waiting.finisher = continuation }
@@ -107,30 +105,6 @@ final class ErrorLines: Sendable {
                 }
                 late?.resume()
             }
-        }
-    }
-
-    // MARK: Process-wide instance
-
-    private static let ofProcess = Mutex<ErrorLines?>(nil)
-
-    /// Set once a member starts in this process. Nil for other commands, which may block on their reader.
-    static var current: ErrorLines? { ofProcess.withLock { $0 } }
-
-    static func start(_ format: LogFormat) throws(CommandFailure) -> ErrorLines {
-        do throws(EventLoopError) {
-            let lines = try ErrorLines(
-                write: { Terminal.writeError($0) },
-                notice: { count in
-                    let message = "log lines were dropped because standard error was not being read"
-                    return LineLogHandler.line(
-                        format, at: WallClock.nowMilliseconds(), .warning, message, [("count", "\(count)")])
-                })
-            ofProcess.withLock { $0 = lines }
-            JSONLog.use(format)
-            return lines
-        } catch {
-            throw .refused("cannot start logging: \(error)")
         }
     }
 }
