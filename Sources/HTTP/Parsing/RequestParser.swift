@@ -56,6 +56,8 @@ package struct RequestParser: Sendable {
     /// Whether the request asks for an answer without content, as far as that is known yet.
     package var isHead: Bool { hasRequestLine && head.method == .head }
 
+    var bufferedBytes: Int { head.bytes.count + body.count }
+
     /// Hands the request over: what is left here tells nothing of it. Its storage may come back by `reuse`.
     package mutating func takeRequest() -> (head: HTTPHead, body: [UInt8]) {
         var taken: (head: HTTPHead, body: [UInt8]) = (HTTPHead(), [])

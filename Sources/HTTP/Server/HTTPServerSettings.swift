@@ -7,6 +7,8 @@ package struct HTTPServerSettings: Sendable, Equatable {
     /// Open connections per request loop, those still in their handshake included. One above takes the place of the client that
     /// has been silent for longest; where none is, it is closed as it arrives.
     package var connectionsMax = 16_384
+    /// What the network connections of one loop may buffer together. See `BufferBudget`.
+    package var bufferedBytesMax: Int = HTTPServerSettings.bufferedBytesOfAllLoops
 
     /// Who may send long bodies on the Unix socket: their word is the kernel's, and known before the body is read. Over the
     /// network a body comes from anybody.
@@ -24,7 +26,12 @@ package struct HTTPServerSettings: Sendable, Equatable {
     package mutating func fit(openFilesMax: UInt64, loops: Int) {
         let forClients = openFilesMax - min(openFilesMax / 4, Self.ownFilesMax)
         connectionsMax = max(1, min(connectionsMax, Int(clamping: forClients) / loops))
+        bufferedBytesMax = max(Self.bufferedBytesOfLoopMin, Self.bufferedBytesOfAllLoops / loops)
     }
+
+    private static let bufferedBytesOfAllLoops: Int = 256 << 20
+    /// Room for several of the largest requests that an administrator can send.
+    private static let bufferedBytesOfLoopMin: Int = 32 << 20
 
     /// Two for each of 1,024 members, and as many again.
     private static let ownFilesMax: UInt64 = 4_096

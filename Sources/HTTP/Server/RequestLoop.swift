@@ -24,6 +24,7 @@ final class RequestLoop {
     private var handshakes: [ObjectIdentifier: TLSHandshake] = [:]
     /// Closed to make room, and not gone yet.
     private var leaving: Set<ObjectIdentifier> = []
+    private var budget: BufferBudget<ObjectIdentifier>
     private lazy var clock = LoopTimer(on: loop)
     private(set) var isStopping = false
     private var stopWaiters: [() -> Void] = []
@@ -39,6 +40,7 @@ final class RequestLoop {
         self.loop = loop
         tasks = LoopTasks(on: loop)
         self.settings = settings
+        budget = BufferBudget(bytesMax: settings.bufferedBytesMax)
         self.onPeer = onPeer
         self.onAcceptFailure = onAcceptFailure
         self.onHandshakeFailure = onHandshakeFailure
@@ -132,7 +134,12 @@ final class RequestLoop {
         startClock()
     }
 
+    func record(bufferedBytes: Int, of connection: ServedConnection) {
+        for evicted in budget.record(bufferedBytes, for: ObjectIdentifier(connection)) { connections[evicted]?.evict() }
+    }
+
     func forget(_ connection: ServedConnection) {
+        budget.forget(ObjectIdentifier(connection))
         connections[ObjectIdentifier(connection)] = nil
         leaving.remove(ObjectIdentifier(connection))
         settle()

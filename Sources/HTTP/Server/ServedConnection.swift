@@ -21,6 +21,8 @@ final class ServedConnection {
     private var hasInputEnded = false
     /// Whether the handler works on an answer, which may take long.
     private var isAwaited = false
+    /// The size of the request that the handler works on.
+    private var awaitedBytes: Int = 0
     /// Meanwhile the client has closed its side.
     private var goneSince: MonotonicInstant?
     /// What waits until the client has taken all that was written.
@@ -62,6 +64,7 @@ final class ServedConnection {
     // MARK: What the transport reports
 
     private func received(_ input: borrowing Span<UInt8>) {
+        defer { recordBufferedBytes() }
         var offset = 0
         if heldStart == held.count { pump(input, from: &offset, at: .now()) }
         guard offset < input.count, transport.isOpen else { return }
@@ -119,9 +122,22 @@ final class ServedConnection {
         transport.close()
     }
 
+    /// Frees the body immediately, because the loop may read from many other connections before this one has closed.
+    func evict() {
+        machine.abandon()
+        transport.close()
+    }
+
+    /// The Unix socket is exempt, because its requests can be larger than the whole budget.
+    private func recordBufferedBytes() {
+        if case .unix = info.kind { return }
+        owner.record(bufferedBytes: transport.isOpen ? machine.bufferedBytes + awaitedBytes + held.count : 0, of: self)
+    }
+
     // MARK: Steps
 
     private func pumpHeld(at now: MonotonicInstant) {
+        defer { recordBufferedBytes() }
         let bytes = held
         let wasHolding = !bytes.isEmpty
         var offset = heldStart
@@ -176,6 +192,7 @@ final class ServedConnection {
         case .later(let work):
             let connection = LoopBound(confined: self, on: owner.loop)
             isAwaited = true
+            awaitedBytes = request.head.bytes.count + request.body.count
             if hasInputEnded { goneSince = now }
             task = Task(executorPreference: owner.tasks) {
                 // Asked where the work left off, not where it began: only that says whether this is the loop.
@@ -189,6 +206,7 @@ final class ServedConnection {
     private func finished(_ response: OutgoingResponse) {
         task = nil
         isAwaited = false
+        awaitedBytes = 0
         goneSince = nil
         guard transport.isOpen else { return }
         let now = MonotonicInstant.now()

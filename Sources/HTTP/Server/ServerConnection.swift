@@ -92,6 +92,16 @@ package struct ServerConnection: Sendable {
 
     package mutating func reuse(_ head: inout HTTPHead, _ body: inout [UInt8]) { parser.reuse(&head, &body) }
 
+    /// The request that is arriving, and the responses that the client has not read. One long response counts only up to
+    /// the limit of the queue, so that it can always be sent.
+    var bufferedBytes: Int { parser.bufferedBytes + min(queuedBytes, Self.queuedBytesMax) }
+
+    /// Frees the request's body, and ignores all further input.
+    mutating func abandon() {
+        parser.reset()
+        state = .closed
+    }
+
     /// When `expire` must be called if nothing happens before.
     package var deadline: MonotonicInstant? {
         let ownDeadline: MonotonicInstant? = switch state {
