@@ -4,7 +4,7 @@ internal import Notation
 package struct JSONError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
         case endsTooEarly, unexpectedByte, bytesAfterTheEnd
-        case tooDeep, duplicateName
+        case tooDeep, tooManyValues, duplicateName
         case invalidNumber, numberOutOfRange
         case invalidUTF8, invalidEscape, loneSurrogate, controlCharacter, tooManyMarks
     }
@@ -32,6 +32,7 @@ extension JSONError.Problem {
         case .unexpectedByte: "unexpected character"
         case .bytesAfterTheEnd: "unexpected data after the JSON value"
         case .tooDeep: "nested more than \(JSONParser.depthMax) levels deep"
+        case .tooManyValues: "too many values; send them in several requests"
         case .duplicateName: "duplicate key in an object"
         case .invalidNumber: "invalid number syntax (RFC 8259)"
         case .numberOutOfRange: "the number is out of range"

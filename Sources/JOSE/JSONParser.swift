@@ -21,6 +21,12 @@ extension JSON {
         try self.init(parsing: bytes.span)
     }
 
+    /// Limits the number of values as well, because they can take fifty times as much memory as their text.
+    package init(parsing bytes: [UInt8], valuesMax: Int) throws(JSONError) {
+        var parser = JSONParser(valuesMax: valuesMax)
+        self = try parser.parse(bytes.span)
+    }
+
     package init(parsing bytes: ArraySlice<UInt8>) throws(JSONError) {
         try self.init(parsing: bytes.span)
     }
@@ -42,9 +48,11 @@ struct JSONParser {
     private(set) var position = 0
     /// Whether text that takes long to compare is refused.
     let boundsMarks: Bool
+    private var valuesLeft: Int
 
-    init(boundsMarks: Bool = true) {
+    init(boundsMarks: Bool = true, valuesMax: Int = .max) {
         self.boundsMarks = boundsMarks
+        valuesLeft = valuesMax
     }
 
     mutating func parse(_ bytes: Span<UInt8>) throws(JSONError) -> JSON {
@@ -79,6 +87,8 @@ struct JSONParser {
 
     private mutating func value(_ bytes: Span<UInt8>, depth: Int) throws(JSONError) -> JSON {
         skipSpace(bytes)
+        guard valuesLeft > 0 else { throw error(.tooManyValues) }
+        valuesLeft -= 1
         switch try peek(bytes) {
         case UInt8(ascii: "{"): return .object(try object(bytes, depth: depth + 1))
         case UInt8(ascii: "["): return .array(try array(bytes, depth: depth + 1))

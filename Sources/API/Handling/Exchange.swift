@@ -11,6 +11,9 @@ import TrustStore
 /// One request on its way through its endpoint: who calls, what the path and query said, and the one
 /// view that everything is answered from.
 struct Exchange: Sendable {
+    /// Ten times as many JSON values as the largest bulk revocation has.
+    static let bodyValuesMax: Int = 1_000_000
+
     let member: Member
     var view: MemberView
     var caller: Caller
@@ -61,7 +64,7 @@ struct Exchange: Sendable {
         do throws(JSONError) {
             // RFC 8259 §8.1: Windows' editors begin a file with a byte order mark, and it may be ignored.
             let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
-            return try JSON(parsing: request.body.starts(with: mark) ? Array(request.body.dropFirst(mark.count)) : request.body)
+            return try JSON(parsing: request.body.starts(with: mark) ? Array(request.body.dropFirst(mark.count)) : request.body, valuesMax: Self.bodyValuesMax)
         } catch {
             throw Problem(error)
         }
