@@ -115,6 +115,16 @@ struct TokenMinterTests {
         #expect(field { $0.claims = ["x": .string(String(repeating: "x", count: 8000))] } == "\(MintError.tooLarge)")
     }
 
+    @Test("claims that cannot fit are rejected before the token is drafted or stored")
+    func tooManyClaims() throws {
+        let world = try World(.es256)
+        var request = MintRequest(subject: "alice", scopes: ["read"])
+        request.claims = JSONObject((0..<1_000).map { ("c\($0)", 0) })
+        #expect(throws: MintError.tooLarge) { try TokenMinter.draft(request, in: world.view(), now: World.now) }
+        request.claims = ["x": .string(String(repeating: "x", count: 5_500))]
+        #expect(try TokenMinter.mint(request, in: world.view(), now: World.now).token.utf8.count > 7_500)
+    }
+
     @Test("a bound token is good with its certificate only")
     func bound() throws {
         let world = try World(.es256)

@@ -111,6 +111,8 @@ package enum TokenMinter {
             }
         }
         if isAccessToken, request.client == nil { claims["client_id"] = .string(request.subject) }
+        // Merging takes quadratic time, so claims that cannot fit after base64 encoding are rejected first.
+        guard request.claims.isEmpty || JSON.object(request.claims).encoded().count <= tokenBytesMax / 4 * 3 else { throw .tooLarge }
         for member in request.claims.members { claims[member.name] = member.value }
         try request.addRoleClaims(to: &claims, audiences: audiences, issuedAt: issuedAt, expiresAt: expiresAt, in: view)
         let trace = request.client?.parentTrace.merging(request.trace) ?? request.trace
