@@ -9,6 +9,7 @@ enum SurrogatePairs {
     /// ordinary character in most YAML scalars.
     static func rewritten(in text: String) -> String {
         let bytes: [UInt8] = Array(text.utf8)
+        guard bytes.contains(backslash) else { return text }
         var result: [UInt8] = []
         var isInString: Bool = false
         var lastPunctuation: UInt8 = 0

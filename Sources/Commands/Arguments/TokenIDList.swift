@@ -2,6 +2,8 @@ import Intake
 
 /// Reads the token IDs that a user wants to revoke, and rejects text that cannot identify a token.
 enum TokenIDList {
+    /// A line with a whole token is shorter, and gets a more specific error.
+    static let lineCharactersMax: Int = 65_536
     private static let columnNames: Set = ["id", "ids", "jti", "jtis", "tokenid", "tokenids", "xauthtokenid"]
 
     /// Returns the distinct IDs of a file with one ID per line.
@@ -13,11 +15,20 @@ enum TokenIDList {
         // An array of all lines could be 32 times as large as the file.
         let lines = sequence(state: text[...]) { rest -> Substring? in
             guard !rest.isEmpty else { return nil }
-            let line: Substring = rest.prefix { !$0.isNewline }
+            var count: Int = 0
+            let line: Substring = rest.prefix { character in
+                defer { count += 1 }
+                return count <= lineCharactersMax && !character.isNewline
+            }
             rest = rest[line.endIndex...].dropFirst()
             return line
         }
         for (offset, line) in lines.enumerated() where !line.isEmpty {
+            guard line.utf8.count <= lineCharactersMax || line.count <= lineCharactersMax else {
+                throw .usage(
+                    "line \(offset + 1) of \(file) is longer than \(lineCharactersMax) characters. Put each ID on its own line. No token was revoked."
+                )
+            }
             let id = TokenIDText.unwrapped(line)
             if !TokenIDText.isStandard(id) {
                 if isLayout(line, anyFormat: anyFormat) || ids.isEmpty && isColumnName(id) { continue }

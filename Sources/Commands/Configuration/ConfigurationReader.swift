@@ -110,7 +110,7 @@ struct ConfigurationReader {
         switch type {
         case .texts, .orderedTexts: return texts(node, name)
         case .claims:
-            return .object(JSONObject(pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name)) }))
+            return Self.object(pairs(node, name, names: nil).map { ($0.name, texts($0.value, $0.name)) })
         case .rules: return rules(node)
         case .publicKeys: return publicKeys(node)
         case .text, .boolean, .integer, .seconds, .choice, .certificate, .certificateBundle:
@@ -195,8 +195,13 @@ struct ConfigurationReader {
         switch node.content {
         case .scalar(let text, _): .string(text)
         case .sequence: .array(elements(node, "keys").map { untyped($0) })
-        case .mapping: .object(JSONObject(pairs(node, "keys", names: nil).map { ($0.name, untyped($0.value)) }))
+        case .mapping: Self.object(pairs(node, "keys", names: nil).map { ($0.name, untyped($0.value)) })
         }
+    }
+
+    /// The names are already unique, and checking that again would take quadratic time.
+    private static func object(_ pairs: [(String, JSON)]) -> JSON {
+        .object(JSONObject(uniqueMembers: pairs.map(JSONObject.Member.init)))
     }
 
     // MARK: Nodes

@@ -65,7 +65,7 @@ struct ResourceField: Sendable {
         case .publicKeys: return (try? PublicKeyFile(value))?.json ?? value
         case .claims:
             let claims: [JSONObject.Member] = (value.objectValue?.members ?? []).sorted { $0.name < $1.name }
-            return .object(JSONObject(claims.map { ($0.name, Self.sorted($0.value)) }))
+            return .object(JSONObject(uniqueMembers: claims.map { .init(name: $0.name, value: Self.sorted($0.value)) }))
         case .rules: return .array((value.arrayValue ?? []).map { .object(ResourceKind.ruleFields.canonical($0)) })
         }
     }

@@ -7,7 +7,7 @@ import Synchronization
 /// A backup on its way into a file: beside it under another name until all of it is there, on the disk, and has been checked.
 final class BackupDownload: Sendable {
     /// More than the lines in front of the state.
-    private static let beginningBytesMax = 128 << 10
+    static let beginningBytesMax = 128 << 10
 
     private struct Progressing {
         var byteCount: UInt64 = 0

@@ -1,3 +1,4 @@
+import Cluster
 import Commands
 import Crypto
 import Notation
@@ -38,15 +39,36 @@ final class BackupSpool: Sendable {
         }
         let spool = try BackupSpool()
         defer { withExtendedLifetime(spool) {} }
-        try StreamArgument.read(file) { (piece) throws(CommandFailure) in
-            guard Terminal.writeWhole(piece, to: spool.descriptor) else { throw .refused(spool.fullMessage) }
-        }
+        try spool.fill(from: file)
         do throws(CommandFailure) {
             try work(spool.path)
         } catch {
             throw CommandFailure(
                 status: error.status,
                 message: error.message.replacing(spool.path, with: StreamArgument.name(ofInput: file)))
+        }
+    }
+
+    /// Copies a stream, but little more than its header announces, so that wrong input cannot fill the disk.
+    func fill(from file: String) throws(CommandFailure) {
+        var beginning: [UInt8] = []
+        var announced: UInt64?
+        var copied: UInt64 = 0
+        var isTooLong: Bool { copied > (announced ?? 0) + UInt64(BackupDownload.beginningBytesMax) }
+        do throws(CommandFailure) {
+            try StreamArgument.read(file) { (piece) throws(CommandFailure) in
+                guard Terminal.writeWhole(piece, to: descriptor) else { throw .refused(fullMessage) }
+                copied += UInt64(piece.count)
+                if announced == nil {
+                    beginning += piece
+                    announced = Backup.expectedByteCount(beginning: beginning)
+                }
+                guard isTooLong else { return }
+                throw .refused("\(StreamArgument.name(ofInput: file)) is damaged: it is longer than its header says")
+            }
+        } catch {
+            // If there is no valid header, the reader of the copy explains what is wrong with it.
+            guard isTooLong, announced == nil else { throw error }
         }
     }
 
