@@ -60,7 +60,7 @@ package actor SuccessorSearch {
         if isSweep {
             let known = Set(peers.reachable + shared.advertisedAddresses)
             addresses += (shared.seedAddresses + shared.serviceAddresses.prefix(1)).filter { !known.contains($0) }
-            addresses += Self.batch(sweeps, of: peers.isVoter ? peers.unreachableReplicas : [])
+            addresses += Self.batch(sweeps, of: peers.unreachableReplicas)
             sweeps += 1
         }
         await withTaskGroup(of: Void.self) { group in

@@ -7,7 +7,8 @@ import TrustStore
 package struct PeerReachability: Equatable, Sendable {
     /// Whether this member is a voter.
     package let isVoter: Bool
-    /// The addresses of the other members, in the order of their IDs.
+    /// The addresses of the other members, in the order of their IDs. A replica lists only the voters and the members that
+    /// it can reach, so that its cost does not grow with the cluster.
     package private(set) var reachable: [String] = []
     package private(set) var unreachableVoters: [String] = []
     package private(set) var unreachableReplicas: [String] = []
@@ -19,7 +20,9 @@ package struct PeerReachability: Equatable, Sendable {
         let direct: [MemberID] = context.otherVoters.filter { reports.isReachable($0, now: context.now) }
         let indirect: [MemberID] = direct.flatMap { reports.connectivity(of: $0)?.hears ?? [] }
         runningVoters = Set(direct + indirect).intersection(context.otherVoters)
-        for id in context.state.members.keys.sorted() where id != context.id {
+        let peers: [MemberID] =
+            isVoter ? Array(context.state.members.keys) : context.otherVoters + reports.reachableMembers(context)
+        for id in Set(peers).sorted() where id != context.id {
             let addresses: [String] = context.state.members[id]?.addresses ?? []
             if reports.isReachable(id, now: context.now) {
                 reachable += addresses
