@@ -20,6 +20,21 @@ struct ScriptedClusterTests {
         #expect(cluster.violation == nil)
     }
 
+    @Test("a revocation reaches a fleet of verifiers")
+    func fleet() { #expect(FleetRun.run(verifiers: 30, seed: 7)) }
+
+    @Test("a replica examines the reachability of the voters, and a voter that of every member")
+    func reachability() throws {
+        let cluster = SimulatedCluster(voters: 3, replicas: 2, seed: 7)
+        cluster.partition([cluster[.voter(2)], cluster[.replica(1)]])
+        cluster.run(for: .seconds(5))
+        let ofReplica = try #require(cluster[.replica(0)].process).query { $0.peerReachability(at: $1) }
+        #expect(ofReplica.reachable == [cluster[.voter(0)].address, cluster[.voter(1)].address])
+        #expect(ofReplica.unreachableVoters == [cluster[.voter(2)].address] && ofReplica.unreachableReplicas.isEmpty)
+        let ofVoter = try #require(cluster[.voter(0)].process).query { $0.peerReachability(at: $1) }
+        #expect(ofVoter.unreachableReplicas == [cluster[.replica(1)].address])
+    }
+
     @Test("wait=everywhere reports a partitioned replica as stale, and only after the staleness bound")
     func partitionedReplica() {
         let cluster = SimulatedCluster(voters: 3, replicas: 1, seed: 7)

@@ -26,7 +26,7 @@ final class Machine {
     }
 
     var id: MemberID { MemberID(high: 1, low: UInt64(slot)) }
-    var publicKey: [UInt8] { [UInt8(slot), 1] }
+    var publicKey: [UInt8] { [UInt8(slot % 256), UInt8(slot / 256 + 1)] }
     var peer: Peer { Peer(id: id, name: name, addresses: [address], publicKey: publicKey) }
 }
 

@@ -30,14 +30,18 @@ final class SimulatedTransport {
     private unowned let process: MemberProcess
     private unowned let cluster: SimulatedCluster
     // These three arrays are indexed by the peer's slot.
-    private var links = [Link?](repeating: nil, count: SimulatedCluster.machinesMax)
-    private var inbound = [Socket?](repeating: nil, count: SimulatedCluster.machinesMax)
-    private var isReportedConnected = [Bool](repeating: false, count: SimulatedCluster.machinesMax)
+    private var links: [Link?]
+    private var inbound: [Socket?]
+    private var isReportedConnected: [Bool]
     private var seeds = SeedDialLimiter()
 
     init(of process: MemberProcess) {
         self.process = process
         cluster = process.cluster
+        let slots = max(SimulatedCluster.machinesMax, process.cluster.machines.count)
+        links = Array(repeating: nil, count: slots)
+        inbound = Array(repeating: nil, count: slots)
+        isReportedConnected = Array(repeating: false, count: slots)
     }
 
     var sockets: [Socket] { links.compactMap { $0?.socket } + inbound.compactMap(\.self) }

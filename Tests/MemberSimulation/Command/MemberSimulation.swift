@@ -22,6 +22,7 @@ enum MemberSimulation {
             if options.runsMutants { return MutantCheck.run(options) }
             guard MutantCheck.activate(options.mutant) else { return false }
         #endif
+        if let verifiers = options.verifiers { return FleetRun.run(verifiers: verifiers, seed: options.firstSeed) }
         guard let seed = options.replayedSeed else { return await runCampaign(options) }
         let outcome = RandomRun.outcome(ofSeed: seed, printsTrace: options.printsTrace)
         print("seed \(seed): \(outcome.violation?.description ?? "no violation")")

@@ -1,3 +1,5 @@
+import TrustStore
+
 /// The command line of the member simulation.
 struct Options {
     struct UsageError: Error {
@@ -7,6 +9,7 @@ struct Options {
     static let usage = """
         usage: MemberSimulation [--seeds N] [--minutes M] [--from S] [--threads T]   Run seeds. The default is 200 seeds from 1.
                MemberSimulation --seed S [--trace]                                   Replay one seed.
+               MemberSimulation --verifiers N [--from S]                             Time a revocation with N verifiers.
         In the build of Tests/MemberMutants/build:
                MemberSimulation --mutants [--mutant ID]                              Check that each deliberate bug is caught.
                MemberSimulation --seed S --mutant ID [--trace]                       Replay one seed with a deliberate bug.
@@ -17,6 +20,7 @@ struct Options {
     var firstSeed: UInt64 = 1
     var threads = 1
     var replayedSeed: UInt64?
+    var verifiers: Int?
     var printsTrace = false
     var runsMutants = false
     var mutant: String?
@@ -37,6 +41,10 @@ struct Options {
             case "--from": firstSeed = UInt64(try number())
             case "--threads": threads = min(max(1, try number()), 256)
             case "--seed": replayedSeed = UInt64(try number())
+            case "--verifiers":
+                let count = try number()
+                guard count + FleetRun.voters <= StateLimits.membersMax else { throw UsageError(argument: argument) }
+                verifiers = count
             case "--trace": printsTrace = true
             #if CREDENCE_MUTANTS
                 case "--mutants": runsMutants = true
