@@ -2,20 +2,36 @@
 # The benchmarks of whole clusters: changes and members. This file is sourced.
 # The members of a cluster are named CLUSTER1, CLUSTER2 and so on.
 
-# Adds the missing members a few at a time, because each start occupies a CPU.
+# The first three members are voters, and the others are verifiers.
 grow_cluster() { # side cluster count
-    local number name joining=()
+    local number
     [ -n "${pids[${2}1]-}" ] || start_member "$1" "${2}1"
-    for number in $(seq "$3"); do
-        [ -z "${pids[$2$number]-}" ] || continue
+    for number in 2 3; do
+        if [ "$number" -gt "$3" ] || [ -n "${pids[$2$number]-}" ]; then continue; fi
         launch_member "$1" "$2$number" --join "$(ask_member "${2}1" cluster add "$2$number" 2>/dev/null)"
-        joining+=("$2$number")
-        if [ "${#joining[@]}" -ge "$processors" ] || [ "$number" -le 3 ] || [ "$number" = "$3" ]; then
-            for name in "${joining[@]}"; do await_member "$name"; done
-            joining=()
-        fi
+        await_member "$2$number"
     done
     if [ "$3" -ge 3 ]; then await "${2}1" cluster_status "$2" '[.members[] | select(.role == "voter")] | length == 3'; fi
+    if [ "$3" -gt 3 ]; then add_verifiers "$@"; fi
+}
+
+# Every running member applies each join. All verifiers therefore join before the first one starts.
+add_verifiers() { # side cluster count
+    local number name token new=()
+    token="$(ask_member "${2}1" cluster add "fleet$3" --verifier --replicas "$3" 2>/dev/null)"
+    for number in $(seq 4 "$3"); do [ -n "${pids[$2$number]-}" ] || new+=("$2$number"); done
+    assign_ports "${new[@]}"
+    for name in "${new[@]}"; do
+        serve "$1" "$name" --listen-loopback "${ports[$name]}" --join "$token" --exit-after-init
+        wait "${pids[$name]}" || fail "$name could not join: $(tail -n 1 "$work/$name.log")"
+        unset "pids[$name]"
+    done
+    for name in "${new[@]}"; do
+        serve "$1" "$name" --listen-loopback "${ports[$name]}"
+        url["$name"]="http://127.0.0.1:${ports[$name]}"
+        await "$name" is_listening "${ports[$name]}"
+    done
+    for name in "${new[@]}"; do await_member "$name"; done
 }
 
 cluster_status() { # cluster jq-filter
@@ -30,19 +46,20 @@ leader_of() { cluster_status "$1" '.members[] | select(.leader) | .name'; } # cl
 warm_up_seconds() { say "$((1 + connections / 64))"; }
 
 revoke_for_a_round() { # cluster
-    local leader before load_cpus="0-$((processors - 1))"
+    local leader before ticks load_cpus="0-$((processors - 1))"
     leader="$(leader_of "$1")"
-    before="$(revoked_count "$leader")"
+    before="$(revoked_count "$leader")" ticks="$(cpu_ticks "$1")"
     WARM_UP="$(warm_up_seconds)" load revoke "$leader" --header "Authorization: Bearer $(cat "$work/${1}1.token")" \
         --header 'Content-Type: application/json' "${url[$leader]}/1.0/revocations"
     [ "$(revoked_count "$leader")" -ge "$((before + load_count))" ] || fail "$leader stores fewer revocations than it confirmed"
+    change_cpu="$(cpu_per_change "$1" "$ticks" "$(($(revoked_count "$leader") - before))")"
 }
 
 # Sets load_rate and load_median, as load does.
 put_for_a_round() {
-    local leader before count
+    local leader before ticks count
     for leader in etcd1 etcd2 etcd3; do [ "$(etcd_status "$leader" '.leader == .header.member_id')" != true ] || break; done
-    before="$(etcd_status "$leader" .header.revision)"
+    before="$(etcd_status "$leader" .header.revision)" ticks="$(cpu_ticks etcd)"
     # A put of a 20-byte key and value, framed for gRPC.
     printf '\0\0\0\0\x2c\x0a\x14bench-0123456789-000\x12\x14bench-0123456789-000' >"$work/put"
     rm -f "$work/puts"
@@ -56,12 +73,24 @@ put_for_a_round() {
     if [ "$count" = 0 ] || [ "$(cut -f 2 "$work/puts" | sort -u)" != 200 ] || [ "$(etcd_status "$leader" .header.revision)" -lt "$((before + count))" ]; then
         fail "etcd did not store every put: $count responses with the statuses $(cut -f 2 "$work/puts" | sort | uniq -c | xargs), $(($(etcd_status "$leader" .header.revision) - before)) new revisions"
     fi
+    change_cpu="$(cpu_per_change etcd "$ticks" "$(($(etcd_status "$leader" .header.revision) - before))")"
     load_rate=$((count / seconds)) load_median="$(cut -f 3 "$work/puts" | median)"
+}
+
+cpu_ticks() { # cluster
+    awk '{ sum += $14 + $15 } END { print sum }' "/proc/${pids[${1}1]}/stat" "/proc/${pids[${1}2]}/stat" "/proc/${pids[${1}3]}/stat"
+}
+
+# Prints the CPU time of all three members for each change, in milliseconds.
+cpu_per_change() { # cluster ticks-before changes
+    divide "$((($(cpu_ticks "$1") - $2) * 1000))" "$(($(getconf CLK_TCK) * $3))" 2
 }
 
 record_changes() { # side
     record "revocations, $connections concurrent: per second" "$1" "$load_rate"
-    if [ "$connections" = 1 ]; then record "revocations, 1 concurrent: median ms" "$1" "$(divide "$load_median" 1000 2)"; fi
+    [ "$connections" = 1 ] || return 0
+    record "revocations, 1 concurrent: median ms" "$1" "$(divide "$load_median" 1000 2)"
+    record "revocations, 1 concurrent: CPU ms on all members" "$1" "$change_cpu"
 }
 
 row_changes() {
@@ -114,8 +143,10 @@ record_propagation() { # side count
 
 row_members() {
     local count side needed
+    # The script that polls the members has a connection to each.
+    ulimit -n "$(ulimit -Hn)"
     for count in $member_counts; do
-        needed=$((count * 45 * ${#credence_sides[@]}))
+        needed=$((count * 16 * ${#credence_sides[@]}))
         if [ "$(awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo)" -lt "$needed" ]; then
             cannot "$count members need $needed MiB of memory"
             continue

@@ -20,6 +20,7 @@ NAMES = {
     "vault": "Vault",
     "etcd": "etcd",
     "postgresql": "PostgreSQL",
+    "openssl": "OpenSSL",
     "nginx": "nginx alone",
 }
 VERIFICATION = re.compile(r"verification, (\d+) active: CPU µs per request")

@@ -147,7 +147,12 @@ row_issue() {
             record "$measurement" vault "$load_cpu"
             OWNER="$vault_owner_pattern" check_issued vault /v1/auth/token/lookup-self
         fi
+        record "an ES256 signature alone: CPU µs" openssl "$(signature_microseconds)"
     done
+}
+
+signature_microseconds() {
+    taskset -c "$server_cpus" openssl speed -mr -seconds 1 ecdsap256 2>/dev/null | awk -F : '$1 == "+F4" { printf "%.1f", 1e6 / $4 }'
 }
 
 # ---------------------------------------------------------------- nginx
