@@ -12,7 +12,9 @@ import TrustStore
 /// view that everything is answered from.
 struct Exchange: Sendable {
     /// Ten times as many JSON values as the largest bulk revocation has.
-    static let bodyValuesMax: Int = 1_000_000
+    private static let authenticatedValuesMax: Int = 1_000_000
+    /// The largest unauthenticated request, a batch of JSON-RPC calls, has fewer than 1,500 values.
+    private static let unauthenticatedValuesMax: Int = 4_096
 
     let member: Member
     var view: MemberView
@@ -57,6 +59,8 @@ struct Exchange: Sendable {
         }
     }
 
+    var bodyValuesMax: Int { caller.isTrusted ? Self.authenticatedValuesMax : Self.unauthenticatedValuesMax }
+
     /// An absent body reads as `{}`, so that what it lacks is named field by field.
     private func parseBody() throws(Problem) -> JSON {
         if request.body.isEmpty { return .object([:]) }
@@ -64,7 +68,7 @@ struct Exchange: Sendable {
         do throws(JSONError) {
             // RFC 8259 §8.1: Windows' editors begin a file with a byte order mark, and it may be ignored.
             let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
-            return try JSON(parsing: request.body.starts(with: mark) ? Array(request.body.dropFirst(mark.count)) : request.body, valuesMax: Self.bodyValuesMax)
+            return try JSON(parsing: request.body.starts(with: mark) ? Array(request.body.dropFirst(mark.count)) : request.body, valuesMax: bodyValuesMax)
         } catch {
             throw Problem(error)
         }

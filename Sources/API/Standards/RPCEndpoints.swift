@@ -48,7 +48,7 @@ enum RPCEndpoints {
     static func answer(to body: [UInt8], _ request: RPCRequest) async throws(Problem) -> JSON? {
         let parsed: JSON
         do throws(JSONError) {
-            parsed = try JSON(parsing: body, valuesMax: Exchange.bodyValuesMax)
+            parsed = try JSON(parsing: body, valuesMax: request.exchange.bodyValuesMax)
         } catch {
             return response(["error": RPCError.parse("\(error)").json], to: .null)
         }
