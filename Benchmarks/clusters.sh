@@ -132,12 +132,14 @@ record_idle_costs() { # count
 }
 
 record_propagation() { # side count
-    local number sockets=() since_response since_request everywhere
+    local number sockets=() leader since_response since_request leader_cpu everywhere
     for number in $(seq "$2"); do sockets+=("$work/$1-m$number/credence.sock"); done
-    python3 Benchmarks/last_refusal.py "$work/$(leader_of "$1-m")/credence.sock" "${sockets[@]}" >"$work/times"
-    read -r since_response since_request everywhere <"$work/times"
+    leader="$(leader_of "$1-m")"
+    python3 -B Benchmarks/last_refusal.py "${pids[$leader]}" "$work/$leader/credence.sock" "${sockets[@]}" >"$work/times"
+    read -r since_response since_request leader_cpu everywhere <"$work/times"
     record "$2 members: ms from the request until all reject the token" "$1" "$since_request"
     record "$2 members: ms from the response until all reject the token" "$1" "$since_response"
+    record "$2 members: CPU ms on the leader until all reject the token" "$1" "$leader_cpu"
     record "$2 members: ms for a revocation with wait=everywhere" "$1" "$everywhere"
 }
 
@@ -146,7 +148,8 @@ row_members() {
     # The script that polls the members has a connection to each.
     ulimit -n "$(ulimit -Hn)"
     for count in $member_counts; do
-        needed=$((count * 16 * ${#credence_sides[@]}))
+        # Each member holds a record of every other one.
+        needed=$((count * (10 + count / 50) * ${#credence_sides[@]}))
         if [ "$(awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo)" -lt "$needed" ]; then
             cannot "$count members need $needed MiB of memory"
             continue

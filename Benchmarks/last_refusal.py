@@ -1,10 +1,10 @@
 """Measures how long it takes until the last member of a cluster rejects a revoked token.
 
-    last_refusal.py LEADER SOCKET...
+    last_refusal.py LEADER_PID LEADER SOCKET...
 
 Each SOCKET is a member's Unix socket, and LEADER is the one that issues and revokes the tokens. All members are polled concurrently
-on open connections. Prints three times in milliseconds: since the revocation's response, since its request, and the duration of a
-second revocation with wait=everywhere.
+on open connections. Prints four times in milliseconds: since the revocation's response, since its request, the leader's CPU time since
+the request, and the duration of a second revocation with wait=everywhere.
 """
 
 import http.client
@@ -13,6 +13,8 @@ import selectors
 import socket
 import sys
 import time
+
+from processor_shares import clock_of
 
 
 class Local(http.client.HTTPConnection):
@@ -34,13 +36,13 @@ def ask(connection, path, body):
 
 
 def main():
-    leader, sockets = Local(sys.argv[1]), []
-    for path in sys.argv[2:]:
+    leader_clock, leader, sockets = clock_of(int(sys.argv[1])), Local(sys.argv[2]), []
+    for path in sys.argv[3:]:
         plain = socket.socket(socket.AF_UNIX)
         plain.connect(path)
         sockets.append(plain)
     token, request = accepted_token(leader, sockets)
-    requested = time.monotonic()
+    requested, used_before = time.monotonic(), time.clock_gettime(leader_clock)
     ask(leader, "/1.0/revocations", {"token": token, "wait": "committed"})
     responded = time.monotonic()
     polled = sockets
@@ -49,8 +51,8 @@ def main():
         polled = [one for one in polled if one not in rejected]
         if time.monotonic() - responded > 30:
             sys.exit("a member still accepts a revoked token after 30 s")
-    ended = time.monotonic()
-    print(*(f"{seconds * 1000:.2f}" for seconds in [ended - responded, ended - requested, everywhere(leader, sockets)]))
+    ended, used = time.monotonic(), time.clock_gettime(leader_clock) - used_before
+    print(*(f"{seconds * 1000:.2f}" for seconds in [ended - responded, ended - requested, used, everywhere(leader, sockets)]))
 
 
 def accepted_token(leader, sockets):

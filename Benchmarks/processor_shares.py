@@ -30,4 +30,5 @@ def main() -> None:
         print(f"{100 * (used - used_before) / (ended - began):.2f}")
 
 
-main()
+if __name__ == "__main__":
+    main()
