@@ -55,6 +55,12 @@ extension ClusterTests {
         func afterRecovery() async throws {
             try await withCluster { cluster in
                 let (members, admin) = (await cluster.members, await cluster.adminToken)
+                // A member looks for a successor only if its stored state contains its own join. The state file lags
+                // behind the log, and taking a backup brings it up to date.
+                for member in members[1...] {
+                    try await save(cluster, on: member)
+                    try Files.remove("\(cluster.directory)/backup")
+                }
                 for member in members { try await cluster.kill(member) }
                 #expect(
                     try await Command.run(Binary.path, ["member", "recover", "--data", members[0].data, "--yes"])
