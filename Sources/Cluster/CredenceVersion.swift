@@ -1,4 +1,4 @@
 /// The version of this binary, shown by `cluster status`, `GET /1.0` and `credence --version`.
 package enum CredenceVersion {
-    package static let text = "0.4.0"
+    package static let text = "0.5.0"
 }

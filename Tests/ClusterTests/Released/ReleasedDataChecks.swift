@@ -28,7 +28,7 @@ struct ReleasedDataChecks {
         var lists = [
             ("keys", "/1.0/keys?recursion=1"), ("trust", "/1.0/certificates?recursion=1"),
             ("authorities", "/1.0/authorities?recursion=1"), ("revocations", "/1.0/revocations?limit=5000"),
-            ("tokens", "/1.0/tokens"), ("settings", "/1.0/cluster/settings"),
+            ("tokens", "/1.0/tokens?limit=5000"), ("settings", "/1.0/cluster/settings"),
             ("members", "/1.0/cluster/members?recursion=1"),
         ]
         if cluster.release.featureLevel >= 2 {
@@ -227,6 +227,19 @@ struct ReleasedDataChecks {
         let renewed = try await cluster.run(renewal, environment: later)
         #expect(renewed.exitCode == 0 && cluster.token("sensor.crt") != old, "\(renewed.transcript)")
         try await succeed(["trust", "explain", "\(path).crt"])
+    }
+
+    // MARK: - Data from feature level 4
+
+    /// A rotation's overlap continues, and a created and an imported key can be revoked on every member.
+    func apiKeys() async throws {
+        let verifier = try #require(cluster.verifiers.first)
+        #expect(try await verifier.verdict(on: cluster.token("previous-secret.key"))["valid"] == true)
+        for key in ["tokens.key", "tokens.keyimported"].map(cluster.token) {
+            let id = try #require(try await verifier.verdict(on: key)["token_id"]?.stringValue)
+            try await succeed(["revoke", "token", id, "--wait", "everywhere"])
+            #expect(try await verifier.verdict(on: key)["valid"] == false)
+        }
     }
 
     private var overTLS: [String] {

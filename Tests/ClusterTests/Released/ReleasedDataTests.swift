@@ -25,6 +25,7 @@ extension ClusterTests {
                     try await checks.client()
                     try await checks.verifier()
                 }
+                if release.featureLevel >= 4 { try await checks.apiKeys() }
                 try await checks.joinToken()
                 try await checks.addToken()
                 try await checks.certificates()

@@ -1,0 +1,104 @@
+{{- if .Values.backup.enabled -}}
+{{- $name := include "credence.name" . -}}
+{{- $secret := required "backup.existingSecret is required" .Values.backup.existingSecret | quote -}}
+{{- $claim := required "backup.existingClaim is required" .Values.backup.existingClaim | quote -}}
+{{- $exports := ne (toString .Values.backup.auditExport) "false" -}}
+{{- $address := .Values.backup.address | default (printf "https://%s.%s.svc:443" $name .Release.Namespace) | quote -}}
+apiVersion: batch/v1
+kind: CronJob
+metadata: { name: {{ $name }}-backup, labels: { app: {{ $name }} } }
+spec:
+  schedule: {{ quote .Values.backup.schedule }}
+  suspend: {{ .Values.maintenance | default false }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 3
+      activeDeadlineSeconds: 3600
+      {{- if $exports }}
+      # A retry of the export would also save another backup.
+      podFailurePolicy:
+        rules: [{ action: FailJob, onExitCodes: { containerName: audit-export, operator: NotIn, values: [0] } }]
+      {{- end }}
+      template:
+        # Not the members' label, or the Services would send requests to this pod.
+        metadata: { labels: { app: {{ $name }}-backup } }
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          enableServiceLinks: false
+          {{- include "credence.podSettings" . | nindent 10 }}
+          initContainers:
+          - name: backup
+            {{- include "credence.containerSettings" . | nindent 12 }}
+            args:
+            - snapshot
+            - save
+            - /backups/$(POD).snapshot
+            - --ca=/etc/credence/backup/ca.crt
+            env:
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: CREDENCE_ADDRESS, value: {{ $address }} }
+            - { name: CREDENCE_TOKEN, valueFrom: { secretKeyRef: { name: {{ $secret }}, key: token } } }
+            resources: { requests: { cpu: 100m, memory: 128Mi } }
+            volumeMounts:
+            - { name: backups, mountPath: /backups }
+            - { name: temporary, mountPath: /tmp }
+            - { name: ca, mountPath: /etc/credence/backup, readOnly: true }
+          # These run only if the backup succeeded, so the newest good backup is never deleted.
+          containers:
+          - name: retention
+            {{- include "credence.containerSettings" . | nindent 12 }}
+            command: [find]
+            args: [/backups, -maxdepth, "1", -type, f, "(", -name, "{{ $name }}-backup-*.snapshot*", -o, -name, "{{ $name }}-backup-*.audit.part", ")", -mmin, "+{{ mul (int .Values.backup.keepDays) 1440 }}", -delete]
+            resources: { requests: { cpu: 10m, memory: 16Mi } }
+            volumeMounts: [{ name: backups, mountPath: /backups }]
+          {{- if $exports }}
+          - name: audit-export
+            {{- include "credence.containerSettings" . | nindent 12 }}
+            command: [sh, -ec]
+            # Each export has the whole audit log, so older exports are kept for only a day.
+            args:
+            - |
+              trap 'rm -f /backups/$(POD).audit.part' EXIT
+              credence audit export /backups/$(POD).audit.part --ca=/etc/credence/backup/ca.crt
+              mv /backups/$(POD).audit.part /backups/$(POD).audit
+              find /backups -maxdepth 1 -type f -name '{{ $name }}-backup-*.audit' -mmin +1440 -delete
+            env:
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: CREDENCE_ADDRESS, value: {{ $address }} }
+            - { name: CREDENCE_TOKEN, valueFrom: { secretKeyRef: { name: {{ $secret }}, key: token } } }
+            resources: { requests: { cpu: 100m, memory: 64Mi } }
+            volumeMounts:
+            - { name: backups, mountPath: /backups }
+            - { name: ca, mountPath: /etc/credence/backup, readOnly: true }
+          {{- end }}
+          volumes:
+          - { name: backups, persistentVolumeClaim: { claimName: {{ $claim }} } }
+          - { name: temporary, emptyDir: {} }
+          - { name: ca, secret: { secretName: {{ $secret }}, items: [{ key: ca.crt, path: ca.crt }] } }
+{{- if .Values.maintenance }}
+---
+# Gives `kubectl exec` access to the backups during a restore.
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: {{ $name }}-backups, labels: { app: {{ $name }} } }
+spec:
+  strategy: { type: Recreate }
+  selector: { matchLabels: { app: {{ $name }}-backups } }
+  template:
+    metadata: { labels: { app: {{ $name }}-backups } }
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      {{- include "credence.podSettings" . | nindent 6 }}
+      containers:
+      - name: backups
+        {{- include "credence.containerSettings" . | nindent 8 }}
+        command: {{ include "credence.idle" . }}
+        resources: { requests: { cpu: 10m, memory: 16Mi } }
+        volumeMounts: [{ name: backups, mountPath: /backups, readOnly: true }]
+      volumes:
+      - { name: backups, persistentVolumeClaim: { claimName: {{ $claim }} } }
+{{- end }}
+{{- end }}
