@@ -111,15 +111,15 @@ final class RenewableFilesTests {
         #expect(try files("pem", "pem").nextKey()?.publicKey == new.key.publicKey)
     }
 
-    @Test("a hard link fails the check, which leaves no file behind")
+    @Test("a file with a second hard link is replaced, and that link keeps the old content")
     func hardLink() throws {
         try write(old.certificate.pem, to: "crt")
         try write(old.keyPEM, to: "key")
         try FileManager.default.linkItem(atPath: "\(directory)/key", toPath: "\(directory)/real/key")
-        let failure: CommandFailure? = #expect(throws: CommandFailure.self) {
-            try files("crt", "key").checkReplaceable()
-        }
-        #expect(failure?.message.contains("hard links") == true)
+        try files("crt", "key").checkReplaceable()
+        try StagedFile.commit([StagedFile(new.keyPEM, for: "\(directory)/key", like: "\(directory)/key")])
+        #expect(try String(contentsOfFile: "\(directory)/key", encoding: .utf8) == new.keyPEM)
+        #expect(try String(contentsOfFile: "\(directory)/real/key", encoding: .utf8) == old.keyPEM)
         #expect(try names() == ["crt", "key", "real"])
     }
 

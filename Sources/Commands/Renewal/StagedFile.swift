@@ -31,10 +31,14 @@ final class StagedFile {
     static func commit(_ files: [StagedFile]) throws(CommandFailure) {
         for file in files {
             let directory: Int32 = file.location.directory
+            let hadOtherLinks: Bool = file.location.status?.st_nlink ?? 1 > 1
             guard unsafe renameat(directory, file.temporary.name, directory, file.location.name) == 0 else {
                 throw .system("replace", file.location.path)
             }
             file.isCommitted = true
+            if hadOtherLinks {
+                Terminal.error("WARNING: the other hard links of \(file.location.path) keep the old content.")
+            }
         }
         for file in files {
             let directory: Int32 = unsafe openat(file.location.directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
@@ -79,9 +83,6 @@ final class StagedFile {
         let protection = UInt64(STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND)
         guard (attributes | Self.attributes(of: ".", in: location.directory)) & protection == 0 else {
             throw refusal("it or its directory is immutable or append-only; change that with chattr")
-        }
-        guard location.status?.st_nlink ?? 1 <= 1 else {
-            throw refusal("its other hard links would keep the old content; use symbolic links instead")
         }
     }
 
