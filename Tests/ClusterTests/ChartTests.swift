@@ -42,16 +42,60 @@ extension ClusterTests {
         }
 
         @Test(
-            "values that are unknown or cannot work are rejected by name",
+            "values that cannot work are rejected by name",
             arguments: [
                 ("replicas=0", "replicas"), ("replicas=17", "replicas"), ("replicaCount=5", "replicaCount"),
-                ("image.tags=1", "tags"), ("voters=4", "voters"), ("createCluster=no", "createCluster"),
+                ("replicas=three", "replicas"), ("voters=4", "voters"), ("createCluster=no", "createCluster"),
                 ("backup.keepDays=0", "keepDays"), ("backup.enabled=true", "backup.existingSecret is required"),
                 ("serviceMonitor.enabled=true", "serviceMonitor.existingSecret is required"),
             ])
         func invalid(value: String, message: String) async throws {
             let rendered = try await Chart.helm(["template", "credence", Chart.path, "--set", value])
             #expect(rendered.exitCode == 1 && rendered.errorOutput.contains(message), "\(rendered.transcript)")
+        }
+
+        @Test("numbers and booleans in quotes mean the same as without quotes")
+        func quoted() async throws {
+            let values =
+                "replicas=5,voters=3,shutdownDelaySeconds=9,backup.keepDays=30,requireSeparateNodes=false,maintenance=false"
+            func render(_ option: String) async throws -> [JSON] {
+                try await Chart.render(Chart.jobs + [option, values]).filter { $0["kind"] != "Secret" }
+            }
+            #expect(try await render("--set-string") == render("--set"))
+        }
+
+        @Test(
+            "the notes name unknown values, and no value of this chart or a released one",
+            arguments: Release.charts + [Chart.path])
+        func unknown(chart: String) async throws {
+            let installed = try await Chart.helm([
+                "install", "credence", Chart.path, "--dry-run=client", "--values", "\(chart)/values.yaml", "--set",
+                "image.tags=1,team=a",
+            ])
+            #expect(installed.output.contains("spelling: image.tags, team\n"), "\(installed.transcript.suffix(1_000))")
+        }
+
+        @Test(
+            "on a full volume, the backup job deletes hourly backups but keeps the last of each day",
+            .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount },
+            arguments: [("500k", "a2 b2 b3"), ("600k", "a2 b1 b2 b3"), ("9m", "a1 a2 b1 b2 b3")])
+        func fullVolume(size: String, kept: String) async throws {
+            let job = try await Chart.render(Chart.jobs).first { $0["metadata"]?["name"] == "credence-backup" }
+            let pod = try #require(job?["spec"]?["jobTemplate"]?["spec"]?["template"]?["spec"])
+            let script = try Container(pod: pod, named: "job", container: "make-room").arguments[0]
+            let run = """
+                mount -t tmpfs -o size=9m none /mnt
+                for entry in a1:01010100 a2:01010200 b1:01020100 b2:01020200 b3:01020300; do
+                    file=/mnt/credence-backup-${entry%:*}.snapshot
+                    head -c 100K /dev/zero > $file; touch -t ${entry#*:} $file
+                done
+                mount -o remount,size=\(size) /mnt
+                sh -ec "$0" > /dev/null
+                ls /mnt | cut -c 17-18 | xargs
+                """
+            let result = try await Command.run(
+                "unshare", ["--mount", "sh", "-ec", run, script.replacing("/backups", with: "/mnt")])
+            #expect(result.line == kept, "\(result.transcript)")
         }
 
         @Test("scaling chooses the voters, and neither it nor forbidding a new cluster changes the pods")
@@ -154,6 +198,9 @@ extension ClusterTests {
                 }
                 let before = try Files.all(below: backups).sorted()
                 #expect(try await export(as: pods.issueToken(on: 0)).exitCode != 0)
+                try #require(try await member.operate("role", "create", "narrow", "--allow", "backup").exitCode == 0)
+                let denied = try await export(as: pods.issueToken(on: 0, scope: "role:narrow"))
+                #expect(denied.exitCode == 0 && denied.errorOutput.contains("WARNING"), "\(denied.transcript)")
                 #expect(try Files.all(below: backups).sorted() == before, "a failed export changes no file")
                 let exported = try await export(as: token)
                 #expect(exported.exitCode == 0, "\(exported.transcript)")

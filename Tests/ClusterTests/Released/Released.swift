@@ -29,6 +29,8 @@ struct Release: Sendable, CustomTestStringConvertible {
     /// If CREDENCE_RELEASED is set, the tests run, and fail when a binary is missing.
     static var hasBinaries: Bool { namedBinaries != nil || FileManager.default.fileExists(atPath: binaries) }
 
+    static var charts: [String] { all.map { "\($0.fixtures)/chart" }.filter(FileManager.default.fileExists) }
+
     var testDescription: String { version }
     var fixtures: String { "\(Self.repository)/Tests/Released/\(commit)" }
     var compressedBinary: String { "\(Self.binaries)/\(commit)/credence.xz" }

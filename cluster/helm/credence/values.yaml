@@ -117,13 +117,15 @@ backup:
   enabled: false
   schedule: "17 * * * *"
   # After a successful backup, the job deletes its backups that are older than this.
+  # If the volume is nearly full, it also deletes newer ones, but keeps the last backup of each day.
   keepDays: 7
   # Whether to also export the audit log. A restore of an older backup can apply the later revocations from it.
-  auditExport: true
+  # With auto, the job exports it if its role allows `audit`. With true, the job fails without that permission.
+  auditExport: auto
   # The PersistentVolumeClaim to write to.
   existingClaim: ""
   # A Secret with a token (`token`) and the CA of the server certificate (`ca.crt`). The token needs a role that allows `backup`
-  # and `audit` (docs/operating/backups.md). Replace it before it expires.
+  # (docs/operating/backups.md). Replace it before it expires.
   # Restoring these backups needs the keystore passphrase.
   existingSecret: ""
   # Default: the Service for clients. With your own certificate, use an address that the certificate covers.

@@ -32,7 +32,7 @@ Fails an upgrade that would cost the running cluster its quorum. Takes the root 
 {{- $isSettled := and
   (eq (index . 1) (dig "metadata" "annotations" "credence/template-hash" "" $running))
   (ne "OnDelete" (dig "spec" "updateStrategy" "type" "" $running)) -}}
-{{- $rolls := not (or $isSettled $root.Values.maintenance (eq (toString $root.Values.updateStrategy) "OnDelete")) -}}
+{{- $rolls := not (or $isSettled (eq (toString $root.Values.maintenance) "true") (eq (toString $root.Values.updateStrategy) "OnDelete")) -}}
 {{- if and $blocker $hasQuorum $rolls -}}
   {{- fail (printf "%s is not ready, and a rollout would stop a second member, which can lose the quorum. Repair %s first. If it needs this upgrade, add --set updateStrategy=OnDelete (with Helm 4, also --server-side=false), and then delete that pod." $blocker $blocker) -}}
 {{- end -}}

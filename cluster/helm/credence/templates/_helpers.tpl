@@ -18,7 +18,7 @@
 {{/* The fields that all pods share. */}}
 {{- define "credence.podSettings" -}}
 {{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") -}}
-{{- if not .Values.openshift }}{{ $context = merge $context (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) }}{{ end -}}
+{{- if not (eq (toString .Values.openshift) "true") }}{{ $context = merge $context (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) }}{{ end -}}
 securityContext: {{ include "credence.overridden" (list $context .Values.podSecurityContext) }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets: {{ toJson . }}

@@ -20,7 +20,7 @@ spec:
   {{- end }}
   {{- include "credence.podSettings" . | nindent 2 }}
   {{- $affinity := deepCopy (.Values.affinity | default dict) }}
-  {{- if .Values.requireSeparateNodes }}
+  {{- if eq (toString .Values.requireSeparateNodes) "true" }}
   {{- $rules := dig "podAntiAffinity" "requiredDuringSchedulingIgnoredDuringExecution" list $affinity }}
   {{- $rules = append $rules (dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (dict "app" $name))) }}
   {{- $affinity = mergeOverwrite $affinity (dict "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" $rules)) }}
@@ -38,14 +38,14 @@ spec:
   containers:
   - name: credence
     {{- include "credence.containerSettings" . | nindent 4 }}
-    {{- if .Values.maintenance }}
+    {{- if eq (toString .Values.maintenance) "true" }}
     # The pod holds its volume without running a member. It never becomes ready.
     command: {{ include "credence.idle" . }}
     {{- else }}
     # A pod with an empty volume joins the cluster of its peers. It creates one only if all of them respond and are empty.
     args:
     - serve
-    {{- if .Values.inlinePeers }}
+    {{- if eq (toString .Values.inlinePeers) "true" }}
     {{- range until (int .Values.replicas) }}
     - --peer={{ $name }}-{{ . }}.{{ $name }}-members.$(NAMESPACE).svc:8443
     {{- end }}
@@ -75,7 +75,7 @@ spec:
     ports: [{ name: https, containerPort: 8443 }]
     # Ready means that the member accepts tokens. Restarting a member that is not ready would not help.
     readinessProbe: { httpGet: { path: /readyz, port: https, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
-    {{- if not .Values.maintenance }}
+    {{- if not (eq (toString .Values.maintenance) "true") }}
     # The startup probe is generous, because a large state takes time to load.
     startupProbe: { httpGet: { path: /healthz, port: https, scheme: HTTPS }, periodSeconds: 5, failureThreshold: 720 }
     livenessProbe: { httpGet: { path: /healthz, port: https, scheme: HTTPS }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }

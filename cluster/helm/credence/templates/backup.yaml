@@ -1,4 +1,4 @@
-{{- if .Values.backup.enabled -}}
+{{- if eq (toString .Values.backup.enabled) "true" -}}
 {{- $name := include "credence.name" . -}}
 {{- $secret := required "backup.existingSecret is required" .Values.backup.existingSecret | quote -}}
 {{- $claim := required "backup.existingClaim is required" .Values.backup.existingClaim | quote -}}
@@ -9,7 +9,7 @@ kind: CronJob
 metadata: { name: {{ $name }}-backup, labels: { app: {{ $name }} } }
 spec:
   schedule: {{ quote .Values.backup.schedule }}
-  suspend: {{ .Values.maintenance | default false }}
+  suspend: {{ eq (toString .Values.maintenance) "true" }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
@@ -29,6 +29,21 @@ spec:
           enableServiceLinks: false
           {{- include "credence.podSettings" . | nindent 10 }}
           initContainers:
+          - name: make-room
+            {{- include "credence.containerSettings" . | nindent 12 }}
+            command: [sh, -ec]
+            # Deletes the oldest backups and their exports until two more fit. The last backup of each day stays.
+            args:
+            - |
+              cd /backups
+              newest_first() { find . -maxdepth 1 -type f -name "{{ $name }}-backup-*.$1" -printf '%T@ %s %TY%Tj %f\n' | sort -rn; }
+              needed=$({ newest_first snapshot | sed -n 1p; newest_first audit | sed -n 1p; } | awk '{ sum += $2 } END { printf "%.0f", 2 * sum }')
+              for file in $(newest_first snapshot | awk 'seen[$3]++ { print $4 }' | tac); do
+                [ "$(df --block-size=1 --output=avail . | tail -n 1)" -lt "$needed" ] || break
+                rm -fv "$file" "${file%.snapshot}.audit"
+              done
+            resources: { requests: { cpu: 10m, memory: 16Mi } }
+            volumeMounts: [{ name: backups, mountPath: /backups }]
           - name: backup
             {{- include "credence.containerSettings" . | nindent 12 }}
             args:
@@ -61,7 +76,17 @@ spec:
             args:
             - |
               trap 'rm -f /backups/$(POD).audit.part' EXIT
-              credence audit export /backups/$(POD).audit.part --ca=/etc/credence/backup/ca.crt
+              if ! output=$(credence audit export /backups/$(POD).audit.part --ca=/etc/credence/backup/ca.crt 2>&1); then
+                echo "$output" >&2
+                {{- if ne (toString .Values.backup.auditExport) "true" }}
+                case "$output" in *"permission audit is not allowed"*)
+                  echo "WARNING: The backup was saved without an audit export. Allow audit in the job's role." >&2
+                  exit 0
+                esac
+                {{- end }}
+                exit 1
+              fi
+              echo "$output"
               mv /backups/$(POD).audit.part /backups/$(POD).audit
               find /backups -maxdepth 1 -type f -name '{{ $name }}-backup-*.audit' -mmin +1440 -delete
             env:
@@ -77,7 +102,7 @@ spec:
           - { name: backups, persistentVolumeClaim: { claimName: {{ $claim }} } }
           - { name: temporary, emptyDir: {} }
           - { name: ca, secret: { secretName: {{ $secret }}, items: [{ key: ca.crt, path: ca.crt }] } }
-{{- if .Values.maintenance }}
+{{- if eq (toString .Values.maintenance) "true" }}
 ---
 # Gives `kubectl exec` access to the backups during a restore.
 apiVersion: apps/v1

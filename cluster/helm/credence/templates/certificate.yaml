@@ -7,7 +7,7 @@ kind: CronJob
 metadata: { name: {{ $name }}-certificate, labels: { app: {{ $name }} } }
 spec:
   schedule: {{ quote .Values.tls.schedule }}
-  suspend: {{ .Values.maintenance | default false }}
+  suspend: {{ eq (toString .Values.maintenance) "true" }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

@@ -1,4 +1,4 @@
-{{- if .Values.serviceMonitor.enabled -}}
+{{- if eq (toString .Values.serviceMonitor.enabled) "true" -}}
 {{- $name := include "credence.name" . -}}
 {{- $secret := required "serviceMonitor.existingSecret is required" .Values.serviceMonitor.existingSecret | quote -}}
 # Selects the headless Service, so that members are also scraped while they are not ready.

@@ -1,3 +1,4 @@
+{{- include "credence.checkValues" . -}}
 {{- $name := include "credence.name" . -}}
 {{- $template := include "credence.member" . -}}
 {{- $hash := fromYaml $template | toJson | sha256sum | trunc 16 -}}
