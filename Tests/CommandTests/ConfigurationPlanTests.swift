@@ -42,6 +42,20 @@ struct ConfigurationPlanTests {
         return new.rules.compactMap { $0["name"]?.stringValue }
     }
 
+    @Test("an export from a later member can be applied, and what it omits is neither changed nor pruned")
+    func laterMember() throws {
+        var cluster = ClusterConfiguration()
+        cluster.configuration.settings = ["voters_max": 5, "later_setting": 1, "audit_tokens": "later"]
+        let roles: [JSON] = [["name": "a", "allow": ["audit"], "later_field": 1], ["name": "b", "allow": ["later"]]]
+        cluster.configuration.entries[.roles] = roles.map { ClusterConfiguration.entry(.roles, $0, now: Self.now) }
+        #expect(
+            cluster.labelsOfLaterVersion == [#"setting "later_setting""#, #"setting "audit_tokens""#, #"role "b""#])
+        var file = try ConfigurationReader.read(ConfigurationText.yaml(cluster.exported))
+        #expect(try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now).changes.isEmpty)
+        file.settings["voters_max"] = 3
+        #expect(try ConfigurationPlan(file, for: cluster, prunes: true, now: Self.now).changes.count == 1)
+    }
+
     @Test("only --prune removes, only from sections that the file has, and after everything else")
     func pruning() throws {
         let cluster: String =

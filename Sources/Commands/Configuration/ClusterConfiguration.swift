@@ -17,8 +17,18 @@ struct ClusterConfiguration: Sendable {
     /// An issuer URL that is a member's address belongs to the identity of this cluster, and must not be applied to another.
     var exported: TrustConfiguration {
         var result: TrustConfiguration = configuration
+        result.settings = KnownConfiguration.settings(among: result.settings)
         if memberURLs.contains(result.settings["issuer"]?.stringValue ?? "") { result.settings["issuer"] = nil }
         return result
+    }
+
+    /// The settings and entries that `exported` omits because only a later version can read them.
+    var labelsOfLaterVersion: [String] {
+        let known: JSONObject = KnownConfiguration.settings(among: configuration.settings)
+        let settings: [String] = configuration.settings.names.filter { known[$0] == nil }
+        let entries: [ConfigurationEntry] = ResourceKind.allCases.flatMap { configuration[$0] }
+        return settings.map { "setting \"\(Table.printable($0))\"" }
+            + entries.filter { $0.unmanagedReason == .ofLaterVersion }.map(\.label)
     }
 
     /// Converts a resource of the API.
@@ -40,6 +50,8 @@ struct ClusterConfiguration: Sendable {
             entry.unmanagedReason = .ofRemovedRole
         } else if let validity = entry.validity, validity.until < now {
             entry.unmanagedReason = .expired
+        } else if !KnownConfiguration.includes(entry) {
+            entry.unmanagedReason = .ofLaterVersion
         }
         return entry
     }

@@ -78,7 +78,7 @@ struct ConfigurationPlan {
             merged[setting.name] = setting.value
         }
         guard let first = new.names.first else { return }
-        if let flaw = ConfigurationRules.flaw(inSettings: merged) {
+        if let flaw = ConfigurationRules.flaw(inSettings: KnownConfiguration.settings(among: merged)) {
             report(file.settingLines[flaw.field] ?? file.settingLines[first] ?? 1, flaw.message)
         } else if let algorithm = new["token_algorithm"]?.stringValue, algorithm != "automatic",
             !cluster.signingAlgorithms.contains(algorithm)

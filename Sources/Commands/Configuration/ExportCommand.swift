@@ -25,9 +25,12 @@ struct ExportCommand: Verb {
             connection.format == .json
                 ? ConfigurationText.json(cluster.exported).encodedString : ConfigurationText.yaml(cluster.exported))
         let omitted: [String] = (cluster.configuration[.authorities] + cluster.configuration[.certificates])
-            .compactMap(\.unmanagedReason).filter { $0 != .ofMember }.map(\.rawValue)
+            .compactMap(\.unmanagedReason).filter { $0 != .ofMember && $0 != .ofLaterVersion }.map(\.rawValue)
         for (reason, all) in Dictionary(grouping: omitted, by: \.self).sorted(by: { $0.key < $1.key }) {
             Terminal.error("The file omits each certificate that \(reason) (\(all.count) in total).")
+        }
+        for label in cluster.labelsOfLaterVersion {
+            Terminal.error("The file omits \(label), which \(UnmanagedReason.ofLaterVersion.rawValue).")
         }
         for name in cluster.authoritiesWithImportedCRL {
             Terminal.error(

@@ -66,6 +66,7 @@ enum UnmanagedReason: String, Sendable {
     case ofRole = "was issued through a role"
     case ofRemovedRole = "was issued through a role that has been removed"
     case expired = "has expired"
+    case ofLaterVersion = "needs a newer version of the credence command"
 }
 
 /// A reason why a configuration file cannot be applied.
