@@ -27,6 +27,12 @@
 #include <openssl/x509_vfy.h>
 #include <openssl/x509v3.h>
 
+// OpenSSL 4 hides this structure, and Swift imports a pointer to an incomplete type as a different type. Completing it gives
+// the pointers the same Swift types with every version. Only OpenSSL allocates the structure or reads its fields.
+#if OPENSSL_VERSION_MAJOR >= 4
+struct asn1_string_st { unsigned char never_read; };
+#endif
+
 // Error queue.
 
 static inline int cossl_err_library(unsigned long code) { return ERR_GET_LIB(code); }

@@ -56,8 +56,9 @@ extension Certificate {
     }
 
     func setNames(subject: String, issuer: Certificate?) throws(CryptoError) {
-        guard let name = unsafe X509_get_subject_name(x509) else { throw OpenSSLErrorQueue.drain("certificate subject") }
-        try unsafe DistinguishedName.set(subject, on: name)
+        let name = try unsafe DistinguishedName.make(subject)
+        defer { unsafe X509_NAME_free(name) }
+        guard unsafe X509_set_subject_name(x509, name) == 1 else { throw OpenSSLErrorQueue.drain("certificate subject") }
         let done: Bool
         if let issuer {
             done = unsafe issuer.withHandle { issuer in unsafe X509_set_issuer_name(x509, X509_get_subject_name(issuer)) == 1 }

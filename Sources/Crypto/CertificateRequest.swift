@@ -35,10 +35,11 @@ package struct CertificateRequest: Sendable {
         OpenSSLErrorQueue.clear()
         guard let request = unsafe X509_REQ_new() else { throw OpenSSLErrorQueue.drain("certificate request") }
         defer { unsafe X509_REQ_free(request) }
-        guard let subject = unsafe X509_REQ_get_subject_name(request), unsafe X509_REQ_set_version(request, 0) == 1,
+        let subject = try unsafe DistinguishedName.make(commonName)
+        defer { unsafe X509_NAME_free(subject) }
+        guard unsafe X509_REQ_set_subject_name(request, subject) == 1, unsafe X509_REQ_set_version(request, 0) == 1,
             unsafe key.publicKey.withHandle({ unsafe X509_REQ_set_pubkey(request, $0) == 1 })
         else { throw OpenSSLErrorQueue.drain("certificate request") }
-        try unsafe DistinguishedName.set(commonName, on: subject)
         if !uriNames.isEmpty { try unsafe add(uriNames, to: request) }
         let digest = try unsafe key.certificateDigest()
         guard unsafe key.withHandle({ unsafe X509_REQ_sign(request, $0, digest) > 0 }) else {

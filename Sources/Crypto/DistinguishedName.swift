@@ -28,14 +28,17 @@ enum DistinguishedName {
         return unsafe String(validating: UnsafeBufferPointer(start: utf8, count: Int(count)), as: UTF8.self)
     }
 
-    /// Adds CN=`commonName` to an empty name.
-    static func set(_ commonName: String, on name: OpaquePointer) throws(CryptoError) {
+    /// Returns a new name with only CN=`commonName`. The caller frees it.
+    static func make(_ commonName: String) throws(CryptoError) -> OpaquePointer {
         let bytes = Array(commonName.utf8)
         guard (1...commonNameCharactersMax).contains(bytes.count), bytes.allSatisfy({ $0 >= 0x20 && $0 != 0x7f }) else {
             throw .malformed(.certificateName)
         }
+        guard let name = unsafe X509_NAME_new() else { throw OpenSSLErrorQueue.drain("certificate subject") }
         guard unsafe X509_NAME_add_entry_by_NID(name, NID_commonName, MBSTRING_UTF8, bytes, CInt(bytes.count), -1, 0) == 1 else {
+            unsafe X509_NAME_free(name)
             throw OpenSSLErrorQueue.drain("certificate subject")
         }
+        return unsafe name
     }
 }
