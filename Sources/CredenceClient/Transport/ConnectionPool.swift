@@ -29,17 +29,14 @@
             self.authorities = authorities
             var tls: TLSConfiguration = tlsConfiguration
             if let authorities { tls.trustRoots = .certificates(authorities) }
-            #if !canImport(Network)
-                // Apple's TLS implementation does not have this option.
-                tls.verifySignatureAlgorithms = tls.verifySignatureAlgorithms ?? Self.signatureAlgorithms
-            #endif
+            tls.verifySignatureAlgorithms = tls.verifySignatureAlgorithms ?? Self.signatureAlgorithms
             var configuration = HTTPClient.Configuration(tlsConfiguration: tls, redirectConfiguration: .disallow)
             configuration.httpVersion = .http1Only
             configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = Self.connectionsPerMemberMax
             // A refused connection must fail immediately, so that the client can try the next member.
             configuration.connectionPool.retryConnectionEstablishment = false
-            configuration.networkFrameworkWaitForConnectivity = false
-            client = HTTPClient(configuration: configuration)
+            // The default on Apple platforms is Network.framework, where a client certificate stops the process.
+            client = HTTPClient(eventLoopGroup: MultiThreadedEventLoopGroup.singleton, configuration: configuration)
         }
 
         deinit {
