@@ -19,7 +19,7 @@ struct SpellingTests {
         "a guess becomes the command",
         arguments: [
             ("backup save f", "snapshot save f"), ("cert ls", "trust list"), ("ca create f", "authority add f"),
-            ("version", "--version"), ("member add m2", "cluster add m2"), ("client add add", "client create add"),
+            ("member add m2", "cluster add m2"), ("client add add", "client create add"),
             ("issuer rule create ci", "issuer rule add ci"), ("key delete k", "key remove k"),
             ("issuer set ci", "issuer edit ci"),
             ("help member list", "help cluster list"),

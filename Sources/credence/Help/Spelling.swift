@@ -12,7 +12,6 @@ enum Spelling {
 
     /// Returns the arguments with the command's own name first, followed by any connection options that preceded it.
     static func canonical(_ arguments: [String]) -> [String] {
-        if arguments == ["version"] { return ["--version"] }
         if arguments.first == "help" { return ["help"] + rewritten(arguments.dropFirst()) }
         return rewritten(arguments[...])
     }
