@@ -2,7 +2,7 @@ import Testing
 
 @testable import Crypto
 
-/// Blocks of the wrong form are in `WycheproofTests`.
+/// Blocks of the wrong form are in `SignatureEdgeTests`.
 @Suite("RSA signatures of PKCS #1 with the usual exponent")
 struct RSASignatureTests {
     /// Its signatures leave room in their bytes for the modulus to be added.
