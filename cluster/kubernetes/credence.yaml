@@ -43,7 +43,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "aea0b58825672bea" } }
+metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "1cf43983f432920b" } }
 spec:
   serviceName: credence-members
   replicas: 3
