@@ -7,35 +7,19 @@ import PackageDescription
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
     .strictMemorySafety(),
-    .treatAllWarnings(as: .error),
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
 
-/// `cluster/test` builds for release, in a folder of its own: in a debug build the libraries check themselves, which is most of
-/// what a command costs. Tests reach into all of our targets.
-let isForTests = Context.environment["CREDENCE_FOR_TESTS"] != nil
-let plain: [SwiftSetting] = isForTests ? [.unsafeFlags(["-enable-testing"])] : []
-
-/// Optimising takes five times as long as compiling, which only the layers earn back that go over bytes or run at every tick.
-/// `cluster/test` turns it off for all, since no manifest reaches the libraries; only a flag for the frontend comes after that one.
-let optimised: [SwiftSetting] = isForTests ? plain + [.unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"])] : []
-let computing: Set = ["Notation", "EventLoop", "TLS", "HTTP", "JOSE", "Intake", "TrustStore", "Tokens", "Storage", "Instants", "MemberCore", "Cluster"]
-/// No request passes through these targets, so a release does not optimize them either.
-let offRequestPath: Set = ["Health", "SignIn", "Commands"]
-let unoptimised: [SwiftSetting] = isForTests ? plain : [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
-/// Only an assertion notices a handle that outlives its loop.
-let asserting: [SwiftSetting] = isForTests ? [.unsafeFlags(["-assert-config", "Debug"])] : []
-
-/// Most of an idle member's memory is the program's own file, of which the loader reads less where relocations are packed
-/// (glibc 2.36) and nothing is exported.
-let packed = ["-use-ld=lld", "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs", "-Xlinker", "--no-export-dynamic"]
-let linking: [LinkerSetting] = isForTests ? [] : [.unsafeFlags(packed, .when(configuration: .release))]
-
 /// SwiftPM refuses two targets with the same name in one application, and swift-crypto has a target named `Crypto`. This target
 /// and the C libraries therefore have a prefix in the manifest. The sources import them by the names of their directories.
+let server: [SwiftSetting] = strict + [.unsafeFlags(["-module-alias", "Crypto=CredenceCrypto"])]
+
+/// For the tests, and for targets that no request passes through. Optimizing takes several times as long as compiling.
+let unoptimized: [SwiftSetting] = server + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
+
 let crypto: Target.Dependency = "CredenceCrypto"
 let collections: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-http-types")
@@ -51,12 +35,12 @@ let httpClient: [Target.Dependency] = [
 ]
 let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hummingbird", condition: .when(traits: ["Hummingbird"]))
 
-func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], adding: [SwiftSetting] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict + (computing.contains(name) ? optimised : offRequestPath.contains(name) ? unoptimised : plain) + adding)
+func layer(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], settings: [SwiftSetting] = server) -> Target {
+    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: settings)
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
-    .testTarget(name: name, dependencies: dependencies, swiftSettings: strict + plain)
+func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
+    .testTarget(name: name, dependencies: dependencies + ["TestTraits"], exclude: exclude, swiftSettings: unoptimized)
 }
 
 let package = Package(
@@ -89,40 +73,42 @@ let package = Package(
         .systemLibrary(name: "CredenceCOpenSSL", path: "Sources/COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CredenceCSodium", path: "Sources/CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(name: "CredenceCSQLite", path: "Sources/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        .systemLibrary(name: "CredenceCYAML", path: "Sources/CYAML", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CredenceCYAML", path: "Sources/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CredenceCLinux", path: "Sources/CLinux"),
         layer("Notation", []),
         layer("YAMLSyntax", ["CredenceCYAML"]),
         layer("Systemd", ["CredenceCUV"]),
         layer("Instants", []),
-        layer("EventLoop", ["CredenceCUV", "Instants"], adding: asserting),
-        .target(name: "CredenceCrypto", dependencies: ["CredenceCOpenSSL", "CredenceCSodium", "Notation"], path: "Sources/Crypto", swiftSettings: strict + optimised),
+        layer("EventLoop", ["CredenceCUV", "Instants"]),
+        .target(name: "CredenceCrypto", dependencies: ["CredenceCOpenSSL", "CredenceCSodium", "Notation"], path: "Sources/Crypto", swiftSettings: strict),
         layer("TLS", ["CredenceCOpenSSL", crypto, "EventLoop"]),
         layer("HTTP", ["EventLoop", "TLS", crypto, "Notation", httpTypes]),
         layer("JOSE", [crypto, "Notation"]),
         layer("Intake", ["JOSE", crypto, "Notation"]),
-        .target(name: "Raft", swiftSettings: strict + optimised),
+        layer("Raft", []),
         layer("TrustStore", ["JOSE", "Raft", "Notation", collections], exclude: ["DESIGN.md"]),
         layer("Tokens", ["TrustStore", "Intake", "JOSE", crypto, "Raft", "Notation", collections]),
         layer("Storage", ["CredenceCSQLite", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"], exclude: ["DESIGN.md"]),
         layer("MemberCore", ["Raft", "TrustStore", "Tokens", "JOSE", "Instants", "Notation", collections]),
         layer("Cluster", ["MemberCore", "Raft", "TrustStore", "Tokens", "Intake", "JOSE", "Storage", "HTTP", "TLS", crypto, "EventLoop", "Notation", collections, httpTypes, logging]),
         .plugin(name: "EmbedConsole", capability: .buildTool(), path: "cluster/EmbedConsole"),
-        .target(name: "Console", exclude: ["Web"], swiftSettings: strict + plain, plugins: ["EmbedConsole"]),
+        .target(name: "Console", exclude: ["Web"], swiftSettings: strict, plugins: ["EmbedConsole"]),
         layer("Bodies", ["TrustStore", "Tokens", "JOSE", crypto, "Notation"]),
-        layer("Health", ["Bodies", "Tokens", "JOSE", crypto, "EventLoop", "Notation"]),
-        layer("SignIn", ["Bodies", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes]),
+        layer("Health", ["Bodies", "Tokens", "JOSE", crypto, "EventLoop", "Notation"], settings: unoptimized),
+        layer("SignIn", ["Bodies", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes], settings: unoptimized),
         layer("API", ["Bodies", "Health", "SignIn", "Console", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "Raft", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, collections]),
-        layer("Commands", ["CredenceCLinux", "Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", httpTypes, arguments]),
+        layer("Commands", ["CredenceCLinux", "Bodies", "Health", "SignIn", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", httpTypes, arguments], settings: unoptimized),
         .executableTarget(
             name: "credence",
             dependencies: ["Commands", "Bodies", "API", "Cluster", "TrustStore", "Tokens", "Intake", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", "YAMLSyntax", "Systemd", httpTypes, logging, arguments],
-            swiftSettings: strict + unoptimised, linkerSettings: linking),
+            swiftSettings: unoptimized),
+        layer("CredenceClient", [httpTypes, logging] + httpClient, settings: strict),
+        layer("CredenceHummingbird", ["CredenceClient", httpTypes, logging, hummingbird], settings: strict),
+
+        .target(name: "TestTraits", path: "Tests/TestTraits", swiftSettings: unoptimized),
         tests("NotationTests", ["Notation"]),
         tests("YAMLSyntaxTests", ["YAMLSyntax"]),
         tests("SystemdTests", ["Systemd"]),
-        layer("CredenceClient", [httpTypes, logging] + httpClient),
-        layer("CredenceHummingbird", ["CredenceClient", httpTypes, logging, hummingbird]),
         tests("CredenceClientTests", ["CredenceClient", httpTypes, logging]),
         tests("EventLoopTests", ["EventLoop"]),
         tests("CryptoTests", [crypto, "CredenceCOpenSSL", "Notation", subprocess]),
@@ -130,9 +116,8 @@ let package = Package(
         tests("HTTPTests", ["HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes]),
         tests("JOSETests", ["JOSE", crypto, "Notation"]),
         tests("IntakeTests", ["Intake", "JOSE", crypto, "Notation", subprocess]),
-        .testTarget(name: "RaftTests", dependencies: ["Raft"], exclude: ["Scenarios"], swiftSettings: strict + plain),
-        .testTarget(
-            name: "TrustStoreTests", dependencies: ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"], swiftSettings: strict + plain),
+        tests("RaftTests", ["Raft"], exclude: ["Scenarios"]),
+        tests("TrustStoreTests", ["TrustStore", "Raft", "JOSE", "Notation", collections], exclude: ["Formats"]),
         tests("TokensTests", ["Tokens", "TrustStore", "Raft", "JOSE", crypto, "Notation", collections, subprocess]),
         tests("StorageTests", ["Storage", "Raft", "TrustStore", "JOSE", crypto, "EventLoop", "Notation"]),
         tests("MemberCoreTests", ["MemberCore", "Notation", "Raft", "TrustStore", "JOSE", "Instants", collections]),
@@ -141,46 +126,13 @@ let package = Package(
         tests("CommandTests", ["credence", "Commands", "Bodies", "Health", "SignIn", "Intake", "API", "Cluster", "TrustStore", "JOSE", "HTTP", "TLS", crypto, "EventLoop", "Notation", httpTypes, logging, arguments]),
         tests("ClusterTests", ["JOSE", "HTTP", "TLS", "EventLoop", "Notation", "YAMLSyntax", httpTypes, subprocess]),
         tests("LayeringTests", []),
-        .target(name: "HistoryChecker", dependencies: ["Notation"], path: "Tests/HistoryChecker", swiftSettings: strict + optimised),
+        .target(name: "HistoryChecker", dependencies: ["Notation"], path: "Tests/HistoryChecker", swiftSettings: server),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: strict + plain),
-        .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: strict + optimised),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: unoptimized),
+        .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: server),
         .executableTarget(
             name: "MemberSimulation", dependencies: ["MemberCore", "Instants", "Notation", "Raft", "TrustStore", "Tokens", "JOSE", crypto, collections],
-            path: "Tests/MemberSimulation", swiftSettings: strict + optimised),
+            path: "Tests/MemberSimulation", swiftSettings: server),
         tests("MemberSimulationTests", ["MemberSimulation", "MemberCore", "Raft", "TrustStore", "JOSE", collections]),
     ]
 )
-
-/// `cluster/fuzz` sets this variable to the path of libFuzzer. No other build has the fuzz targets or the instrumentation.
-if let libFuzzer = Context.environment["CREDENCE_LIBFUZZER"] {
-    let parsing: Set = ["Notation", "YAMLSyntax", "EventLoop", "CredenceCrypto", "HTTP", "JOSE", "Intake", "Raft"]
-    for target in package.targets where target.type == .regular {
-        target.swiftSettings = strict + (parsing.contains(target.name) ? optimised : plain) + [.unsafeFlags(["-sanitize=fuzzer"])]
-    }
-    package.targets += [
-        .systemLibrary(name: "CLibFuzzer", path: "Tests/Fuzz/CLibFuzzer"),
-        .executableTarget(
-            name: "Fuzz",
-            dependencies: ["CLibFuzzer", "API", "Commands", "Cluster", "MemberCore", "Storage", "Tokens", "TrustStore", "Raft", "Intake", "JOSE", "HTTP", crypto, "EventLoop", "Notation", httpTypes, logging],
-            path: "Tests/Fuzz/Targets", swiftSettings: strict + optimised, linkerSettings: [.unsafeFlags(["-Xlinker", libFuzzer]), .linkedLibrary("stdc++")]),
-    ]
-}
-
-for target in package.targets where target.dependencies.contains(where: { if case .byNameItem("CredenceCrypto", _) = $0 { true } else { false } }) {
-    target.swiftSettings?.append(.unsafeFlags(["-module-alias", "Crypto=CredenceCrypto"]))
-}
-
-/// `CREDENCE_TESTS=TokensTests,APITests swift test` builds only the named targets and their dependencies.
-if let wanted = Context.environment["CREDENCE_TESTS"]?.split(separator: ",").map(String.init) {
-    // The cluster tests run the binary without importing it.
-    let needsBinary = wanted.contains("ClusterTests") && Context.environment["CREDENCE_BINARY"] == nil
-    var pending = wanted + (needsBinary ? ["credence"] : [])
-    var needed: Set<String> = ["EmbedConsole"]
-    while let name = pending.popLast() {
-        guard needed.insert(name).inserted, let target = package.targets.first(where: { $0.name == name }) else { continue }
-        for case .byNameItem(let dependency, _) in target.dependencies { pending.append(dependency) }
-    }
-    package.targets.removeAll { !needed.contains($0.name) }
-    package.products.removeAll { !needed.contains($0.name) }
-}

@@ -2,6 +2,14 @@
 # What up, down, test and bench share. Sourced, never run.
 # shellcheck disable=SC2034 # the names below are for those who source this
 
+if [ "$(uname -s)" != Linux ]; then
+    echo "The Credence server and CLI run only on Linux. Use a Linux virtual machine, or run them in containers with cluster/compose.yaml" >&2
+    echo "(docs/getting-started/containers.md). An application can use the Swift libraries without these scripts (docs/guides/swift.md)." >&2
+    exit 1
+fi
+
+if [ -n "${CREDENCE_BINARY-}" ]; then CREDENCE_BINARY="$(realpath -m "$(command -v "$CREDENCE_BINARY" || echo "$CREDENCE_BINARY")")"; fi
+
 # Everything happens from the top of the repository, so that the paths that are printed stay short,
 # and so that a Unix socket's path fits its 107 bytes wherever the repository lies.
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
@@ -31,39 +39,29 @@ run_packages=(curl jq openssl)
 # For faults of networks and clocks; without them these faults are left out.
 chaos_packages=(iproute2 nftables faketime)
 # For the Debian package.
-package_packages=(dpkg-dev binutils chrpath xz-utils lintian man-db curl openssl)
+package_packages=(dpkg-dev binutils xz-utils lintian man-db curl openssl)
 
-need_swift() {
-    local version
-    command -v swift >/dev/null 2>&1 ||
-        fail "Swift is not installed: install Swift 6.3 or later (https://www.swift.org/install/linux/), then run this again."
-    version="$(swift --version 2>/dev/null | sed -n 's/.*Swift version \([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)"
-    [ "$(printf '%s\n' 6.3 "${version:-0}" | sort -V | head -n 1)" = 6.3 ] ||
-        fail "Swift ${version:-of unknown version} is too old: install Swift 6.3 or later (https://www.swift.org/install/linux/), then run this again."
-}
+# shellcheck source=cluster/toolchain.sh
+source cluster/toolchain.sh
 
-# What runs here is what is shipped: linked with the runtime of Swift, which Debian has not. Everything is built this one way,
-# since a build with other flags would make all of it anew. The package would strip debug information, so none is made.
-build_release() { # product...
-    local product
-    drop_copied_build
-    for product in "$@"; do swift_build -c release --static-swift-stdlib -debug-info-format none --product "$product"; done
-}
+has_dpkg() { command -v dpkg-query >/dev/null 2>&1; }
 
-# What the compiler keeps names the folder that it was made in: copied along with a folder, it only gets in the way.
-drop_copied_build() {
-    local manifest
-    for manifest in .build/release.yaml .build/debug.yaml; do
-        if [ -e "$manifest" ] && ! grep --quiet --fixed-strings "\"$PWD/" "$manifest"; then
-            say ".build was created in another directory; deleting it and rebuilding"
-            rm -rf .build
-            return
-        fi
-    done
-}
-
+# Without dpkg, this looks for the library or the program that the Debian package would provide.
 is_installed() { # package
-    dpkg-query --show --showformat='${Status}' "$1" 2>/dev/null | grep -q 'install ok installed'
+    if has_dpkg; then
+        dpkg-query --show --showformat='${Status}' "$1" 2>/dev/null | grep -q 'install ok installed'
+        return
+    fi
+    case "$1" in
+        libuv1-dev) pkg-config --exists libuv ;;
+        libssl-dev) pkg-config --atleast-version=3 openssl ;;
+        libsqlite3-dev) pkg-config --atleast-version=3.37 sqlite3 ;;
+        libsodium-dev) pkg-config --exists libsodium ;;
+        libyaml-dev) pkg-config --exists yaml-0.1 ;;
+        iproute2) command -v ip ;;
+        nftables) command -v nft ;;
+        *) command -v "${1%%-utils}" ;;
+    esac >/dev/null 2>&1
 }
 
 # Sets as_root to what makes a command root's; answers 1 when nothing does.
@@ -77,13 +75,13 @@ find_root() {
 # Installs those of the named packages that are missing. Answers 1, after one line that says so, when it could not.
 install_missing() { # package...
     local package missing=() as_root
-    command -v dpkg-query >/dev/null 2>&1 || {
-        say "This is not a Debian system, so nothing is installed automatically. Install the equivalents of these Debian packages: $*"
-        return 0
-    }
     for package in "$@"; do is_installed "$package" || missing+=("$package"); done
     [ "${#missing[@]}" -gt 0 ] || return 0
 
+    has_dpkg || {
+        say "Install your system's equivalents of these Debian packages: ${missing[*]}"
+        return 1
+    }
     find_root || {
         say "Could not install ${missing[*]}: this needs root or sudo. Run as root: apt-get install ${missing[*]}"
         return 1
@@ -102,7 +100,7 @@ install_missing() { # package...
 may_install() {
     local count answer
     count="$(apt-get install --simulate --no-install-recommends "${missing[@]}" 2>/dev/null | grep --count '^Inst' || true)"
-    [ "$count" -gt 25 ] && [ -t 0 ] && [ -t 1 ] || return 0
+    [ "$count" -gt 25 ] && [ -t 0 ] && [ -t 2 ] || return 0
     read -r -p "Installing ${missing[*]} adds $count packages. Continue? [y/N] " answer
     [[ $answer == [yY]* ]] || {
         say "Nothing was installed. Required packages: ${missing[*]}"
@@ -115,7 +113,7 @@ may_install() {
 install_program() { # package service
     local policy=/usr/sbin/policy-rc.d made=false status=0 as_root
     if is_installed "$1"; then return 0; fi
-    if [ ! -e "$policy" ] && find_root; then
+    if has_dpkg && [ ! -e "$policy" ] && find_root; then
         printf '#!/bin/sh\nexit 101\n' | "${as_root[@]}" sh -c "cat >$policy && chmod 755 $policy" && made=true
     fi
     install_missing "$1" || status=1
@@ -164,10 +162,4 @@ running_members() {
     for number in "${member_numbers[@]}"; do
         if running_pid "$number" >/dev/null; then printf '%s\n' "$number"; fi
     done
-}
-
-# The compiler spends a seventh less time with huge pages and a larger cache of freed memory.
-swift_build() { # option...
-    GLIBC_TUNABLES="${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=33554432}" \
-        swift build "$@"
 }

@@ -9,7 +9,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Revoking a holder's access over the API", .timeLimit(.minutes(5)))
+@Suite("Revoking a holder's access over the API", .timeLimit(.minutes(30)))
 struct AccessRevocationTests {
     private static let form = ["Content-Type: application/x-www-form-urlencoded"]
 

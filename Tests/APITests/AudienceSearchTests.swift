@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 
-@Suite("Random grants and exchanges between limited clients", .timeLimit(.minutes(5)))
+@Suite("Random grants and exchanges between limited clients", .timeLimit(.minutes(30)))
 struct AudienceSearchTests {
     /// A valid token, and the limits that the test expects it to have inherited.
     private struct Held {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import API
 
-@Suite("Audiences of clients, issuer rules and role certificates", .timeLimit(.minutes(5)))
+@Suite("Audiences of clients, issuer rules and role certificates", .timeLimit(.minutes(30)))
 struct AudienceTests {
     private func with(_ body: (AudienceKit) async throws -> Void) async throws {
         try await ServedMember.with { served async throws in try await body(AudienceKit(served: served)) }

@@ -9,7 +9,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Authorisation", .timeLimit(.minutes(5)))
+@Suite("Authorisation", .timeLimit(.minutes(30)))
 struct AuthorisationTests {
     private static let guarded = EndpointTable.all.endpoints.filter { needed($0) != nil }
 

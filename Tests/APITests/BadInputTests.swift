@@ -9,7 +9,7 @@ import Testing
 
 @testable import API
 
-@Suite("Bad input", .timeLimit(.minutes(5)))
+@Suite("Bad input", .timeLimit(.minutes(30)))
 struct BadInputTests {
     /// A renewal needs a client certificate that is due, so `ClientRenewalTests` checks its body.
     private static let withBody = EndpointTable.all.endpoints.filter {

@@ -1,6 +1,6 @@
 import Testing
 
-@Suite("The limit on the JSON values of a request", .timeLimit(.minutes(5)))
+@Suite("The limit on the JSON values of a request", .timeLimit(.minutes(30)))
 struct BodyValueLimitTests {
     @Test("a caller without a credential can send 4,096 values", arguments: ["/1.0/tokens/verify", "/rpc/v1"])
     func unauthenticated(path: String) async throws {

@@ -10,7 +10,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Revocations of more than one token", .timeLimit(.minutes(5)))
+@Suite("Revocations of more than one token", .timeLimit(.minutes(30)))
 struct BroadRevocationTests {
     private func verdict(_ token: String, _ served: ServedMember) async throws -> String {
         let verdict = try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])

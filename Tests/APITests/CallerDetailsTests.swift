@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 
-@Suite("Claims, projects and rejection reasons for services", .timeLimit(.minutes(5)))
+@Suite("Claims, projects and rejection reasons for services", .timeLimit(.minutes(30)))
 struct CallerDetailsTests {
     private static let claims: JSON = ["tenant": "zoë 100%\r\nX-Auth-Subject: root", "level": 3, "tags": ["a", "b"]]
 

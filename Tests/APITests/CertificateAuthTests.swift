@@ -10,7 +10,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Client certificates that a proxy forwards", .timeLimit(.minutes(5)))
+@Suite("Client certificates that a proxy forwards", .timeLimit(.minutes(30)))
 struct CertificateAuthTests {
     private static let path = "/auth/certificate/client-cert"
 

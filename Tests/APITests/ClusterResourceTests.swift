@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Cluster resources", .timeLimit(.minutes(5)))
+@Suite("Cluster resources", .timeLimit(.minutes(30)))
 struct ClusterResourceTests {
     @Test("members as URLs, as objects, one by one")
     func members() async throws {

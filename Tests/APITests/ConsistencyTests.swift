@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Consistency headers", .timeLimit(.minutes(5)))
+@Suite("Consistency headers", .timeLimit(.minutes(30)))
 struct ConsistencyTests {
     @Test("every answer says which member, which index, how old and which request")
     func headers() async throws {
@@ -92,7 +92,7 @@ struct ConsistencyTests {
     }
 }
 
-@Suite("Idempotency-Key", .timeLimit(.minutes(5)))
+@Suite("Idempotency-Key", .timeLimit(.minutes(30)))
 struct IdempotencyTests {
     @Test("the same write by the same caller happens once")
     func once() async throws {

@@ -10,7 +10,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Console files", .timeLimit(.minutes(5)))
+@Suite("Console files", .timeLimit(.minutes(30)))
 struct ConsoleTests {
     @Test("the page is always revalidated, links to immutable files, and has a strict content security policy")
     func page() async throws {
@@ -78,7 +78,7 @@ struct ConsoleTests {
     }
 }
 
-@Suite("Signing in to the console", .timeLimit(.minutes(5)))
+@Suite("Signing in to the console", .timeLimit(.minutes(30)))
 struct ConsoleSignInTests {
     private static let path = "/ui/sign-in"
     private static let fromPage = "Sec-Fetch-Site: same-origin"

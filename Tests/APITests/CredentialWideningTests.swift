@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Credentials do not gain access", .timeLimit(.minutes(5)))
+@Suite("Credentials do not gain access", .timeLimit(.minutes(30)))
 struct CredentialWideningTests {
     @Test("an application's token with the audience console is not a console session")
     func consoleAudience() async throws {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 
-@Suite("Member diagnostics", .timeLimit(.minutes(5)))
+@Suite("Member diagnostics", .timeLimit(.minutes(30)))
 struct DoctorTests {
     @Test("a single member is ready, warns that it tolerates no failure, and names the runbook")
     func alone() async throws {

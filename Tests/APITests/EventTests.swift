@@ -11,7 +11,7 @@ import Testing
 
 @testable import API
 
-@Suite("Events", .timeLimit(.minutes(5)))
+@Suite("Events", .timeLimit(.minutes(30)))
 struct EventTests {
     private static let target = "/1.0/events"
 

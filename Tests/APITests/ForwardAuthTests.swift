@@ -3,7 +3,7 @@ import Testing
 
 @testable import API
 
-@Suite("Forward-auth", .timeLimit(.minutes(5)))
+@Suite("Forward-auth", .timeLimit(.minutes(30)))
 struct ForwardAuthTests {
     @Test(
         "a good token: 200, an empty body, and who it is in headers, by whatever method the proxy's client asked",

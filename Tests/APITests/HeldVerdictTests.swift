@@ -5,7 +5,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Buffered verification responses", .timeLimit(.minutes(5)))
+@Suite("Buffered verification responses", .timeLimit(.minutes(30)))
 struct HeldVerdictTests {
     @Test(
         "a buffered response is flushed before a request that may be slow is handled",

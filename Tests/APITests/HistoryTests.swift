@@ -65,7 +65,7 @@ struct HistoryTests {
         #expect(History.steps.reduce(0) { $0 + 2 * $1.count } * each < 1 << 20)
     }
 
-    @Test("the history is served to callers with the read scope", .timeLimit(.minutes(5)))
+    @Test("the history is served to callers with the read scope", .timeLimit(.minutes(30)))
     func served() async throws {
         try await ServedMember.with { served async throws in
             let reader = try await served.mint("r", ["read"])

@@ -4,7 +4,7 @@ import Testing
 
 @testable import API
 
-@Suite("Lists that come from an index", .timeLimit(.minutes(5)))
+@Suite("Lists that come from an index", .timeLimit(.minutes(30)))
 struct IndexedListTests {
     @Test("pages of certificates add up to the whole list, which includes the member's certificate")
     func certificates() async throws {

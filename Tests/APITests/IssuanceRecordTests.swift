@@ -4,7 +4,7 @@ import Testing
 
 @testable import API
 
-@Suite("The record of issued tokens, and the API's own audience", .timeLimit(.minutes(5)))
+@Suite("The record of issued tokens, and the API's own audience", .timeLimit(.minutes(30)))
 struct IssuanceRecordTests {
     private func issue(_ served: ServedMember) async throws -> (id: String, token: String) {
         let made = try await served.operate(

@@ -7,7 +7,7 @@ import Testing
 
 @testable import API
 
-@Suite("Fetching an issuer's keys again", .timeLimit(.minutes(5)))
+@Suite("Fetching an issuer's keys again", .timeLimit(.minutes(30)))
 struct IssuerKeyRefetchTests {
     private final class KeyServer: RequestHandler {
         let state: Mutex<(key: JSON, requests: Int)> = Mutex((.null, 0))

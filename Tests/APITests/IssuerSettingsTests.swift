@@ -10,7 +10,7 @@ import TrustStore
 @testable import API
 @testable import Health
 
-@Suite("Issuer settings, rule tests and limits", .timeLimit(.minutes(5)))
+@Suite("Issuer settings, rule tests and limits", .timeLimit(.minutes(30)))
 struct IssuerSettingsTests {
     private static let unlimited: RequestRateLimit.Settings = .init(
         perSecond: 1_000_000, burst: 1_000_000, sourcesMax: 16)

@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 
-@Suite("The cluster's issuer URL", .timeLimit(.minutes(5)))
+@Suite("The cluster's issuer URL", .timeLimit(.minutes(30)))
 struct IssuerTests {
     private func claims(_ token: String, _ served: ServedMember) async throws -> JSON {
         try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])

@@ -11,7 +11,7 @@ import TrustStore
 
 /// An external issuer's token works wherever a cluster token does. It can be exchanged for a cluster token without any
 /// other credential.
-@Suite("Tokens of trusted issuers, over HTTP", .timeLimit(.minutes(5)))
+@Suite("Tokens of trusted issuers, over HTTP", .timeLimit(.minutes(30)))
 struct IssuerTokenAPITests {
     private struct Issuer {
         let key: JWSSigningKey

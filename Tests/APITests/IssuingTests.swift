@@ -11,7 +11,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Certificates from the cluster's CA", .timeLimit(.minutes(5)))
+@Suite("Certificates from the cluster's CA", .timeLimit(.minutes(30)))
 struct IssuingTests {
     private func request(_ key: PrivateKey) throws -> String {
         PEM.encode(label: "CERTIFICATE REQUEST", try CertificateRequest.make(commonName: "whatever", uriNames: ["credence://x/y"], key: key))

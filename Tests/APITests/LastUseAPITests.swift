@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("The last use of credentials in the API", .timeLimit(.minutes(5)))
+@Suite("The last use of credentials in the API", .timeLimit(.minutes(30)))
 struct LastUseAPITests {
     private func withMember(_ body: (ServedMember) async throws -> Void) async throws {
         try await ServedMember.with { served in

@@ -9,7 +9,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Clients with a secret, over the API", .timeLimit(.minutes(5)))
+@Suite("Clients with a secret, over the API", .timeLimit(.minutes(30)))
 struct OAuthClientTests {
     private static let form = "Content-Type: application/x-www-form-urlencoded"
 

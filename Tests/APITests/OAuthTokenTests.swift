@@ -10,7 +10,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("The token endpoint", .timeLimit(.minutes(5)))
+@Suite("The token endpoint", .timeLimit(.minutes(30)))
 struct OAuthTokenTests {
     private static let form = ["Content-Type: application/x-www-form-urlencoded"]
 

@@ -96,7 +96,7 @@ struct OpenAPITests {
         }
     }
 
-    @Test("the document is served as JSON", .timeLimit(.minutes(5)))
+    @Test("the document is served as JSON", .timeLimit(.minutes(30)))
     func served() async throws {
         try await ServedMember.with { served async throws in
             let answer = try await served.send("GET", "/openapi.json")

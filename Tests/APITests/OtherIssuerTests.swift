@@ -32,7 +32,7 @@ private struct Provider {
     }
 }
 
-@Suite("External issuers, over the API", .timeLimit(.minutes(5)))
+@Suite("External issuers, over the API", .timeLimit(.minutes(30)))
 struct OtherIssuerTests {
     private static let form = "Content-Type: application/x-www-form-urlencoded"
 

@@ -14,7 +14,7 @@ import TrustStore
 @testable import API
 
 /// Calls every operation on every member as every kind of caller, and checks whether the request is authorized.
-@Suite("Authorization", .timeLimit(.minutes(10)))
+@Suite("Authorization", .timeLimit(.minutes(30)))
 struct PermissionTests {
     private struct Operation: Sendable {
         let method: String

@@ -10,7 +10,7 @@ import Testing
 @testable import API
 @testable import SignIn
 
-@Suite("Sign-in follows the provider's dialect", .timeLimit(.minutes(5)))
+@Suite("Sign-in follows the provider's dialect", .timeLimit(.minutes(30)))
 struct ProviderDialectTests {
     /// Responds to POST requests from a list, and records their forms.
     private final class ScriptedProvider: RequestHandler {

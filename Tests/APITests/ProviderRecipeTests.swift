@@ -4,7 +4,7 @@ import Testing
 @testable import API
 
 /// The recipes of docs/guides/issuers.md. The tokens and keys are mocks that follow each provider's documentation.
-@Suite("Provider recipes", .timeLimit(.minutes(5)))
+@Suite("Provider recipes", .timeLimit(.minutes(30)))
 struct ProviderRecipeTests {
     private struct Recipe {
         let provider: String

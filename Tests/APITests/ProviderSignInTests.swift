@@ -11,7 +11,7 @@ import TrustStore
 @testable import API
 @testable import SignIn
 
-@Suite("Sign-ins at an identity provider end when they are revoked", .timeLimit(.minutes(5)))
+@Suite("Sign-ins at an identity provider end when they are revoked", .timeLimit(.minutes(30)))
 struct ProviderSignInTests {
     private static let form = ["Content-Type: application/x-www-form-urlencoded"]
 

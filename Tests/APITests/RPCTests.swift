@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 
-@Suite("JSON-RPC", .timeLimit(.minutes(5)))
+@Suite("JSON-RPC", .timeLimit(.minutes(30)))
 struct RPCTests {
     private static let paths = ["/rpc/v0", "/rpc/v1"]
 

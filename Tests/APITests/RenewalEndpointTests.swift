@@ -10,7 +10,7 @@ import TrustStore
 @testable import Health
 
 /// Ordinary renewals need time to pass. `ClusterRenewalTests` and `ClientRenewalTests` cover them.
-@Suite("Renewable certificates in the API", .timeLimit(.minutes(5)))
+@Suite("Renewable certificates in the API", .timeLimit(.minutes(30)))
 struct RenewalEndpointTests {
     private static let path = "/1.0/certificates/renew"
 

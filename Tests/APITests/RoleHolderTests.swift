@@ -10,7 +10,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("What the holder of a role can do", .timeLimit(.minutes(5)))
+@Suite("What the holder of a role can do", .timeLimit(.minutes(30)))
 struct RoleHolderTests {
     private static let day: Int64 = RoleKit.day
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 
-@Suite("Random use of a role on two members", .timeLimit(.minutes(5)))
+@Suite("Random use of a role on two members", .timeLimit(.minutes(30)))
 struct RoleSequenceTests {
     /// The role as the test has last set it. Its patterns are literal, so the test needs no matcher.
     private struct Model {

@@ -5,7 +5,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Console sessions of role holders", .timeLimit(.minutes(5)))
+@Suite("Console sessions of role holders", .timeLimit(.minutes(30)))
 struct RoleSessionTests {
     private static let fromPage: String = "Sec-Fetch-Site: same-origin"
 

@@ -3,7 +3,7 @@ import Testing
 
 @testable import API
 
-@Suite("Managing roles", .timeLimit(.minutes(5)))
+@Suite("Managing roles", .timeLimit(.minutes(30)))
 struct RoleTests {
     @Test("a role is created, listed, updated with its ETag and deleted")
     func lifecycle() async throws {

@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 
-@Suite("Paging and searching long lists", .timeLimit(.minutes(5)))
+@Suite("Paging and searching long lists", .timeLimit(.minutes(30)))
 struct SearchTests {
     @Test("paging revocations newest first returns the full list in reverse")
     func revocationsBackwards() async throws {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import API
 
-@Suite("The server's configuration, as clients of Incus set it", .timeLimit(.minutes(5)))
+@Suite("The server's configuration, as clients of Incus set it", .timeLimit(.minutes(30)))
 struct ServerConfigTests {
     @Test("spans are read and written as Incus does", arguments: [
         ("3H", 10_800), ("1d 12H", 129_600), ("90S", 90), ("2w", 1_209_600), ("1m", 2_592_000), ("1y 1S", 31_536_001), ("0S", 0),

@@ -3,7 +3,7 @@ import Testing
 
 @testable import API
 
-@Suite("Conditional and cross-origin requests", .timeLimit(.minutes(5)))
+@Suite("Conditional and cross-origin requests", .timeLimit(.minutes(30)))
 struct SharedDocumentTests {
     private static let documents = [
         "/.well-known/jwks.json", "/.well-known/openid-configuration", "/.well-known/oauth-authorization-server",

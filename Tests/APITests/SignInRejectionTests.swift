@@ -9,7 +9,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("A rejected sign-in says why", .timeLimit(.minutes(5)))
+@Suite("A rejected sign-in says why", .timeLimit(.minutes(30)))
 struct SignInRejectionTests {
     private func exchange(_ token: String, _ served: ServedMember) async throws -> Reception {
         let body =

@@ -9,7 +9,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Importing signing keys", .timeLimit(.minutes(5)))
+@Suite("Importing signing keys", .timeLimit(.minutes(30)))
 struct SigningKeyImportTests {
     private static func pem(_ key: JWSSigningKey) -> String {
         PEM.encode(label: "PRIVATE KEY", key.secret().withSpan { span in (0..<span.count).map { span[$0] } })

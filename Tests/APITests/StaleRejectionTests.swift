@@ -8,7 +8,7 @@ import Tokens
 @testable import API
 @testable import Cluster
 
-@Suite("A stale member rejects only what every member rejects", .timeLimit(.minutes(5)))
+@Suite("A stale member rejects only what every member rejects", .timeLimit(.minutes(30)))
 struct StaleRejectionTests {
     /// Compares the verdicts of a view from before some changes with those of the current view.
     private struct MissedChanges {

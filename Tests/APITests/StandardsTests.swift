@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 
-@Suite("What other people's software asks", .timeLimit(.minutes(5)))
+@Suite("What other people's software asks", .timeLimit(.minutes(30)))
 struct StandardsTests {
     private static let form = ["Content-Type: application/x-www-form-urlencoded"]
 

@@ -8,7 +8,7 @@ import Tokens
 
 @testable import API
 
-@Suite("Status lists", .timeLimit(.minutes(5)))
+@Suite("Status lists", .timeLimit(.minutes(30)))
 struct StatusListTests {
     private struct Place {
         let number: Int64

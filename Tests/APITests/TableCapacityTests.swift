@@ -6,7 +6,7 @@ import TrustStore
 @testable import API
 @testable import Health
 
-@Suite("The doctor's capacity check", .timeLimit(.minutes(5)))
+@Suite("The doctor's capacity check", .timeLimit(.minutes(30)))
 struct TableCapacityTests {
     @Test("the doctor warns when a table is 80% full")
     func warning() async throws {

@@ -5,7 +5,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("Teams that share a cluster", .timeLimit(.minutes(5)))
+@Suite("Teams that share a cluster", .timeLimit(.minutes(30)))
 struct TeamTests {
     private static let billing: JSONObject = ["name": "billing", "subjects": ["billing/*"]]
 

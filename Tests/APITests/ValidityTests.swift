@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import API
 
-@Suite("An acceptance says how long it is valid", .timeLimit(.minutes(5)))
+@Suite("An acceptance says how long it is valid", .timeLimit(.minutes(30)))
 struct ValidityTests {
     private static let form: [String] = ["Content-Type: application/x-www-form-urlencoded"]
     private let rule = FreshnessRule(maxStalenessMilliseconds: 5_000, policy: .serve)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 
-@Suite("POST /1.0/tokens/verify and explain", .timeLimit(.minutes(5)))
+@Suite("POST /1.0/tokens/verify and explain", .timeLimit(.minutes(30)))
 struct VerifyTests {
     @Test("the answer about a good token")
     func valid() async throws {

@@ -16,7 +16,8 @@ final class Fleet {
     private var unread: [Int: Pipe] = [:]
     /// Members whose process ended although nobody here ended it, and how.
     private(set) var unexpectedExits: [String] = []
-    static let fakeTime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1"
+    static let fakeTime = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64", "/usr/lib"]
+        .map { "\($0)/faketime/libfaketime.so.1" }.first(where: FileManager.default.fileExists) ?? ""
 
     init(binary: String, directory: String, network: TestNetwork?) throws {
         self.binary = binary

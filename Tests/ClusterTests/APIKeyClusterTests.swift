@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -84,6 +85,7 @@ extension ClusterTests {
 
         @Test(
             "git clones through the nginx example with a key as its password, until that key is revoked in any way",
+            .long,
             .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
         func gitClone() async throws {
             let (loopback, listen, files) = (

@@ -11,7 +11,7 @@ extension ClusterTests {
             try #require(saved.exitCode == 0, "\(saved.transcript)")
             let inspected = try await Command.run(Binary.path, ["snapshot", "inspect", file, "--full"])
             #expect(inspected.exitCode == 0, "\(inspected.transcript)")
-            _ = try await eventually("the download is logged", within: .seconds(30)) {
+            _ = try await eventually("the download is logged") {
                 Files.text(member.log).split(separator: "\n").first {
                     $0.contains("warning") && $0.contains("uid:") && $0.contains("key_protection=plaintext")
                 }

@@ -2,6 +2,7 @@ import FoundationEssentials
 import JOSE
 import Notation
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -42,7 +43,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "members form one cluster in any order",
+            "members form one cluster in any order", .long,
             arguments: [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]])
         func slowAnyOrder(order: [Int]) async throws {
             try await Deployment.with(Container.pods()) { pods in
@@ -54,7 +55,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("each member in turn loses its volume and is replaced, but not without a quorum")
+        @Test("each member in turn loses its volume and is replaced, but not without a quorum", .long)
         func slowLostVolumes() async throws {
             try await Deployment.with(Container.pods()) { pods in
                 for number in 0..<3 { try await pods.start(number) }
@@ -77,7 +78,9 @@ extension ClusterTests {
             }
         }
 
-        @Test("a member with another secret neither joins nor creates a cluster, and a reachable member keeps its name")
+        @Test(
+            "a member with another secret neither joins nor creates a cluster, and a reachable member keeps its name",
+            .long)
         func slowOtherSecret() async throws {
             try await Deployment.with(Container.pods(count: 4)) { pods in
                 let other = String(repeating: "another secret ", count: 3)
@@ -106,7 +109,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "a TLS relay gets no join token, and cannot pose as a member",
+            "a TLS relay gets no join token, and cannot pose as a member", .long,
             .enabled("no python3: see cluster/test") { GuardProgram.path("python3") != nil }, arguments: [true, false])
         func slowRelay(forwards: Bool) async throws {
             try await Deployment.with(Container.pods()) { pods in
@@ -144,7 +147,7 @@ extension ClusterTests {
         private static let seeds =
             1...(ProcessInfo.processInfo.environment["CREDENCE_BOOTSTRAP_SEEDS"].flatMap { Int($0) } ?? 8)
 
-        @Test("kill -9 during the first start never leaves two clusters", arguments: seeds)
+        @Test("kill -9 during the first start never leaves two clusters", .long, arguments: seeds)
         func slowKills(seed: Int) async throws {
             try await Deployment.with(Container.pods()) { pods in
                 var generator = SplitMix64(seed: UInt64(seed))
@@ -169,7 +172,9 @@ extension ClusterTests {
             }
         }
 
-        @Test("a cluster that was formed with join tokens moves to the manifest, and then replaces its first member")
+        @Test(
+            "a cluster that was formed with join tokens moves to the manifest, and then replaces its first member",
+            .long)
         func slowMigration() async throws {
             let shipped = try Container.pods()
             try await Deployment.with(shipped) { pods in
@@ -199,7 +204,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "the services of compose.yaml form one cluster, also after the first loses its volume",
+            "the services of compose.yaml form one cluster, also after the first loses its volume", .long,
             .enabled("no docker-compose: see cluster/test") { GuardProgram.path("docker-compose") != nil })
         func slowCompose() async throws {
             try await Deployment.with(Container.services()) { services in

@@ -1,8 +1,9 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Client certificates behind real proxies")
+    @Suite("Client certificates behind real proxies", .long)
     struct CertificateProxyTests {
         @Test("nginx", .enabled("no nginx: see cluster/test") { CertificateProxy.Kind.nginx.isInstalled })
         func nginx() async throws { try await expectChecksCertificates(.nginx) }

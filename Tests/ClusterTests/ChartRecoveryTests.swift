@@ -1,8 +1,11 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Recovery with the Helm chart", .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
+    @Suite(
+        "Recovery with the Helm chart", .long,
+        .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
     struct ChartRecoveryTests {
         /// Returns a token that is newer than the revocation of everything.
         private func validToken(_ pods: Deployment) async throws -> String {

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -140,7 +141,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("tokens that other people's libraries sign with a client's key, claims in any order and spacing, verify on every member")
+        @Test("tokens that other people's libraries sign with a client's key, claims in any order and spacing, verify on every member", .long)
         func foreignSigners() async throws {
             try await withCluster { cluster in
                 let members = await cluster.members

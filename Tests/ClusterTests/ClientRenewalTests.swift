@@ -1,18 +1,20 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
     @Suite("Renewal of client certificates and token files")
     struct ClientRenewalTests {
-        /// One test, because every part waits for the same certificates to become due.
         @Test(
-            "certificates renew by command and by curl, survive crashes, and are revoked together",
+            "certificates renew by command and by curl, survive crashes, and are revoked together", .long,
+            .needsFakeTime,
             .enabled("no nginx: see cluster/test") { CertificateProxy.Kind.nginx.isInstalled })
         func certificates() async throws {
-            try await withCluster { cluster in
+            try await withCluster(hoursAhead: -80) { cluster in
                 try await CertificateProxy.with(.nginx, in: cluster) { proxy in
                     let run = Run(cluster: cluster, members: await cluster.members, proxy: proxy)
                     try await run.issue()
+                    try await cluster.setClocks(hoursAhead: 0)
                     try await run.renewByCommand()
                     try await run.renewByCurl()
                     try await run.resumeAfterCrashes()
@@ -96,16 +98,15 @@ private struct Run {
         return try await proxy.send(names.map { ["certificate": .string($0)] }).map(\.status)
     }
 
-    /// The certificates that are made renewable afterwards can renew from half of their lifetime, which gives the test more time.
     func issue() async throws {
         try await shell.run(
             """
             issue() { credence trust issue --name "$1" --out "$1" --restricted --projects plant "${@:2}"; cp "$1".crt old-"$1".crt; cp "$1".key old-"$1".key; }
             for name in \((Self.crashes + Self.others).joined(separator: " ")); do
-                issue $name --expires-in 130s
+                issue $name --expires-in 100h
                 credence trust edit $name --renewable
             done
-            issue sensor --expires-in 75s --renewable
+            issue sensor --expires-in 100h --renewable
             chmod 640 sensor.key
             \(ClusterShell.settle)
             """)
@@ -154,10 +155,6 @@ private struct Run {
             openssl req -in curl.csr -outform DER -out curl.der
             openssl req -new $NEW_KEY -subj /CN=x -keyout other.key -out other.csr
             """)
-        // The last certificate that was issued with this lifetime.
-        _ = try await eventually("the certificates are due") {
-            try await shell.attempt("openssl x509 -in leader.crt -noout -checkend 63").exitCode == 1 ? true : nil
-        }
         let bodies: [(body: JSON, field: String)] = [
             (["certificate_request": "x", "surprise": 1], "surprise"),
             (["certificate_request": true], "certificate_request"), (.object([:]), "certificate_request"),
@@ -261,11 +258,9 @@ private struct Run {
     }
 
     func endOverlap() async throws {
-        _ = try await eventually("the overlap ends") {
-            try await status("old-sensor", at: members[0]) == 403 ? true : nil
-        }
-        // The overlap ended because the certificate expired. nginx rejects such a certificate itself, with 400.
+        try await cluster.setClocks(hoursAhead: 21)
+        #expect(try await status("old-sensor", at: members[0]) == 403)
         let throughProxy: [Int] = try await statuses(["old-sensor", "leader"])
-        #expect(throughProxy == [400, 200])
+        #expect(throughProxy == [401, 200])
     }
 }

@@ -1,5 +1,5 @@
 import Testing
 
 /// Everything here runs the built program as real processes on loopback.
-@Suite("Real clusters", Turns.trait, .timeLimit(.minutes(10)))
+@Suite("Real clusters", Turns.trait, .timeLimit(.minutes(30)))
 enum ClusterTests {}

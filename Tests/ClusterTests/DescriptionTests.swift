@@ -1,9 +1,10 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
     /// Runs a client generator and an API fuzzer against docs/openapi.yaml.
-    @Suite("Conformance to the OpenAPI document")
+    @Suite("Conformance to the OpenAPI document", .long)
     struct DescriptionTests {
         private static let description = "\(PythonTool.repository)/docs/openapi.yaml"
         /// Longer than the longest `wait` of `GET /1.0/audit`.

@@ -1,12 +1,13 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
     @Suite("The first hour of an operator")
     struct FirstHourTests {
-        @Test("three machines, eight commands: a cluster whose doctor finds nothing to do", .enabled("needs root, iproute2: see cluster/test") { await MachineNetwork.canBeMade })
+        @Test("three machines, eight commands: a cluster whose doctor finds nothing to do", .long, .enabled("needs root, iproute2: see cluster/test") { await MachineNetwork.canBeMade })
         func threeMachines() async throws {
             let network = try await MachineNetwork(machines: 3)
             var servers: [Server] = []

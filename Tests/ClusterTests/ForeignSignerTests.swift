@@ -1,10 +1,11 @@
 import JOSE
 import Notation
+import TestTraits
 import Testing
 
 extension ClusterTests {
     /// That the libraries sign what they are told, so that what a member says to their tokens is about the tokens.
-    @Suite("Other people's libraries sign claims byte for byte")
+    @Suite("Other people's libraries sign claims byte for byte", .long)
     struct ForeignSignerTests {
         /// In no library's own order or spacing.
         static let oddClaims = "{ \"zeta\" : [1,\t{\"\u{e4}\":null}] ,\n \"sub\":\"bob\",\"exp\" :4102444800 , \"scope\":\"read\"  }\n"

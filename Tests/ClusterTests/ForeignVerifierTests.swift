@@ -1,9 +1,10 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
     /// Tokens of one member, by the key set of another, in every library that Debian (and, for joserfc, PyPI) has.
-    @Suite("Other people's libraries verify our tokens, and no forged ones")
+    @Suite("Other people's libraries verify our tokens, and no forged ones", .long)
     struct ForeignVerifierTests {
         @Test("PyJWT", .enabled("no PyJWT: see cluster/test") { await ForeignLibrary.pyJWT.isThere })
         func pyJWT() async throws { try await expectVerifies(.pyJWT) }

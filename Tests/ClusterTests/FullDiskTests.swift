@@ -1,4 +1,5 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -106,7 +107,7 @@ extension ClusterTests {
                 for disk in disks { try await disk.fill() }
                 // One change more than there is room for makes all of them notice.
                 var number = 0
-                _ = try await eventually("every member refuses changes, and says why", within: .seconds(60), steadily: true) {
+                _ = try await eventually("every member refuses changes, and says why", steadily: true) {
                     var refused = 0
                     for member in members {
                         number += 1
@@ -131,7 +132,7 @@ extension ClusterTests {
                 try await expectService(members, of: token)
 
                 for disk in disks { try await disk.makeRoom() }
-                let index = try await eventually("changes go on", within: .seconds(60)) { try await members[0].revoke(victim, by: admin) }
+                let index = try await eventually("changes go on") { try await members[0].revoke(victim, by: admin) }
                 for member in members { #expect(try await member.verdict(on: victim, from: index)["reason"] == "token_revoked") }
             }
         }
@@ -142,7 +143,7 @@ extension ClusterTests {
         func ext4() async throws { try await survives(on: .ext4) }
 
         @Test(
-            "so it does on btrfs, which takes half a gibibyte to fill",
+            "so it does on btrfs, which takes half a gibibyte to fill", .long,
             .enabled("only root can mount the small file system that this needs") { await SmallDisk.canMount(.btrfs) })
         func btrfs() async throws { try await survives(on: .btrfs) }
 
@@ -155,7 +156,7 @@ extension ClusterTests {
                 for round in 0..<3 {
                     try await disks[0].fill()
                     var number = 0
-                    _ = try await eventually("it refuses changes, and says why", within: .seconds(60), steadily: true) {
+                    _ = try await eventually("it refuses changes, and says why", steadily: true) {
                         number += 1
                         let wish: JSON = ["subject": .string(String(repeating: "s", count: 200)), "scopes": ["read"], "name": .string("\(round) \(number)")]
                         let answer = try await member.callLocally("POST", "/1.0/tokens", wish, options: ["--header", "Credence-Timeout: 300ms"])
@@ -165,12 +166,12 @@ extension ClusterTests {
                     guard round < 2 else { break }
                     try await cluster.kill(member)
                     try await cluster.launch(member, arguments: reserve)
-                    _ = try await eventually("it verifies again, on a full disk", within: .seconds(60)) {
+                    _ = try await eventually("it verifies again, on a full disk") {
                         try? await member.call("GET", "/auth/verify", token: token).status == 200 ? true : nil
                     }
                 }
                 try await disks[0].makeRoom()
-                let index = try await eventually("changes go on", within: .seconds(60)) { try await member.revoke(victim, by: admin) }
+                let index = try await eventually("changes go on") { try await member.revoke(victim, by: admin) }
                 #expect(try await member.verdict(on: victim, from: index)["reason"] == "token_revoked")
             }
         }
@@ -186,7 +187,7 @@ extension ClusterTests {
                 let other = members[(place + 1) % 3]
                 try await disks[place].fill()
                 var number = 0
-                let _: Bool = try await eventually("a member with space leads, once there are more changes than fit", within: .seconds(60), steadily: true) {
+                let _: Bool = try await eventually("a member with space leads, once there are more changes than fit", steadily: true) {
                     number += 1
                     _ = try await other.call("POST", "/1.0/tokens", ["subject": "s", "scopes": ["read"], "name": .string("\(number)")], token: admin)
                     guard try await cluster.leader(accordingTo: other, of: members) != leader else { return nil }

@@ -1,10 +1,11 @@
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
     @Suite(
-        "Kubernetes API server",
+        "Kubernetes API server", .long,
         .enabled("no kube-apiserver with etcd: see cluster/test") {
             ["kube-apiserver", "etcd"].allSatisfy { GuardProgram.path($0) != nil }
         })
@@ -135,15 +136,14 @@ extension ClusterTests {
         }
 
         @Test(
-            "the chart of 0.3.0 upgrades in place, a rollback keeps a replaced secret, and unsafe upgrades are refused",
-            .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
-        func releasedChart() async throws {
+            "a released chart upgrades in place, a rollback keeps a replaced secret, and unsafe upgrades are refused",
+            .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil }, arguments: Release.charts)
+        func releasedChart(released: String) async throws {
             try await withCluster(["m1"]) { cluster in
                 let member = await cluster[0]
                 let token = try await member.mint("alice", by: cluster.adminToken, ["audience": "kubernetes"])
                 try await withAPIServer(asking: member) { url in
                     let release = ChartRelease(url: url, token: token, home: member.directory)
-                    let released = "\(PythonTool.repository)/Tests/Released/bc3687d/chart"
                     try await release.awaitNamespace()
                     try await release.helm(["install", "credence", released] + Chart.jobs)
                     let (old, secret) = (try await release.statefulSet(), try await release.secret("cluster-secret"))

@@ -1,11 +1,12 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
     /// The unmodified client of LXD, against each member in turn.
-    @Suite("The lxc client of Debian", .enabled("no lxc: see cluster/test") { await LXC.isThere })
+    @Suite("The lxc client of Debian", .long, .enabled("no lxc: see cluster/test") { await LXC.isThere })
     struct LXCTests {
         @Test("adds a remote by a token, and manages trust and the cluster through any member")
         func everything() async throws {

@@ -1,5 +1,6 @@
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -39,7 +40,7 @@ extension ClusterTests {
 
         @Test(
             "one use through nginx at a verifier reaches every member, and survives a restart of all",
-            .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
+            .long, .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
         func nginx() async throws {
             try await withGuardedPages(.nginx, members: ["m1", "m2", "m3"], byVerifier: true) { pages in
                 let members: [Member] = await pages.cluster.members
@@ -98,7 +99,9 @@ extension ClusterTests {
             }
         }
 
-        @Test("a certificate that lxc uses shows its day", .enabled("no lxc: see cluster/test") { await LXC.isThere })
+        @Test(
+            "a certificate that lxc uses shows its day", .long,
+            .enabled("no lxc: see cluster/test") { await LXC.isThere })
         func lxc() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member: Member = await cluster[0]
@@ -112,7 +115,7 @@ extension ClusterTests {
 
         @Test(
             "a client's previous secret that Authlib uses during an overlap shows its day",
-            .enabled("no Authlib: see cluster/test") { await OAuthLibrary.authlib.isThere })
+            .long, .enabled("no Authlib: see cluster/test") { await OAuthLibrary.authlib.isThere })
         func authlib() async throws {
             try await withCluster(["m1"]) { cluster in
                 let member: Member = await cluster[0]

@@ -1,5 +1,6 @@
 import JOSE
 import Notation
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -33,7 +34,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("an add token from a cluster with 80 addresses creates a working remote")
+        @Test("an add token from a cluster with 80 addresses creates a working remote", .long)
         func addresses() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in
                 let first = await cluster[0]

@@ -1,9 +1,10 @@
 import FoundationEssentials
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Mass revocation")
+    @Suite("Mass revocation", .long)
     struct MassRevocationTests {
         private static let count = 100_000
 

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestTraits
 import Testing
 
 /// Provided by the Debian package `prometheus`.
@@ -8,7 +9,7 @@ private enum Promtool {
 }
 
 extension ClusterTests {
-    @Suite("Alerts and the dashboard", .enabled(if: Promtool.isThere, "promtool is missing: install prometheus"))
+    @Suite("Alerts and the dashboard", .long, .enabled(if: Promtool.isThere, "promtool is missing: install prometheus"))
     struct MonitoringTests {
         private static let folder = "\(DocumentationPage.root)/cluster/monitoring"
 

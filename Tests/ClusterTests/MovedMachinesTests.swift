@@ -1,8 +1,9 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Members that change address or were offline")
+    @Suite("Members that change address or were offline", .long)
     struct MovedMachinesTests {
         @Test("when one of two members restarts at an unknown address, they elect a leader and keep working")
         func oneOfTwo() async throws {

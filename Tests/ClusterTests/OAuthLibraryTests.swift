@@ -1,9 +1,10 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
     /// Runs complete OAuth 2 flows, starting with discovery, using only third-party client code.
-    @Suite("Third-party OAuth clients")
+    @Suite("Third-party OAuth clients", .long)
     struct OAuthLibraryTests {
         @Test(
             "Authlib accepts the metadata, authenticates by secret, key and certificate, introspects and revokes",

@@ -1,5 +1,6 @@
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -8,7 +9,7 @@ extension ClusterTests {
     @Suite("Auth subrequests of simulated proxies")
     struct ProxyQuestionTests {
         @Test(
-            "the Envoy and ingress-nginx examples allow only authorized tokens, with any HTTP method",
+            "the Envoy and ingress-nginx examples allow only authorized tokens, with any HTTP method", .long,
             .enabled("no Python with Envoy's schema: see cluster/test") { await PythonTool.hasSchemas },
             arguments: ["envoy", "ingress"])
         func questions(proxy: String) async throws {
@@ -61,7 +62,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manifests match the published Kubernetes schemas",
+            "the manifests match the published Kubernetes schemas", .long,
             .enabled("no Python with Kubernetes' schemas: see cluster/test") { await PythonTool.hasSchemas })
         func manifests() async throws {
             let folder = "\(PythonTool.repository)/cluster/kubernetes"

@@ -1,9 +1,10 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
     /// The examples under `cluster/proxies`, run as they are by the programs that they are for.
-    @Suite("Pages guarded by other people's proxies")
+    @Suite("Pages guarded by other people's proxies", .long)
     struct ProxyTests {
         @Test(
             "nginx lets through whom a member vouches for, tells the application who it is, and refuses all others",

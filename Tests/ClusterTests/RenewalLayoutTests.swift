@@ -4,20 +4,20 @@ import Testing
 extension ClusterTests {
     @Suite("Renewal of files with other owners, ACLs and mounts")
     struct RenewalLayoutTests {
-        /// One test, because the token files are checked while the certificates become due.
         @Test(
-            "a renewal keeps who can read a file, or fails before it asks the cluster",
+            "a renewal keeps who can read a file, or fails before it asks the cluster", .needsFakeTime,
             .enabled("needs root and mount namespaces") {
                 try await Command.run("sh", ["-c", "[ $(id -u) = 0 ] && unshare --mount setpriv --reuid 65534 true"])
                     .exitCode == 0
             })
         func layouts() async throws {
-            try await withCluster(["m1"]) { cluster in
+            try await withCluster(["m1"], hoursAhead: -80) { cluster in
                 let folder: String = try await GuardProgram.makeFolder()
                 defer { try? FileManager.default.removeItem(atPath: folder) }
                 let layouts = Layouts(
                     shell: try await ClusterShell(cluster, directory: folder), address: await cluster[0].address)
                 try await layouts.prepare()
+                try await cluster.setClocks(hoursAhead: 0)
                 try await layouts.keepAccess()
                 try await layouts.alternateUsers()
                 try await layouts.followLinks()
@@ -74,7 +74,7 @@ private struct Layouts {
             cp bin/credence program
             mkdir app
             credence client create billing --scope invoices > client
-            for name in kept foreign mounted; do credence trust issue --name $name --out app/$name --restricted --renewable --expires-in 54s; done
+            for name in kept foreign mounted; do credence trust issue --name $name --out app/$name --restricted --renewable --expires-in 100h; done
             chmod 755 . program; chmod 644 client ca.crt app/*.crt
             chown -R 65534:65534 app; chown 0:0 app/foreign.crt
             python3 attributes.py access app/kept.key
@@ -138,9 +138,6 @@ private struct Layouts {
         let (before, fingerprint): (String, String) = (
             try await access("app/kept.crt app/kept.key"), try await shell.fingerprint("app/kept")
         )
-        _ = try await eventually("the certificates are due") {
-            try await shell.attempt("openssl x509 -in app/mounted.crt -noout -checkend 16").exitCode == 1 ? true : nil
-        }
         try await shell.run(certificate("kept"))
         #expect(try await shell.fingerprint("app/kept") != fingerprint)
         #expect(try await access("app/kept.crt app/kept.key") == before)

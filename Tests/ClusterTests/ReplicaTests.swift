@@ -1,4 +1,5 @@
 import JOSE
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -100,7 +101,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a member joins a cluster whose long log starts with members that have all been removed")
+        @Test("a member joins a cluster whose long log starts with members that have all been removed", .long)
         func founderGone() async throws {
             try await withCluster(["m1"]) { cluster in
                 let founder = await cluster[0]
@@ -122,7 +123,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a replica that was offline while all voters were replaced finds them through another replica")
+        @Test("a replica that was offline while all voters were replaced finds them through another replica", .long)
         func votersReplaced() async throws {
             try await withCluster(["m1", "m2", "m3", "m4", "m5"]) { cluster in
                 let members = await cluster.members

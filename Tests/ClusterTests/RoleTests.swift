@@ -1,5 +1,6 @@
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -41,6 +42,7 @@ extension ClusterTests {
 
         @Test(
             "nginx admits a token that Authlib issued through a role on another member, until the role is narrowed",
+            .long,
             .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil },
             .enabled("no Authlib: see cluster/test") { await PythonTool.has("requests, authlib") })
         func portal() async throws {

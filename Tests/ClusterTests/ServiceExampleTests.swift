@@ -1,10 +1,11 @@
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
     @Suite(
-        "The examples in Protect your service",
+        "The examples in Protect your service", .long,
         .enabled("python3, node or go is missing: see cluster/test") {
             try await Command.run("sh", ["-c", "command -v python3 && command -v node && command -v go"]).exitCode == 0
         })

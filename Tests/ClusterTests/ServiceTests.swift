@@ -167,7 +167,7 @@ extension ClusterTests {
             do {
                 let first = try await eventually("the member starts") { server.child.flatMap { Server.catches(SIGHUP, $0) ? $0 : nil } }
                 kill(first, SIGTERM)
-                _ = try await eventually("it ends", within: .seconds(30)) { server.isRunning ? nil : true }
+                _ = try await eventually("it ends") { server.isRunning ? nil : true }
                 #expect(try await server.waitForEnd() == .exited(128 + SIGTERM))
             } catch {
                 _ = try? await server.end(by: .kill)
@@ -213,13 +213,13 @@ extension ClusterTests {
                 ["-c", #"exec "$0" "$@" 2>"$LOG_PIPE""#, Binary.path] + cluster.foundingArguments(of: member) + TestCluster.logArguments,
                 log: member.log, binary: "sh", environment: ["LOG_PIPE": log.path])
             do {
-                _ = try await eventually("m1 is ready", within: .seconds(60)) { try await member.isReady() ? true : nil }
+                _ = try await eventually("m1 is ready") { try await member.isReady() ? true : nil }
                 for _ in 0..<10 { #expect(try await member.callLocally("GET", "/1.0").status == 200) }
                 if isReadLater {
                     _ = try await eventually("the log comes") { log.read().contains(" serving ") ? true : nil }
                 }
                 server.send(.terminate)
-                _ = try await eventually("m1 ends", within: .seconds(60)) { server.isRunning ? nil : true }
+                _ = try await eventually("m1 ends") { server.isRunning ? nil : true }
                 #expect(try await server.waitForEnd() == .exited(0))
                 if isReadLater {
                     let last = log.read().split(separator: "\n").last ?? ""
@@ -243,10 +243,10 @@ extension ClusterTests {
                 try #require(limited.exitCode == 0, "\(limited.transcript)")
                 var requests: [HalfRequest] = []
                 for _ in 0..<50 { requests.append(try HalfRequest(to: member.socket)) }
-                _ = try await eventually("it is said", within: .seconds(60)) { Files.text(member.log).contains("cannot accept connections; new clients are waiting") ? true : nil }
+                _ = try await eventually("it is said") { Files.text(member.log).contains("cannot accept connections; new clients are waiting") ? true : nil }
                 for request in requests { request.end() }
                 requests = []
-                _ = try await eventually("m1 answers", within: .seconds(60)) {
+                _ = try await eventually("m1 answers") {
                     try await member.callLocally("GET", "/readyz", options: ["--max-time", "2"]).status == 200 ? true : nil
                 }
                 #expect(try await member.call("GET", "/healthz").status == 200)

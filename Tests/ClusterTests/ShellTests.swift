@@ -1,7 +1,8 @@
+import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("In shells and on terminals")
+    @Suite("In shells and on terminals", .long)
     struct ShellTests {
         /// What bash offers when the cursor stands behind `words`, as its completion asks for it.
         private func completions(_ words: [String]) async throws -> [String] {

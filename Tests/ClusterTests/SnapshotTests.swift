@@ -57,7 +57,7 @@ extension ClusterTests {
                 _ = try await cluster.end(victim, by: .terminate)
                 try await Self.forgeEffects(of: victim)
                 try await cluster.launch(victim)
-                _ = try await eventually("it has left service and come back", within: .seconds(60)) {
+                _ = try await eventually("it has left service and come back") {
                     let log = Files.text(victim.log)
                     return log.contains("differs from the state of") && log.contains("this member is back in service") ? true : nil
                 }
@@ -77,7 +77,7 @@ extension ClusterTests {
                 try await cluster.launch(members[1])
 
                 // Of two, the one that does not lead: nobody can tell who is right.
-                let victim = try await eventually("a member says that it differs", within: .seconds(60)) { () -> Member? in
+                let victim = try await eventually("a member says that it differs") { () -> Member? in
                     for member in members {
                         let ready = try await member.callLocally("GET", "/readyz")
                         if ready.status == 503, ready.body.contains("differs from the state of") { return member }
@@ -95,7 +95,7 @@ extension ClusterTests {
                 #expect(try await victim.revoke(token, by: admin) == nil, "it takes no changes either")
                 let transferred = try await leader.transfer(to: victim)
                 #expect(transferred.exitCode == 0, "\(transferred.transcript)")
-                _ = try await eventually("it does not lead on", within: .seconds(30)) {
+                _ = try await eventually("it does not lead on") {
                     try await cluster.leader(accordingTo: leader, of: members) == leader ? true : nil
                 }
 

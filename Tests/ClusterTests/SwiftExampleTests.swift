@@ -100,7 +100,7 @@ extension ClusterTests {
 
     @Suite(
         "The Swift library with real members", .serialized,
-        .enabled(if: SwiftExample.directory != nil, "run cluster/build-example and set CREDENCE_EXAMPLE_BUILD"))
+        .enabled(if: SwiftExample.directory != nil, "run Tests/Scripts/build-example and set CREDENCE_EXAMPLE_BUILD"))
     struct SwiftExampleTests {
         @Test("The example responds with 200, 401 and 403, and rejects a token right after its revocation")
         func decisions() async throws {

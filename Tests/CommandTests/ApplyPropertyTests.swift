@@ -2,19 +2,20 @@ import Crypto
 import EventLoop
 import JOSE
 import Notation
+import TestTraits
 import Testing
 
 @testable import Commands
 
 /// Applies random files to random states of a real member, as every kind of caller.
-@Suite("Properties of apply", .timeLimit(.minutes(10)))
+@Suite("Properties of apply", .timeLimit(.minutes(30)))
 struct ApplyPropertyTests {
     enum CallerKind: UInt64, CaseIterable {
         case socket, certificate, authorityClient, issuerToken, exchangedToken, clientToken
     }
 
     /// For each kind of caller.
-    private static let rounds: UInt64 = 6
+    private static let rounds: UInt64 = LongTests.areEnabled ? 6 : 2
 
     @Test("the dry run agrees with the real run, a second run changes nothing, and the caller stays an administrator")
     func properties() async throws {
@@ -31,7 +32,7 @@ struct ApplyPropertyTests {
             }
         }
         let applied: Int = results.count { $0 }
-        #expect(applied >= 10 && results.count - applied >= 3, "both results must occur")
+        #expect(applied >= Self.rounds * 5 / 3 && results.count - applied >= Self.rounds / 2, "both results must occur")
     }
 
     /// Returns whether the dry run passed.

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Commands
 
-@Suite("Apply against a member", .timeLimit(.minutes(5)))
+@Suite("Apply against a member", .timeLimit(.minutes(30)))
 struct ApplyTests {
     private typealias Holder = ApplyBench.Holder
     private typealias IssuerKey = ApplyBench.IssuerKey

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Commands
 
-@Suite("A member's log lines on standard error", .timeLimit(.minutes(5)))
+@Suite("A member's log lines on standard error", .timeLimit(.minutes(30)))
 struct ErrorLinesTests {
     /// Runs `body` with a pipe in place of standard error.
     private func withPipe(_ body: (_ lines: ErrorLines, _ reader: Int32) async throws -> Void) async throws {

@@ -1,4 +1,4 @@
-"""Runs the flows against three real members. cluster/console-test calls it."""
+"""Runs the flows against three real members. Tests/Scripts/console-test calls it."""
 
 import argparse
 import importlib
@@ -21,7 +21,7 @@ for topic in ("sign_in", "credentials", "roles", "revocation", "display", "netwo
 
 
 def main():
-    parser = argparse.ArgumentParser(prog="cluster/console-test")
+    parser = argparse.ArgumentParser(prog="Tests/Scripts/console-test")
     parser.add_argument("--all", action="store_true", help="also run the long flows")
     parser.add_argument("--long", action="store_true", help="run only the long flows")
     parser.add_argument("--only", action="append", default=[], help="run only the flows whose name contains this text")

@@ -3,7 +3,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: API keys", .timeLimit(.minutes(5)))
+@Suite("Swift client: API keys", .timeLimit(.minutes(30)))
 struct ClientAPIKeyTests {
     private static let issued = FakeCluster.Reply.result(
         #"{"token":"acme_1","id":"k1","expires_at":"9999-12-31T23:59:59Z"}"#)

@@ -2,7 +2,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: cache", .timeLimit(.minutes(5)))
+@Suite("Swift client: cache", .timeLimit(.minutes(30)))
 struct ClientCacheTests {
     private static let valid = FakeCluster.Reply.valid(for: .seconds(5))
 

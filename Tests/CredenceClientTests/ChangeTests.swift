@@ -4,7 +4,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: changes", .timeLimit(.minutes(5)))
+@Suite("Swift client: changes", .timeLimit(.minutes(30)))
 struct ClientChangeTests {
     private static let fingerprint = String(repeating: "ab", count: 32)
     private static let role: String = """

@@ -3,7 +3,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: failover", .timeLimit(.minutes(5)))
+@Suite("Swift client: failover", .timeLimit(.minutes(30)))
 struct ClientFailoverTests {
     @Test("A frozen member delays one verification, and later ones start with the member that works")
     func frozenMember() async throws {

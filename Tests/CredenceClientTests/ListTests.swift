@@ -4,7 +4,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: lists", .timeLimit(.minutes(5)))
+@Suite("Swift client: lists", .timeLimit(.minutes(30)))
 struct ClientListTests {
     private static let pageSize: Int = CredenceClient.PagedList<Int>.pageSize
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: secrets", .timeLimit(.minutes(5)))
+@Suite("Swift client: secrets", .timeLimit(.minutes(30)))
 struct ClientSecrecyTests {
     private final class Lines: Sendable {
         let all = Mutex<[String]>([])

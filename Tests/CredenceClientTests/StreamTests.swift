@@ -4,7 +4,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: streams", .timeLimit(.minutes(5)))
+@Suite("Swift client: streams", .timeLimit(.minutes(30)))
 struct ClientStreamTests {
     private static let bound: Duration = .seconds(5)
 

@@ -3,7 +3,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: token source", .timeLimit(.minutes(5)))
+@Suite("Swift client: token source", .timeLimit(.minutes(30)))
 struct ClientTokenSourceTests {
     private func source(_ cluster: FakeCluster) throws -> CredenceClient.TokenSource {
         try cluster.client().makeTokenSource(

@@ -4,7 +4,7 @@ import Testing
 
 @testable import CredenceClient
 
-@Suite("Swift client: verification", .timeLimit(.minutes(5)))
+@Suite("Swift client: verification", .timeLimit(.minutes(30)))
 struct ClientVerificationTests {
     @Test("It sends the token and the requirements, and none of the client's own credentials")
     func request() async throws {

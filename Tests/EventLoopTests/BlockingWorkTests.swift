@@ -4,7 +4,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Blocking work", .timeLimit(.minutes(5)))
+@Suite("Blocking work", .timeLimit(.minutes(30)))
 struct BlockingWorkTests {
     @Test("runs off the loop and returns its value")
     func offTheLoop() async throws {

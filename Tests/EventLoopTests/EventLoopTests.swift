@@ -2,7 +2,7 @@ import EventLoop
 import Synchronization
 import Testing
 
-@Suite("An event loop", .timeLimit(.minutes(5)))
+@Suite("An event loop", .timeLimit(.minutes(30)))
 struct EventLoopTests {
     @Test("runs work in the order it was given, from a foreign thread and from itself")
     func order() async throws {

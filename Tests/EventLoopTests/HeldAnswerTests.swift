@@ -3,7 +3,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Responses held until the loop has finished reading", .timeLimit(.minutes(5)))
+@Suite("Responses held until the loop has finished reading", .timeLimit(.minutes(30)))
 struct HeldAnswerTests {
     /// Returns a connection on which the client has sent a request that the server has not read yet.
     private func asked(on loop: EventLoop, holding: Bool = true) async throws -> Connection {

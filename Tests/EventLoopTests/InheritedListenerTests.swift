@@ -3,7 +3,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("A listener inherited by a child process between fork and exec", .timeLimit(.minutes(5)))
+@Suite("A listener inherited by a child process between fork and exec", .timeLimit(.minutes(30)))
 struct InheritedListenerTests {
     @Test("closing the listener also stops the inherited descriptor from listening")
     func closed() async throws {

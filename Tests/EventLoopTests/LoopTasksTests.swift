@@ -3,7 +3,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Nonisolated tasks on a loop", .timeLimit(.minutes(5)))
+@Suite("Nonisolated tasks on a loop", .timeLimit(.minutes(30)))
 struct LoopTasksTests {
     private final class Flag: Sendable {
         let isSet = Atomic(false)

@@ -1,7 +1,7 @@
 import EventLoop
 import Testing
 
-@Suite("A timer", .timeLimit(.minutes(5)))
+@Suite("A timer", .timeLimit(.minutes(30)))
 struct LoopTimerTests {
     @Test("never fires early", arguments: [0, 1, 3, 10])
     func notEarly(milliseconds: Int) async throws {

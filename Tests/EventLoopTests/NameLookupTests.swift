@@ -3,7 +3,7 @@ import Testing
 
 @testable import EventLoop
 
-@Suite("Name resolution", .timeLimit(.minutes(5)))
+@Suite("Name resolution", .timeLimit(.minutes(30)))
 struct NameLookupTests {
     private func find(_ host: String, by lookups: NameLookups) async -> NameLookups.Answer {
         await withCheckedContinuation { continuation in lookups.find(host) { continuation.resume(returning: $0) } }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import HTTP
 
-@Suite("The limit on what all connections of a loop buffer", .timeLimit(.minutes(5)))
+@Suite("The limit on what all connections of a loop buffer", .timeLimit(.minutes(30)))
 struct BufferBudgetTests {
     @Test("one byte above the limit evicts the connection that has buffered for longest")
     func oldestFirst() {

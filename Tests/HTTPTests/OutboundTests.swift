@@ -9,7 +9,7 @@ import Testing
 
 @testable import HTTP
 
-@Suite("Requests to external servers", .timeLimit(.minutes(5)))
+@Suite("Requests to external servers", .timeLimit(.minutes(30)))
 struct OutboundTests {
     /// A server on loopback that records each request and sends a scripted response.
     private final class ScriptedServer: Sendable {

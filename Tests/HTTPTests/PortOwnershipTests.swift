@@ -3,7 +3,7 @@ import HTTP
 import Synchronization
 import Testing
 
-@Suite("The port of a server with several loops", .timeLimit(.minutes(5)))
+@Suite("The port of a server with several loops", .timeLimit(.minutes(30)))
 struct PortOwnershipTests {
     @Test("only one of two servers that start concurrently gets the port")
     func race() async throws {

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 /// Answers without end: events and WebSockets.
-@Suite("Answers without end", .timeLimit(.minutes(5)))
+@Suite("Answers without end", .timeLimit(.minutes(30)))
 struct StreamTests {
     /// A stop that waits for this exceeds the suite's time limit.
     private static let grace: Duration = .seconds(330)

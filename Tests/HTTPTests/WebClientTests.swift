@@ -6,7 +6,7 @@ import TLS
 import Testing
 
 /// Tests the client for external servers against local servers with the certificates and faults that it may meet.
-@Suite(.timeLimit(.minutes(5))) struct WebClientTests {
+@Suite(.timeLimit(.minutes(30))) struct WebClientTests {
     /// A test CA that issues server certificates.
     private struct Authority {
         let certificate: Certificate

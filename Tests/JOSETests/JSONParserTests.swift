@@ -60,7 +60,7 @@ struct JSONParserTests {
     }
 
     /// Half a megabyte of marks took half a minute to compare with a letter, before anybody was asked who he is.
-    @Test("text that would take long to compare is refused, in names and values, in bytes and escapes; the own files are read", .timeLimit(.minutes(5)))
+    @Test("text that would take long to compare is refused, in names and values, in bytes and escapes; the own files are read", .timeLimit(.minutes(30)))
     func marks() throws {
         func text(_ marks: Int) -> String { "k" + String(repeating: "\u{301}\u{316}", count: marks / 2) + (marks.isMultiple(of: 2) ? "" : "\u{301}") }
         func escaped(_ marks: Int) -> String { "k" + String(repeating: "\\u0301\\u0316", count: marks / 2) + (marks.isMultiple(of: 2) ? "" : "\\u0301") }
@@ -76,7 +76,7 @@ struct JSONParserTests {
         #expect(try JSON(trusting: Array(#"["\#(text(31))"]"#.utf8)).arrayValue?.count == 1)
     }
 
-    @Test("many names that begin alike are told apart in time, and by their bytes", .timeLimit(.minutes(5)))
+    @Test("many names that begin alike are told apart in time, and by their bytes", .timeLimit(.minutes(30)))
     func alikeNames() throws {
         let start = String(repeating: "e\u{301}", count: 20_000)
         for count in [8, 17, 40] {

@@ -1,12 +1,13 @@
 import Crypto
 import Raft
+import TestTraits
 import Testing
 import TrustStore
 
 @testable import Cluster
 
 /// A data key rotation is a single atomic log entry, which limits the number of members and keys.
-@Suite("The size of a data key rotation")
+@Suite("The size of a data key rotation", .long)
 struct RotationSizeTests {
     private static func fits(members: Int, rsaKeys: Int) throws -> Bool {
         let secret = SecretBytes(count: AESGCM.keyByteCount)

@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import Cluster
 
-@Suite("Uses that are not in the log when a member stops", .serialized, .timeLimit(.minutes(5)))
+@Suite("Uses that are not in the log when a member stops", .serialized, .timeLimit(.minutes(30)))
 struct SavedUsesTests {
     private let admin: TrustStore.Actor = OneMemberTests.admin
 

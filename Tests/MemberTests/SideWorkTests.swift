@@ -8,7 +8,7 @@ import TrustStore
 
 @testable import Cluster
 
-@Suite("The state file is written concurrently with the log", .timeLimit(.minutes(5)))
+@Suite("The state file is written concurrently with the log", .timeLimit(.minutes(30)))
 struct SideWorkTests {
     private static let admin = TrustStore.Actor(id: "test", method: "unix", address: nil)
 

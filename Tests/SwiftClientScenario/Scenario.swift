@@ -4,7 +4,7 @@ import Foundation
 import JWTKit
 
 /// Calls every part of the Swift library against a real cluster, and exits with code 1 at the first wrong result.
-/// `cluster/build-example` builds this program, and `SwiftExampleTests` runs it.
+/// `Tests/Scripts/build-example` builds this program, and `SwiftExampleTests` runs it.
 @main
 struct Scenario {
     struct Failure: Error {

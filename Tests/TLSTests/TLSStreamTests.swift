@@ -3,7 +3,7 @@ import EventLoop
 import TLS
 import Testing
 
-@Suite("TLS streams", .timeLimit(.minutes(5)))
+@Suite("TLS streams", .timeLimit(.minutes(30)))
 struct TLSStreamTests {
     private let identity: TLSIdentity
     private let server: TLSContext

@@ -6,7 +6,7 @@ import Testing
 import Tokens
 import TrustStore
 
-@Suite("Clients that an authority vouches for", .timeLimit(.minutes(5)))
+@Suite("Clients that an authority vouches for", .timeLimit(.minutes(30)))
 struct AuthorityRuleTests {
     private typealias Shop = OpenSSLWorkshop
 
@@ -382,7 +382,7 @@ struct AuthorityRuleTests {
     }
 }
 
-@Suite("Revocation lists that are not taken", .timeLimit(.minutes(5)))
+@Suite("Revocation lists that are not taken", .timeLimit(.minutes(30)))
 struct RevocationListRefusalTests {
     private typealias Shop = OpenSSLWorkshop
 

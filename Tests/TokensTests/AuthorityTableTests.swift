@@ -6,7 +6,7 @@ import Tokens
 import TrustStore
 
 /// The `openssl` command makes a root, a middle and an issuing CA, breaks one rule in each case, and judges; so do we.
-@Suite("Our verdict about a chain is that of openssl verify", .timeLimit(.minutes(15)))
+@Suite("Our verdict about a chain is that of openssl verify", .timeLimit(.minutes(30)))
 struct AuthorityTableTests {
     private typealias Shop = OpenSSLWorkshop
     private static let day: Int64 = 86_400

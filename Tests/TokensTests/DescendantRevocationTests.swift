@@ -3,6 +3,7 @@ import HashTreeCollections
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 import Tokens
 import TrustStore
@@ -63,7 +64,7 @@ struct DescendantRevocationTests {
     @Test("in random histories, exactly the credential and its descendants stop working")
     func histories() throws { try search(0..<25) }
 
-    @Test("the same holds in many more histories")
+    @Test("the same holds in many more histories", .long)
     func withMoreSeeds() throws { try search(25..<300) }
 
     @Test(

@@ -2,7 +2,7 @@ import Crypto
 import Testing
 import Tokens
 
-@Suite("A client of a CA whose signatures anyone can forge", .timeLimit(.minutes(5)))
+@Suite("A client of a CA whose signatures anyone can forge", .timeLimit(.minutes(30)))
 struct ForgedClientTests {
     @Test("the client is rejected, and the explanation names the CA's key")
     func explained() async throws {

@@ -1,6 +1,7 @@
 import Crypto
 import HashTreeCollections
 import Notation
+import TestTraits
 import Testing
 import Tokens
 import TrustStore
@@ -12,7 +13,7 @@ struct NobodyGainsByRenewalTests {
     @Test("only the latest certificate of an entry that is still trusted can renew")
     func histories() throws { try Self.search(1...25) }
 
-    @Test("the invariants hold for many more seeds")
+    @Test("the invariants hold for many more seeds", .long)
     func withMoreSeeds() throws { try Self.search(26...150) }
 
     private static func search(_ seeds: ClosedRange<UInt64>) throws {

@@ -3,6 +3,7 @@ import FoundationEssentials
 import HashTreeCollections
 import JOSE
 import Notation
+import TestTraits
 import Testing
 import Tokens
 import TrustStore
@@ -146,7 +147,7 @@ struct NobodyGainsTests {
         try await Self.search(named.map { $0...$0 } ?? 1...15)
     }
 
-    @Test("the invariants hold for many more seeds")
+    @Test("the invariants hold for many more seeds", .long)
     func withMoreSeeds() async throws { try await Self.search(16...50) }
 
     private static func search(_ seeds: ClosedRange<UInt64>) async throws {
@@ -160,7 +161,7 @@ struct NobodyGainsTests {
             count.steps > seeds.count * 10 && count.losses > seeds.count * 5, "the histories take trust away: \(count)")
     }
 
-    @Test("the search finds a violation for each disabled safeguard")
+    @Test("the search finds a violation for each disabled safeguard", .long)
     func faults() async throws {
         let cast = try await TrustCast.make()
         let key = try TestKeys.make(.es256)

@@ -1,6 +1,7 @@
 import JOSE
 import Notation
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -123,7 +124,7 @@ struct RevocationRowTests {
         #expect(table.count == 1 && table.contains(id) && table[id]?.reason == reasons.last)
     }
 
-    @Test("a table that was loaded at once has every id, and goes on growing and shrinking")
+    @Test("a table that was loaded at once has every id, and goes on growing and shrinking", .long)
     func large() {
         var random = SplitMix64(seed: 6)
         func next() -> RevocationRecord {

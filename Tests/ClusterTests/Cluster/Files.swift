@@ -3,7 +3,8 @@ import FoundationEssentials
 /// Files as a test reads them: whole, as bytes.
 enum Files {
     /// Debian's library for other times.
-    static let fakeTime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1"
+    static let fakeTime = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64", "/usr/lib"]
+        .map { "\($0)/faketime/libfaketime.so.1" }.first(where: FileManager.default.fileExists) ?? ""
 
     static func bytes(_ path: String) throws -> [UInt8] {
         try [UInt8](Data(contentsOf: URL(filePath: path)))

@@ -12,6 +12,9 @@ actor TestCluster {
     private(set) var members: [Member] = []
     private(set) var adminToken = ""
     private var servers: [String: Server] = [:]
+    /// How each member was last started.
+    private var launches: [String: (member: Member, arguments: [String])] = [:]
+    private var clock: [String: String?] = [:]
 
     nonisolated var adminTokenFile: String { "\(directory)/admin.token" }
     private nonisolated var passphraseFile: String { "\(directory)/passphrase" }
@@ -91,7 +94,18 @@ extension TestCluster {
     ) async throws {
         servers[member.name] = try await Server.start(
             leadingArguments + member.serveArguments(keystoreArguments + Self.logArguments + Self.reserveArguments + arguments), log: member.log, binary: binary,
-            environment: environment)
+            environment: clock.merging(environment) { $1 })
+        launches[member.name] = (member, arguments)
+    }
+
+    /// Restarts the running members with their clocks this far from the real time, so that a test does not wait for an expiry or race it.
+    func setClocks(hoursAhead hours: Int) async throws {
+        let offset = hours < 0 ? "\(hours)h" : "+\(hours)h"
+        clock = hours == 0 ? [:] : ["LD_PRELOAD": Files.fakeTime, "FAKETIME": offset, "FAKETIME_DONT_FAKE_MONOTONIC": "1"]
+        let running = servers.keys.compactMap { launches[$0] }
+        for (member, _) in running { try await kill(member) }
+        for (member, arguments) in running { try await launch(member, arguments: arguments) }
+        for (member, _) in running { try await awaitReady(member) }
     }
 
     func awaitReady(_ member: Member) async throws {
@@ -217,11 +231,12 @@ extension TestCluster {
 /// `firstArguments` are for the member that founds it.
 func withCluster(
     _ names: [String] = ["m1", "m2", "m3"], keystore: TestCluster.Keystore = .openKeyFile, arguments: [String] = [],
-    firstArguments: [String] = [], below folder: String = "/tmp",
+    firstArguments: [String] = [], below folder: String = "/tmp", hoursAhead: Int = 0,
     _ body: (TestCluster) async throws -> Void
 ) async throws {
     let cluster = try TestCluster(keystore: keystore, below: folder)
     do {
+        try await cluster.setClocks(hoursAhead: hoursAhead)
         try await cluster.found(names[0], arguments: arguments + firstArguments)
         let first = await cluster[0]
         for name in names.dropFirst() {

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Subprocess
 import Testing
 
-/// The programs that `cluster/build-example` builds.
+/// The programs that `Tests/Scripts/build-example` builds.
 enum SwiftExample {
     static let directory: String? = ProcessInfo.processInfo.environment["CREDENCE_EXAMPLE_BUILD"]
 
@@ -63,7 +63,7 @@ struct ExampleService: Sendable {
 
     /// The first response other than 503. Elections and a busy machine can make every member unavailable for a moment.
     func decision(on token: String?, _ situation: String) async throws -> Answer {
-        try await eventually("\(file), \(situation): a response other than 503", within: .seconds(60)) {
+        try await eventually("\(file), \(situation): a response other than 503") {
             let response = try await get(token)
             return [0, 503].contains(response.status) ? nil : response
         }

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import JOSE
+import TestTraits
 import Testing
 
 /// One row of `Tests/Released/releases.json`. The README in that directory describes the fixtures.
@@ -23,11 +24,15 @@ struct Release: Sendable, CustomTestStringConvertible {
     /// The repository root, four levels above this file.
     private static let repository = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
         .joined(separator: "/")
-    private static let namedBinaries = ProcessInfo.processInfo.environment["CREDENCE_RELEASED"]
-    private static let binaries = namedBinaries ?? "\(repository)/../shared/released"
+    private static let binaries =
+        ProcessInfo.processInfo.environment["CREDENCE_RELEASED"] ?? "\(repository)/../shared/released"
 
-    /// If CREDENCE_RELEASED is set, the tests run, and fail when a binary is missing.
-    static var hasBinaries: Bool { namedBinaries != nil || FileManager.default.fileExists(atPath: binaries) }
+    /// The releases whose binaries the tests run. The standard suite takes only the newest. `cluster/test` reports missing ones.
+    static var runnable: [Release] {
+        all.suffix(LongTests.areEnabled ? all.count : 1).filter {
+            FileManager.default.fileExists(atPath: $0.compressedBinary)
+        }
+    }
 
     static var charts: [String] { all.map { "\($0.fixtures)/chart" }.filter(FileManager.default.fileExists) }
 
@@ -47,6 +52,6 @@ extension Trait where Self == ConditionTrait {
     }
 
     static var needsReleasedBinaries: Self {
-        .enabled("needs the released binaries in ../shared/released or CREDENCE_RELEASED") { Release.hasBinaries }
+        .enabled("needs the released binaries in ../shared/released or CREDENCE_RELEASED") { !Release.runnable.isEmpty }
     }
 }

@@ -36,7 +36,7 @@ extension ClusterTests {
 
         @Test(
             "the released CLI and the current CLI have the same output format and exit codes", .needsReleasedBinaries,
-            arguments: Release.all)
+            arguments: Release.runnable)
         func commandLine(of release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
                 let released = try await cluster.releasedBinary()

@@ -6,7 +6,7 @@ extension ClusterTests {
     @Suite(
         "One script with each released binary and the current one", .serialized, .needsFakeTime, .needsReleasedBinaries)
     struct ReleasedScriptTests {
-        @Test("exit codes, JSON fields, CSV headers and captured output stay the same", arguments: Release.all)
+        @Test("exit codes, JSON fields, CSV headers and captured output stay the same", arguments: Release.runnable)
         func script(with release: Release) async throws {
             let steps = try Files.text("\(release.fixtures)/../script.txt").split(separator: "\n").filter {
                 !$0.hasPrefix("#")

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -12,7 +13,7 @@ extension ClusterTests {
 
         @Test(
             "no valid token is rejected and no data is lost during upgrade, rollback at a held level, and re-upgrade",
-            arguments: Release.all
+            arguments: Release.runnable
         )
         func upgrade(from release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
@@ -30,7 +31,8 @@ extension ClusterTests {
 
         @Test(
             "a mixed-version cluster runs for a minute, each version leading for half of it, then fully upgrades",
-            arguments: Release.all)
+            .long,
+            arguments: Release.runnable)
         func aMinute(with release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
                 let members = cluster.members

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -237,7 +238,7 @@ extension ClusterTests {
             }
         }
 
-        @Test("a failed JWKS fetch causes a doctor warning, and tokens still verify")
+        @Test("a failed JWKS fetch causes a doctor warning, and tokens still verify", .long)
         func faults() async throws {
             try await Self.withIssuer(refresh: "10s") { cluster, issuer in
                 let member = await cluster[0]
@@ -247,14 +248,14 @@ extension ClusterTests {
                     ("broken", "no public keys"),
                 ] {
                     try await issuer.setFault(fault)
-                    _ = try await eventually("the doctor tells of \(fault)", within: .seconds(60)) {
+                    _ = try await eventually("the doctor tells of \(fault)") {
                         try await Self.finding(member)["detail"]?.stringValue?.contains(words) == true ? true : nil
                     }
                     #expect(try await Self.finding(member)["outcome"]?.stringValue == "warning")
                     #expect(try await Self.status(member, token) == 200, "\(fault)")
                 }
                 try await issuer.setFault(nil)
-                _ = try await eventually("the doctor is content", within: .seconds(60)) {
+                _ = try await eventually("the doctor is content") {
                     try await Self.finding(member)["outcome"]?.stringValue == "ok" ? true : nil
                 }
             }

@@ -1,5 +1,6 @@
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -177,7 +178,7 @@ extension ClusterTests {
         // MARK: - Third-party providers
 
         @Test(
-            "sign-in works with oidc-provider-mock",
+            "sign-in works with oidc-provider-mock", .long,
             .enabled("no oidc-provider-mock: see cluster/test") { await PythonTool.has("oidc_provider_mock") })
         func mock() async throws {
             try await withCluster(["m1"]) { cluster in
@@ -187,7 +188,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "sign-in works with glewlwyd",
+            "sign-in works with glewlwyd", .long,
             .enabled("no glewlwyd: see cluster/test") {
                 try await Command.run("which", ["glewlwyd", "sqlite3"]).exitCode == 0
             })

@@ -6,7 +6,7 @@ import Foundation
 enum Fuzz {
     typealias Target = @Sendable ([UInt8]) -> Void
 
-    /// `cluster/fuzz` reads the names from these lines. The targets up to `jws` parse what anybody can send.
+    /// `Tests/Scripts/fuzz` reads the names from these lines. The targets up to `jws` parse what anybody can send.
     private static let targets: [String: Target] = [
         "handler": HandlerTarget.request,
         "request": HTTPTargets.request,
@@ -40,7 +40,7 @@ enum Fuzz {
 
     static func setting(_ name: String) -> String {
         guard let value: String = ProcessInfo.processInfo.environment[name] else {
-            fatalError("\(name) is not set; start this program with cluster/fuzz")
+            fatalError("\(name) is not set; start this program with Tests/Scripts/fuzz")
         }
         return value
     }

@@ -1,5 +1,6 @@
 import Instants
 import Raft
+import TestTraits
 import Testing
 
 @testable import MemberCore
@@ -20,7 +21,7 @@ struct ClusterClockTests {
         arguments: troublesBesideReleased)
     func worldsBesideReleased(trouble: ClockWorld.Trouble) { Self.check(trouble, Self.seeds, besideReleased: true) }
 
-    @Test("the invariants hold for many more seeds", arguments: ClockWorld.Trouble.allCases)
+    @Test("the invariants hold for many more seeds", .long, arguments: ClockWorld.Trouble.allCases)
     func withMoreSeeds(trouble: ClockWorld.Trouble) {
         Self.check(trouble, Self.moreSeeds)
         if Self.troublesBesideReleased.contains(trouble) { Self.check(trouble, Self.moreSeeds, besideReleased: true) }

@@ -1,0 +1,88 @@
+# shellcheck shell=bash
+# How the scripts compile and link. lib.sh sources this file.
+
+need_swift() {
+    local version advice="install Swift 6.3 (https://www.swift.org/install/linux/), then run this again."
+    command -v swift >/dev/null 2>&1 || fail "Swift is not installed: $advice"
+    version="$(swift --version 2>/dev/null | sed -n 's/.*Swift version \([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)"
+    [ "$(printf '%s\n' 6.3 "${version:-0}" | sort -V | head -n 1)" = 6.3 ] || fail "Swift ${version:-of unknown version} is too old: $advice"
+}
+
+swift_resources() { swiftc -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p'; }
+
+# The scripts depend on the directory layout of the native build system, which is not the default of every toolchain.
+# The compiler spends a seventh less time with huge pages and a larger cache of freed memory.
+swift_build() { # option...
+    GLIBC_TUNABLES="${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=33554432}" \
+        swift build --build-system native "$@"
+}
+
+# The binary and the tests share these flags, so that the product is compiled once and the tests run the code that ships.
+compile_release() { # option...
+    drop_copied_build
+    swift_build -c release -debug-info-format none -Xswiftc -enable-testing -Xswiftc -use-ld=lld \
+        -Xswiftc -index-ignore-system-modules ${CREDENCE_STRICT:+-Xswiftc -warnings-as-errors} "$@"
+}
+
+build_release() { # product...
+    local product
+    for product in "$@"; do
+        compile_release --product "$product"
+        if [ "$product" = credence ]; then link_release; fi
+    done
+}
+
+# libyaml is linked statically where possible, so that a machine that runs 0.1.0 needs no additional library.
+link_release() {
+    local archives=()
+    mapfile -t archives < <(static_archive yaml)
+    link_binary .build/release/credence "${archives[@]}"
+}
+
+# Prints the path of a static library, or returns 1. Debian 12 names libuv's libuv_a.a.
+static_archive() { # name
+    local file
+    for file in "lib$1.a" "lib$1_a.a"; do
+        file="$(gcc -print-file-name="$file")"
+        if [ -f "$file" ]; then say "$file" && return; fi
+    done
+    return 1
+}
+
+# Links the compiled server with Swift's runtime, which distributions do not provide. SwiftPM's --static-swift-stdlib would
+# change the compiler's flags in a way that the tests cannot be built with.
+# The runtime refers to hypotf of glibc 2.35 in code that is discarded. --wrap drops that reference, and fails if it is ever used.
+link_binary() { # output static-archive...
+    local work archive name
+    work="$(mktemp -d "$1.XXXXXX")"
+    for archive in "${@:2}"; do
+        name="${archive##*/}"
+        ln -s "$archive" "$work/${name/_a.a/.a}"
+    done
+    swiftc -o "$work/credence" -static-stdlib -no-toolchain-stdlib-rpath -use-ld=lld -gnone -L "$work" \
+        -l_FoundationCShims -l_FoundationCollections -lswiftSynchronization \
+        -Xlinker --defsym=main=credence_main -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker --wrap=hypotf \
+        @.build/release/credence.product/Objects.LinkFileList && mv "$work/credence" "$1" && rm -r "$work"
+}
+
+# The compiler's caches contain absolute paths, so they are unusable in a copy of the checkout.
+drop_copied_build() {
+    local manifest
+    for manifest in .build/release.yaml .build/debug.yaml; do
+        if [ -e "$manifest" ] && ! grep --quiet --fixed-strings "\"$(pwd -P)/" "$manifest"; then
+            say ".build was created in another directory; deleting it and rebuilding"
+            rm -rf .build
+            return
+        fi
+    done
+}
+
+# Creates a package with the files of this one. Its manifest is Package.swift, followed by standard input.
+derive_package() { # directory
+    local entry
+    mkdir -p "$1"
+    for entry in *; do
+        [[ $entry == Package.* ]] || ln -sfn "$PWD/$entry" "$1/$entry"
+    done
+    cat Package.swift - >"$1/Package.swift"
+}
