@@ -21,15 +21,35 @@ jobs:
       image: swift:6.3-bookworm
       # The fault tests create network namespaces and mount small file systems.
       options: --privileged --init
+    env:
+      CREDENCE_RELEASED: /opt/released
     steps:
       - uses: actions/checkout@v4
         with:
-          # The format check and the upgrade tests use released commits.
+          # The upgrade tests build the previous release.
           fetch-depth: 0
           persist-credentials: false
       - name: Prepare the container
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           apt-get update
+          apt-get install -y --no-install-recommends bzip2 curl
+      # The tests install Helm, kube-apiserver, Traefik and actionlint with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.CREDENCE_RELEASED }}
+          key: released-${{ runner.arch }}-${{ hashFiles('Tests/Released/releases.json') }}
+      - name: Build the previous release
+        run: Tests/Scripts/build-released "$CREDENCE_RELEASED"
       - name: Run all tests
-        run: .ci/run
+        run: .ci/run --all --fail-on-skip
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-log
+          path: .build/test.log
+          include-hidden-files: true
