@@ -51,7 +51,7 @@ static_archive() { # name
 
 # Links the compiled server with Swift's runtime, which distributions do not provide. SwiftPM's --static-swift-stdlib would
 # change the compiler's flags in a way that the tests cannot be built with.
-# The runtime refers to hypotf of glibc 2.35 in code that is discarded. --wrap drops that reference, and fails if it is ever used.
+# The runtime's only symbol from after glibc 2.34 is a newer version of hypotf. Its alias hypotf32 has no newer version.
 link_binary() { # output static-archive...
     local work archive name
     work="$(mktemp -d "$1.XXXXXX")"
@@ -59,9 +59,10 @@ link_binary() { # output static-archive...
         name="${archive##*/}"
         ln -s "$archive" "$work/${name/_a.a/.a}"
     done
+    gcc -c -fPIC -x c -o "$work/hypotf.o" - <<<'float hypotf32(float, float); float hypotf(float x, float y) { return hypotf32(x, y); }'
     swiftc -o "$work/credence" -static-stdlib -no-toolchain-stdlib-rpath -use-ld=lld -gnone -L "$work" \
         -l_FoundationCShims -l_FoundationCollections -lswiftSynchronization \
-        -Xlinker --defsym=main=credence_main -Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker --wrap=hypotf \
+        -Xlinker --defsym=main=credence_main -Xlinker --gc-sections -Xlinker --no-export-dynamic "$work/hypotf.o" \
         @.build/release/credence.product/Objects.LinkFileList && mv "$work/credence" "$1" && rm -r "$work"
 }
 
