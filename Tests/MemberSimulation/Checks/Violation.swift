@@ -13,6 +13,7 @@ enum Invariant: String, Sendable {
     case deterministic = "E11"
     case justifiedUnknown = "E12"
     case boundedValidity = "E13"
+    case available = "E14"
 }
 
 struct Violation: Equatable, Sendable, CustomStringConvertible {

@@ -10,6 +10,9 @@ final class Machine {
     var address: String
     var clock: MachineClock
     var disk = Disk()
+    /// Added to each sync of the log, in microseconds.
+    var syncDelay: Int = 0
+    var diskStalledUntil: TrueTime = 0
     /// The peers from the join response.
     var bootstrapPeers: [Peer] = []
     /// The addresses of `--peer`.

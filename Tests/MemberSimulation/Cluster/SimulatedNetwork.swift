@@ -16,6 +16,9 @@ final class SimulatedNetwork {
     /// Every socket of the run. This array keeps them alive.
     private var sockets: [Socket] = []
 
+    /// Added to the delay of each packet, in microseconds.
+    var congestion: Int = 0
+
     init(of cluster: SimulatedCluster) { self.cluster = cluster }
 
     func isBlocked(from: Machine, to: Machine) -> Bool {
@@ -52,7 +55,7 @@ final class SimulatedNetwork {
             return socket.held.append(packet)
         }
         socket.lastArrival = max(
-            socket.lastArrival, cluster.now + cluster.random.int(in: cluster.profile.networkLatency))
+            socket.lastArrival, cluster.now + congestion + cluster.random.int(in: cluster.profile.networkLatency))
         remote.process.schedule(at: socket.lastArrival) { remote.process.transport.received(packet, on: remote) }
     }
 

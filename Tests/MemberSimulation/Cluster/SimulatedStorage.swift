@@ -18,6 +18,7 @@ final class SimulatedStorage {
     private var isFull = false
     private var hasReportedFull = false
     private(set) var hasFailed = false
+    private var isWritingSlowly: Bool = false
 
     init(of process: MemberProcess) {
         self.process = process
@@ -26,6 +27,9 @@ final class SimulatedStorage {
     }
 
     // MARK: - Faults
+
+    var isStalled: Bool { cluster.now < machine.diskStalledUntil }
+    var hasUnwrittenTerm: Bool { operations.contains { $0.hardState != nil } }
 
     func stall(for duration: Duration) { busyUntil = max(busyUntil, cluster.now + duration.microseconds) }
 
@@ -50,7 +54,20 @@ final class SimulatedStorage {
 
     func append(_ operation: StorageOperation) {
         operations.append(operation)
+        guard machine.syncDelay == 0, !isWritingSlowly else { return writeSlowly() }
         enqueue { $0.writeOperations(through: operation.id) }
+    }
+
+    /// As in production, all waiting operations share one write, and a term or a vote takes two syncs.
+    private func writeSlowly() {
+        guard !isWritingSlowly, let last: UInt64 = operations.last?.id else { return }
+        isWritingSlowly = true
+        busyUntil = max(busyUntil, cluster.now) + machine.syncDelay * (hasUnwrittenTerm ? 2 : 1)
+        enqueue { storage in
+            storage.writeOperations(through: last)
+            storage.isWritingSlowly = false
+            storage.writeSlowly()
+        }
     }
 
     func load(_ request: LoadRequest) {
@@ -170,7 +187,8 @@ final class SimulatedStorage {
     }
 
     private func enqueue(_ work: @escaping (SimulatedStorage) -> Void) {
-        busyUntil = max(busyUntil, cluster.now) + cluster.random.int(in: cluster.profile.diskLatency)
+        busyUntil =
+            max(busyUntil, cluster.now, machine.diskStalledUntil) + cluster.random.int(in: cluster.profile.diskLatency)
         process.schedule(at: busyUntil) { [unowned self] in if !hasFailed { work(self) } }
     }
 }

@@ -98,7 +98,7 @@ final class SimulatedTransport {
             guard let address = link.addresses.next() else { continue }
             guard !link.addresses.isOnlyHint(address) || seeds.take(address, now: process.now) else { continue }
             link.nextDial = nil
-            let delay = 2 * cluster.random.int(in: cluster.profile.networkLatency)
+            let delay = 2 * cluster.random.int(in: cluster.profile.networkLatency) + 4 * cluster.network.congestion
             process.schedule(at: cluster.now + delay) { [unowned self] in finishDialing(link, at: address) }
         }
     }

@@ -21,6 +21,7 @@ struct Campaign: Sendable {
     var minimumDuration = Duration.zero
     let threads: Int
     let failuresMax: Int
+    var runSeed: @Sendable (UInt64) -> RandomRun.Outcome = { RandomRun.outcome(ofSeed: $0) }
 
     func run() async -> Result {
         let progress = Progress()
@@ -39,9 +40,9 @@ struct Campaign: Sendable {
 
     private func runSeeds(_ progress: Progress) {
         while let seed = takeSeed(progress) {
-            var outcome = RandomRun.outcome(ofSeed: seed)
+            var outcome = runSeed(seed)
             if outcome.violation == nil, seed % Self.replayInterval == 0,
-                RandomRun.outcome(ofSeed: seed).trace != outcome.trace
+                runSeed(seed).trace != outcome.trace
             {
                 outcome.violation = Violation(
                     invariant: .deterministic, time: 0, detail: "two runs of the seed have different traces")

@@ -24,7 +24,7 @@ enum MemberSimulation {
         #endif
         if let verifiers = options.verifiers { return FleetRun.run(verifiers: verifiers, seed: options.firstSeed) }
         guard let seed = options.replayedSeed else { return await runCampaign(options) }
-        let outcome = RandomRun.outcome(ofSeed: seed, printsTrace: options.printsTrace)
+        let outcome = options.outcome(ofSeed: seed)
         print("seed \(seed): \(outcome.violation?.description ?? "no violation")")
         print("\(outcome.eventCount) events, trace \(String(outcome.trace, radix: 16))")
         return outcome.violation == nil
@@ -33,18 +33,21 @@ enum MemberSimulation {
     private static func runCampaign(_ options: Options) async -> Bool {
         let campaign = Campaign(
             firstSeed: options.firstSeed, seedCount: options.seeds ?? (options.minutes > 0 ? 0 : 200),
-            minimumDuration: .seconds(60 * options.minutes), threads: options.threads, failuresMax: failuresMax)
+            minimumDuration: .seconds(60 * options.minutes), threads: options.threads, failuresMax: failuresMax,
+            runSeed: { options.outcome(ofSeed: $0) })
         let result = await campaign.run()
-        for situation in Coverage.Situation.allCases { print("  \(situation): \(result.coverage[situation])") }
+        let situations: [Coverage.Situation] = options.judgesAvailability ? [] : Coverage.Situation.allCases
+        let mode: String = options.judgesAvailability ? " --availability" : ""
+        for situation in situations { print("  \(situation): \(result.coverage[situation])") }
         for failure in result.failures {
             print(
-                "seed \(failure.seed): \(failure.violation?.description ?? "")\n  replay: MemberSimulation --seed \(failure.seed) --trace"
+                "seed \(failure.seed): \(failure.violation?.description ?? "")\n  replay: MemberSimulation\(mode) --seed \(failure.seed) --trace"
             )
         }
         print(
             "\(result.seedCount) seeds, \(result.eventCount) events, \(result.failures.count) violations, trace \(String(result.trace, radix: 16))"
         )
-        let rare = Coverage.Situation.allCases.filter { result.coverage[$0] < result.seedCount / seedsPerSituation }
+        let rare = situations.filter { result.coverage[$0] < result.seedCount / seedsPerSituation }
         if !rare.isEmpty {
             print("these situations occurred too rarely: \(rare.map { "\($0)" }.joined(separator: ", "))")
         }

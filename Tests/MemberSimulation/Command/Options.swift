@@ -10,6 +10,7 @@ struct Options {
         usage: MemberSimulation [--seeds N] [--minutes M] [--from S] [--threads T]   Run seeds. The default is 200 seeds from 1.
                MemberSimulation --seed S [--trace]                                   Replay one seed.
                MemberSimulation --verifiers N [--from S]                             Time a revocation with N verifiers.
+        With --availability, a seed has only faults that must not interrupt verification.
         In the build of Tests/MemberMutants/build:
                MemberSimulation --mutants [--mutant ID]                              Check that each deliberate bug is caught.
                MemberSimulation --seed S --mutant ID [--trace]                       Replay one seed with a deliberate bug.
@@ -22,8 +23,13 @@ struct Options {
     var replayedSeed: UInt64?
     var verifiers: Int?
     var printsTrace = false
+    var judgesAvailability: Bool = false
     var runsMutants = false
     var mutant: String?
+
+    func outcome(ofSeed seed: UInt64) -> RandomRun.Outcome {
+        (judgesAvailability ? AvailabilityRun.outcome : RandomRun.outcome)(seed, printsTrace)
+    }
 
     init(_ arguments: [String]) throws(UsageError) {
         var rest = arguments[...]
@@ -45,6 +51,7 @@ struct Options {
                 let count = try number()
                 guard count + FleetRun.voters <= StateLimits.membersMax else { throw UsageError(argument: argument) }
                 verifiers = count
+            case "--availability": judgesAvailability = true
             case "--trace": printsTrace = true
             #if CREDENCE_MUTANTS
                 case "--mutants": runsMutants = true

@@ -7,6 +7,7 @@ final class Workload {
     private unowned let cluster: SimulatedCluster
     private var random: SeededRandom
     private var revokedCount = 0
+    var transfersLeadership: Bool = true
 
     init(on cluster: SimulatedCluster, seed: UInt64) {
         self.cluster = cluster
@@ -48,6 +49,7 @@ final class Workload {
             callAndPerhapsCancel(
                 .waitUntilApplied(cluster.checker.acknowledgedIndex.next, timeout: timeout), on: process)
         case 90..<95: cluster.calls.begin(.refreshReports, on: process)
+        case _ where !transfersLeadership: break
         default: cluster.calls.begin(.transferLeadership(to: nil, timeout: timeout), on: process)
         }
     }
