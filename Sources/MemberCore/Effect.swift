@@ -15,6 +15,8 @@ package enum Effect: Sendable {
     case confirmFreshness(MonotonicInstant)
     /// The current view counts as never confirmed.
     case withdrawFreshness
+    /// The current view counts as stale until the next confirmation, whatever its age is.
+    case doubtAge
     /// Cluster time is `offset` milliseconds ahead of the monotonic clock. It may be relied on only if `isKnown`.
     case setClusterTime(offset: Int64?, isKnown: Bool)
     case setLifecycle(Lifecycle)

@@ -91,6 +91,7 @@ struct RaftSummary {
     /// True while the log has entries that are not durable on this member.
     var hasUnwrittenEntries = false
     var incomingSnapshot: SnapshotProgress?
+    var isDiskSlow: Bool = false
 }
 
 extension RaftSummary {
@@ -100,6 +101,6 @@ extension RaftSummary {
         self.init(
             leader: raft.leader, term: raft.term, isLeader: raft.isLeader, configuration: raft.configuration,
             commitIndex: raft.commitIndex, hasUnwrittenEntries: raft.durableIndex < raft.lastIndex,
-            incomingSnapshot: raft.incomingSnapshot)
+            incomingSnapshot: raft.incomingSnapshot, isDiskSlow: raft.isDiskSlow)
     }
 }

@@ -55,15 +55,15 @@ struct DiskLedger: Sendable {
         return nextOperation  // staged by this very step
     }
 
-    /// How long the oldest log write has been on its way, in ticks.
-    ///
-    /// - Parameter isFull: what only appends waits for space then, and says nothing of the disk.
-    func oldestWriteAge(at now: UInt64, whenFull isFull: Bool) -> UInt64 {
-        for entry in pending where entry.covers != nil && (entry.isEssential || !isFull) { return now - entry.issuedAt }
-        return 0
+    /// How long the write of this entry has been pending, in ticks. Nil if the entry is durable.
+    func age(ofWriting index: LogIndex, at now: UInt64) -> UInt64? {
+        guard index > durable else { return nil }
+        return pending.first { $0.covers ?? .zero >= index }.map { now - $0.issuedAt }
     }
 
-    /// The same of every write, also of one that says nothing but a vote.
+    /// How long the oldest write has been pending, in ticks.
+    ///
+    /// - Parameter isFull: what only appends waits for space then, and says nothing of the disk.
     func oldestAge(at now: UInt64, whenFull isFull: Bool) -> UInt64 {
         for entry in pending where entry.isEssential || !isFull { return now - entry.issuedAt }
         return 0

@@ -4,6 +4,10 @@ struct ElectionClock: Sendable {
     private(set) var deadline: UInt64 = 0
     /// When the current leader was last heard of; nil when there is none.
     private(set) var leaderHeardAt: UInt64?
+    /// How long the latest granted pre-vote took. A pre-vote needs no disk, so this measures the network.
+    private(set) var roundTrip: UInt64 = 0
+    /// The latest two pre-vote rounds, and when they began.
+    private var preVotes: [(round: UInt64, at: UInt64)] = []
     private let electionTicks: UInt64
     private let heartbeatTicks: UInt64
     private var jitter: SplitMix64
@@ -20,7 +24,18 @@ struct ElectionClock: Sendable {
     /// A fresh timeout, uniform in [E, 2E), drawn anew for every round so that ties do not repeat
     /// (Raft §5.2; docs/consensus.md §3).
     mutating func restart() {
-        deadline = now + electionTicks + jitter.next() % electionTicks
+        deadline = now + max(electionTicks, roundTrip + heartbeatTicks) + jitter.next() % electionTicks
+    }
+
+    /// Keeps the current tick from counting toward the timeout.
+    mutating func pause() { deadline += 1 }
+
+    mutating func preVoteStarted(round: UInt64) { preVotes = preVotes.suffix(1) + [(round, now)] }
+
+    /// A grant that came too late for its round makes the next timeouts long enough, by at most 2E.
+    mutating func preVoteGranted(round: UInt64) {
+        guard let start = preVotes.first(where: { $0.round == round }) else { return }
+        roundTrip = min(now - start.at, 3 * electionTicks - heartbeatTicks)
     }
 
     /// The timeout of the first round without a leader: in [E + H, 3E/2), and in this member's own part of it, so that one
@@ -32,6 +47,7 @@ struct ElectionClock: Sendable {
     ///   - count: 0 for a draw like that of all other rounds.
     mutating func leaderHeard(place: Int, among count: Int) {
         leaderHeardAt = now
+        roundTrip = 0
         let spread = electionTicks / 2 - heartbeatTicks
         // With parts of less than two ticks several would ask at once.
         guard count > 0, spread >= 2 * UInt64(count) else { return restart() }

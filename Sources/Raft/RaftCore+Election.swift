@@ -4,6 +4,8 @@ extension RaftCore {
     mutating func tickAsFollower() {
         output.failedReads += forwardedReads.expire(at: clock.now)
         guard configurations.mayStillVote(id) else { return forgetSilentLeader() }
+        // A vote is sent only when it is durable, so the time for a response starts then.
+        if !disk.isComplete(disk.hardStateOperation) { clock.pause() }
         if clock.isElectionDue { letGoOfUnwritten() }
         guard canCampaign else { return }
         // Nobody to ask, so nobody to wait for.
@@ -31,6 +33,8 @@ extension RaftCore {
         lastPoll += 1
         var poll = Poll(round: lastPoll)
         poll.grant(from: id)
+        clock.preVoteStarted(round: poll.round)
+        if case .candidate(let election) = standing { overdueElection = election }
         standing = .preCandidate(poll)
         let request = VoteRequest(round: poll.round, last: log.last)
         for voter in configuration.voters where voter != id {
@@ -73,6 +77,8 @@ extension RaftCore {
         guard requested > term, !isDiskStuck, isUpToDate(request.last, with: durable) else {
             return send(to: member, .preVoteReply(VoteReply(round: request.round, isGranted: false)))
         }
+        // On a slow network, two pre-votes often cross. If both succeeded, the vote would be split.
+        if settings.followersTakeTurns, role == .preCandidate, request.last > durable || member < id { standing = .follower }
         // The grant names the term that was asked for: with our own, older one the asker would drop it and a
         // member that is behind could never help to elect anybody (etcd d4471b2).
         sendNow(to: member, term: requested, .preVoteReply(VoteReply(round: request.round, isGranted: true)))
@@ -105,6 +111,7 @@ extension RaftCore {
     // MARK: Counting
 
     mutating func receivePreVoteReply(_ reply: VoteReply, term named: Term, from member: MemberID) {
+        if role == .preCandidate { clock.preVoteGranted(round: reply.round) }
         guard reply.isGranted, case .preCandidate(var poll) = standing,
             poll.round == reply.round, named == term.next else { return }
         poll.grant(from: member)
@@ -113,6 +120,7 @@ extension RaftCore {
     }
 
     mutating func receiveVoteReply(_ reply: VoteReply, from member: MemberID) {
+        if reply.isGranted, overdueElection?.round == reply.round, let poll = overdueElection.take() { standing = .candidate(poll) }
         guard reply.isGranted, case .candidate(let poll) = standing, poll.round == reply.round else { return }
         tally(grantFrom: member)
     }
@@ -132,13 +140,14 @@ extension RaftCore {
         stopLeading()
         forgetLeader()
         standing = .follower
+        overdueElection = nil
         letGoOfUnwritten()
         setHardState(HardState(term: newer, vote: vote))
         disk.dropHeld(before: newer)
     }
 
     mutating func adopt(_ newer: Term) {
-        if isLeader { output.events.append(.steppedDown(.newerTerm, term: term)) }
+        if isLeader { output.events.append(.steppedDown(transfer != nil && isDiskStuck ? .diskStalled : .newerTerm, term: term)) }
         enterTerm(newer, vote: nil)
     }
 
@@ -150,6 +159,7 @@ extension RaftCore {
         }
         standing = .follower
         leader = member
+        overdueElection = nil
         let followers = settings.followersTakeTurns ? configuration.voters.filter { $0 != member } : []
         clock.leaderHeard(place: followers.count { $0 < id }, among: followers.count)
         return true

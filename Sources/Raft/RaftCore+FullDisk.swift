@@ -8,6 +8,11 @@ extension RaftCore {
         disk.oldestAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks / 2)
     }
 
+    /// True if a write has been pending for more than E, which an operator should know.
+    package var isDiskSlow: Bool {
+        disk.oldestAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks)
+    }
+
     /// Discards entries that could not be written, as a crash would. Call this before sending a term, a vote or the
     /// last log position. The withheld acknowledgements are discarded too, and the leader resends the entries. Entries
     /// that are known to be committed are kept, because a majority has them and elects no member that lacks them.
@@ -40,17 +45,43 @@ extension RaftCore {
     }
 
     /// Transfers leadership to a voter that has written the entries that this leader could not. Until there is such a
-    /// voter, a leader with a full disk does not step down, because the other disks may be full too.
+    /// voter, the leader stays, because the other disks may be as full or as slow. Confirming reads needs no disk, but
+    /// an election does.
     mutating func handOverToWriter() {
-        guard waitsForSpace, transfer == nil, clock.now >= reign.handOverDueAt else { return }
+        guard waitsForSpace || isOutpaced, transfer == nil, clock.now >= reign.handOverDueAt else { return }
+        let wanted: LogIndex = waitsForSpace ? lastIndex : max(commitIndex, disk.durable.next)
         let writers = reign.peers.filter {
-            $0.isVoter && $0.match == lastIndex && $0.isProvenActive(at: clock.now, within: settings.electionTicks)
+            $0.isVoter && $0.match >= wanted && $0.isProvenActive(at: clock.now, within: settings.electionTicks)
                 && !$0.heals(at: clock.now, patience: healingPatience)
         }
-        guard let writer = writers.first else { return }
+        guard let writer = writers.max(by: { $0.match < $1.match }) else { return }
         // Reads are rejected during a transfer, so a failed transfer is not retried immediately.
         reign.handOverDueAt = clock.now + UInt64(4 * settings.electionTicks)
         beginTransfer(to: writer.id)
+    }
+
+    /// Other disks count as better only if they are this many times as fast. Equally slow disks differ by a few syncs.
+    private static let outpacingFactor: UInt64 = 8
+
+    /// True if this leader's disk is stuck, and a majority could work without it.
+    ///
+    /// The evidence is an entry that the others have just committed, and that was proposed after this disk had become stuck.
+    /// An earlier entry proves nothing, because shared storage may have stalled between their writes and this leader's.
+    private var isOutpaced: Bool {
+        guard isDiskStuck else { return false }
+        let overdue: UInt64 = disk.oldestAge(at: clock.now, whenFull: isDiskFull) - UInt64(settings.electionTicks / 2)
+        if let age: UInt64 = disk.age(ofWriting: commitIndex, at: clock.now), age * Self.outpacingFactor < overdue {
+            return true
+        }
+        // Nothing commits while a necessary voter waits for older entries from the stuck disk.
+        let reachable: UInt64 = quorumValue(own: 0) { peer in
+            let waitsForLeader: Bool =
+                peer.load != nil || (peer.phase == .snapshotting && peer.transfer?.offered == nil)
+            return
+                (waitsForLeader && peer.isProvenActive(at: clock.now, within: settings.electionTicks)
+                ? lastIndex : peer.match).rawValue
+        }
+        return obstacleToWriting == .majorityCannotWrite && reachable == lastIndex.rawValue
     }
 
     /// True if there is no space for the entries at the end of the log. This leader's first entry does not count,

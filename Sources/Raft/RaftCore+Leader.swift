@@ -6,6 +6,7 @@ extension RaftCore {
         clock.leaderLost()
         reign = Reign()
         reign.progressAt = clock.now
+        reign.firstQuorumCheckAt = clock.now + 2 * clock.roundTrip
         reign.retryDueAt = clock.now + UInt64(settings.heartbeatTicks)
         var index = commitIndex.next
         while let entry = log.entry(at: index) {
@@ -19,15 +20,8 @@ extension RaftCore {
         startHeartbeatRound()
     }
 
-    /// Nobody else could be elected, and without a leader no member proves its state current.
-    private var isOnlyVoter: Bool { configuration.voters.count == 1 && configuration.isVoter(id) }
-
     mutating func tickAsLeader() {
-        // A leader that cannot write must not keep the others from electing one that can (hashicorp#503).
-        if disk.oldestWriteAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks / 2), !isOnlyVoter {
-            return stepDown(.diskStalled)
-        }
-        guard hasActiveMajority(of: configuration) else { return stepDown(.quorumLost) }
+        guard hasActiveMajority(of: configuration) || clock.now < reign.firstQuorumCheckAt else { return stepDown(.quorumLost) }
         tickTransfer()
         tickHealingAsLeader()
         handOverToWriter()
@@ -94,6 +88,7 @@ extension RaftCore {
             let next = reign.peers[slot].next
             guard next <= end || reign.peers[slot].phase != .replicating else { return }
             guard next > log.base.index else { return beginSnapshot(for: slot) }
+            if prefersSnapshot(for: slot) { return beginSnapshot(for: slot) }
             if next < log.firstHeld { return requestLoad(for: slot) }
             let entries = log.entries(
                 from: next, countMax: min(settings.maxBatchEntries, next.previous.distance(to: end)), bytesMax: settings.maxBatchBytes)

@@ -10,6 +10,14 @@ extension RaftCore {
             inflightMax: reign.peers[slot].isVoter ? settings.maxInflight : settings.maxLearnerInflight)
     }
 
+    /// True for a new learner if replaying the log would cost it more than loading the state.
+    func prefersSnapshot(for slot: Int) -> Bool {
+        let peer: Progress = reign.peers[slot]
+        guard !peer.isVoter, peer.next == LogIndex(1), peer.hasAnswered, let bytesMax: Int = settings.maxReplayBytes
+        else { return false }
+        return log.firstHeld > peer.next || log.windowBytes > bytesMax
+    }
+
     /// Sends newly committed entries to learners immediately. The same append carries the commit index.
     mutating func feedLearners() {
         guard isLeader, commitIndex > reign.fedThrough else { return }

@@ -5,7 +5,7 @@ extension RaftCore {
         guard let leader, forwardedReads.count < settings.maxPendingReads else {
             return output.failedReads.append(read)
         }
-        let token = forwardedReads.add(id: read, deadline: clock.now + UInt64(settings.electionTicks))
+        let token = forwardedReads.add(id: read, deadline: clock.now + UInt64(RaftSettings.forwardedReadTimeouts * settings.electionTicks))
         send(to: leader, .readIndex(token: token))
     }
 

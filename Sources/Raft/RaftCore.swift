@@ -31,6 +31,8 @@ package struct RaftCore: Sendable {
     var learners: [MemberID] = []
     var clock: ElectionClock
     var lastPoll: UInt64
+    /// This term's campaign, after it has timed out. Votes from slow disks can still win it.
+    var overdueElection: Poll?
     var forwardedReads: ForwardedReads
     /// Unique within this run, so that an answer to a load of an earlier reign is recognised.
     var lastLoad: UInt64 = 0

@@ -7,7 +7,7 @@ struct RaftLog: Sendable {
     private(set) var base: LogPosition
     private var runs: [TermRun]
     private var window: [Entry]
-    private var windowBytes = 0
+    private(set) var windowBytes = 0
     private let windowEntriesMax: Int
     private let windowBytesMax: Int
     private(set) var last: LogPosition

@@ -158,7 +158,7 @@ package enum StepDownReason: Equatable, Sendable {
     case newerTerm
     /// No majority of voters heard of within E (CheckQuorum).
     case quorumLost
-    /// Its own log write has been pending for more than E/2.
+    /// Its disk is stuck, and it has transferred leadership.
     case diskStalled
     /// Its removal is committed.
     case removed

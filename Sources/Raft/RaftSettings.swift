@@ -31,10 +31,14 @@ package struct RaftSettings: Equatable, Sendable {
     /// Entries handed out for applying and not yet reported applied.
     package var maxUnapplied = 4096
     package var maxPendingReads = 8192
+    /// A forwarded read waits for this many election timeouts. A late response is as safe as a prompt one.
+    static let forwardedReadTimeouts: Int = 30
     /// Entries kept behind the durable state for peers that are behind: cheaper than a snapshot.
     package var trailingEntries = 16_384
     /// The log is cut by at least so many entries at a time.
     package var compactionStepEntries = 4_096
+    /// If set, a new member gets a snapshot instead of a log that is larger than this, or that is not in memory.
+    package var maxReplayBytes: Int?
     package var snapshotChunkBytes = SnapshotChunk.bytesMax
     /// Snapshots kept for transfers at one time.
     package var maxSnapshots = 2

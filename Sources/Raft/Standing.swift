@@ -43,7 +43,9 @@ struct Reign: Sendable {
     /// When the commit index last moved, or the first entry was proposed that waits for it to move.
     var progressAt: UInt64 = 0
     var heartbeatDueAt: UInt64 = 0
-    /// When a leader on a full disk may try next to hand over.
+    /// On a slow network, the first responses to a new leader take longer than E.
+    var firstQuorumCheckAt: UInt64 = 0
+    /// When a leader on a full or stalled disk may try next to hand over.
     var handOverDueAt: UInt64 = 0
     /// When lost probes are sent again; moved by ticks alone.
     var retryDueAt: UInt64 = 0

@@ -61,11 +61,22 @@ final class ReadsTests {
         #expect(barrierRequest() == nil)
         context.setTime(.seconds(1))
         #expect(try #require(barrierRequest()) != first)
-        confirm(first, at: 1)
-        #expect(effects.results.isEmpty)
         context.setTime(.seconds(5))
         reads.expire(context, &effects)
         #expect(effects.results == [.failed(.noLeader)])
+    }
+
+    @Test("a late response confirms the barriers from before its request, and no later one")
+    func lateResponse() throws {
+        addBarrier(1)
+        let first = try #require(barrierRequest())
+        context.setTime(.seconds(1))
+        addBarrier(2)
+        let second = try #require(barrierRequest())
+        confirm(first, at: 100)
+        #expect(effects.results.count == 1)
+        confirm(second, at: 100)
+        #expect(effects.results.count == 2)
     }
 
     @Test("calls beyond the limits fail as busy, and freshness still has its own request")

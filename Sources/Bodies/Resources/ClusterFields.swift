@@ -57,7 +57,8 @@ package struct MemberStatusFields: Fields {
         "use_reported_at", .time, "When the member last reported the use of credentials to a leader.")
     package let trouble = NullableField(
         "trouble", .string,
-        "A problem that an online member reports: storage (it cannot write its log), recovering or out_of_service.")
+        "A problem that an online member reports: storage (it cannot write its log), slow_disk, recovering or out_of_service."
+    )
 
     package init() {}
 }

@@ -11,6 +11,8 @@ import Synchronization
 package final class FreshnessPoint: Sendable {
     /// Nanoseconds of the boot-time clock; zero until the first proof.
     private let nanoseconds: Atomic<UInt64>
+    /// Set in `nanoseconds` while the age is in doubt.
+    private static let doubtBit: UInt64 = 1 << 63
 
     /// - Parameter instant: what the view before this one had proved. A newer view holds all that an
     ///   older one held, so it is at least as current.
@@ -18,15 +20,25 @@ package final class FreshnessPoint: Sendable {
         nanoseconds = Atomic(instant?.nanoseconds ?? 0)
     }
 
-    package var instant: MonotonicInstant? {
-        let value = nanoseconds.load(ordering: .acquiring)
-        return value == 0 ? nil : MonotonicInstant(nanoseconds: value)
+    init(copying other: FreshnessPoint) {
+        nanoseconds = Atomic(other.nanoseconds.load(ordering: .acquiring))
+    }
+
+    package var instant: MonotonicInstant? { reading.instant }
+
+    var reading: (instant: MonotonicInstant?, isAgeInDoubt: Bool) {
+        let word: UInt64 = nanoseconds.load(ordering: .acquiring)
+        let value: UInt64 = word & ~Self.doubtBit
+        return (value == 0 ? nil : MonotonicInstant(nanoseconds: value), word != value)
     }
 
     /// Points only move forward: an older proof that arrives late proves nothing new.
     package func advance(to instant: MonotonicInstant) {
-        nanoseconds.max(instant.nanoseconds, ordering: .acquiringAndReleasing)
+        nanoseconds.store(max(self.instant ?? instant, instant).nanoseconds, ordering: .releasing)
     }
+
+    /// See `Effect.doubtAge`.
+    func doubtAge() { nanoseconds.bitwiseOr(Self.doubtBit, ordering: .releasing) }
 
     /// This member can no longer prove anything (it stopped): it is stale from now on.
     package func clear() {

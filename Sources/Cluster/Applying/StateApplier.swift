@@ -48,7 +48,7 @@ struct StateApplier {
         shared.views.replace(
             MemberView(
                 tokens: TokenView(state: update.state, keys: keys), index: update.applied.index,
-                proven: FreshnessPoint(continuing: previous.proven.instant)))
+                proven: FreshnessPoint(copying: previous.proven)))
         if !distrusted.isEmpty { shared.listeners.distrusted.call(distrusted) }
         let hasNewCertificate = hasNewMembers && adoptOwnCertificate(in: update.state)
         if hasNewCluster || hasNewCertificate { publishServerIdentity() }
@@ -61,6 +61,8 @@ struct StateApplier {
     }
 
     func withdrawFreshness() { shared.view.proven.clear() }
+
+    func doubtAge() { shared.view.proven.doubtAge() }
 
     // MARK: - Keys
 

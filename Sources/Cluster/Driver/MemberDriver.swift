@@ -194,6 +194,7 @@ actor MemberDriver {
         case .publish(let update): publish(update)
         case .confirmFreshness(let instant): applier.confirmFreshness(at: instant)
         case .withdrawFreshness: applier.withdrawFreshness()
+        case .doubtAge: applier.doubtAge()
         case .setClusterTime(let offset, let isKnown): shared.time.set(offset: offset, isKnown: isKnown)
         case .setLifecycle(let lifecycle): shared.lifecycle = lifecycle
         case .answer(let id, let result): callers.removeValue(forKey: id)?.resume(returning: result)

@@ -29,7 +29,7 @@ package final class MemberView: Sendable {
     package func freshness(now: @autoclosure () -> MonotonicInstant) -> Freshness { freshness(at: now) }
 
     func freshness(at now: () -> MonotonicInstant) -> Freshness {
-        let point = proven.instant
-        return freshnessRule.judge(point: point, now: now())
+        let (point, isAgeInDoubt) = proven.reading
+        return freshnessRule.judge(point: point, isAgeInDoubt: isAgeInDoubt, now: now())
     }
 }

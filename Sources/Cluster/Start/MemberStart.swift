@@ -228,6 +228,7 @@ struct MemberStart {
         settings.heartbeatTicks = options.timing.heartbeatTicks
         // One turn of the cluster loop applies at most so many: some tens of milliseconds.
         settings.maxUnapplied = Self.appliedPerTurn
+        settings.maxReplayBytes = Self.recalledBytesMax
         settings.trailingEntries = options.logKeptEntries
         settings.compactionStepEntries = max(1, options.logKeptEntries / 4)
         let found: (RestoredState, TrustState, AppliedPoint)

@@ -45,7 +45,7 @@ struct PeerDialer {
             loop.execute { later.value(.failure(error)) }
             return
         }
-        if let literal = SocketAddress(target) { return connect(to: literal, pin, completion) }
+        if let literal = SocketAddress(target) { return connect(to: literal, attempt: attempt, pin, completion) }
         let bound = LoopBound(confined: completion, on: loop)
         Task(executorPreference: loop) { [self] in
             let resolved: Result<[SocketAddress], any Error>
@@ -59,15 +59,16 @@ struct PeerDialer {
                 case .success(let addresses):
                     // Another one at each attempt, so that an unreachable family does not hide the other.
                     guard !addresses.isEmpty else { return bound.value(.failure(Problem.noAddress)) }
-                    connect(to: addresses[attempt % addresses.count], pin, bound.value)
+                    connect(to: addresses[attempt % addresses.count], attempt: attempt, pin, bound.value)
                 case .failure(let error): bound.value(.failure(error))
                 }
             }
         }
     }
 
-    private func connect(to address: SocketAddress, _ pin: PeerVerification, _ completion: @escaping Completion) {
-        ByteStream.connect(to: address, on: loop, timeout: Self.connectTimeout) { result in
+    private func connect(to address: SocketAddress, attempt: Int, _ pin: PeerVerification, _ completion: @escaping Completion) {
+        // Every third round waits longer, so that a congested network does not prevent a connection.
+        ByteStream.connect(to: address, on: loop, timeout: Self.connectTimeout * (attempt % 3 == 2 ? 2 : 1)) { result in
             switch result {
             case .success(let stream): shakeHands(over: stream, pin, completion)
             case .failure(let error): completion(.failure(error))

@@ -17,7 +17,7 @@ struct Timekeeper {
     /// Call this at each tick.
     ///
     /// - Returns: True if this machine may have been paused. An age that was measured across the pause is too small, so
-    ///   the caller must withdraw freshness.
+    ///   the caller must treat the state as stale.
     mutating func tick(isStarting: Bool, _ context: MemberContext, _ effects: inout Effects) -> Bool {
         let wall = context.clocks.wallMilliseconds
         let hasDiverged = watch.diverged(boot: context.now, wallMilliseconds: wall)

@@ -6,12 +6,15 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     case recovering = 2
     /// It is quarantined. It still replicates and votes.
     case outOfService = 3
+    /// A write has been pending for more than an election timeout.
+    case slowDisk = 4
 
     /// Members of a lower feature level reject a report with this field.
     static let featureLevel: UInt32 = 4
+    private static let slowDiskLevel: Int64 = 5
 
     /// Whether the member still counts toward a quorum.
-    var supportsQuorum: Bool { self == .outOfService }
+    var supportsQuorum: Bool { self == .outOfService || self == .slowDisk }
 
     /// Returns nil if this member has no trouble.
     init?(_ context: MemberContext, isRecovering: Bool) {
@@ -21,6 +24,8 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
             self = .recovering
         } else if context.lifecycle.isQuarantined {
             self = .outOfService
+        } else if context.raft.isDiskSlow, context.state.featureLevel >= Self.slowDiskLevel {
+            self = .slowDisk
         } else {
             return nil
         }

@@ -25,6 +25,7 @@ extension PeerFrame {
         static let reportWanted: UInt8 = 22
         static let relayWanted: UInt8 = 23
         static let use: UInt8 = 24
+        static let detoured: UInt8 = 25
     }
 
     /// Appends the whole frame, length first.
@@ -96,6 +97,9 @@ extension PeerFrame {
         case .relayWanted(let index):
             bytes.append(Kind.relayWanted)
             bytes.appendInteger(index.rawValue)
+        case .detoured(let message):
+            bytes.append(Kind.detoured)
+            message.encode(into: &bytes)
         case .use(let message):
             bytes.append(Kind.use)
             message.encode(into: &bytes)
@@ -125,6 +129,7 @@ extension PeerFrame {
         case Kind.reportWanted: frame = reader.index().map(PeerFrame.reportWanted)
         case Kind.relayWanted: frame = reader.index().map(PeerFrame.relayWanted)
         case Kind.use: frame = UseMessage(from: &reader).map(PeerFrame.use)
+        case Kind.detoured: frame = (try? Message(decoding: Array(reader.takeRest()))).map(PeerFrame.detoured)
         default: throw .unknownKind(kind)
         }
         guard let frame, reader.isAtEnd else { throw .malformed(kind: kind) }

@@ -33,11 +33,13 @@ package enum PeerFrame: Equatable, Sendable {
     case relayWanted(LogIndex)
     /// Sent only at feature level 3.
     case use(UseMessage)
+    /// A Raft message on its way to or from a voter that passes it on (`Detours`). Sent only at feature level 5.
+    case detoured(Message)
 
     /// What closes the connection of a member that does not know it.
     package var needsBothWays: Bool {
         switch self {
-        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use: true
+        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured: true
         case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
         }
     }

@@ -17,7 +17,8 @@ enum VerifierFrame: Equatable {
     /// - Parameter term: The recipient's term. A message with a later term would depose a leader.
     init(_ frame: PeerFrame, term: Term) {
         switch frame {
-        case .raft(let message): self = message.term <= term && Self.follows(message.body) ? .heard : .ignored
+        case .raft(let message), .detoured(let message):
+            self = message.term <= term && Self.follows(message.body) ? .heard : .ignored
         case .status, .connectivity, .rosterAsked, .relayAsked: self = .heard
         // The last-used time of a credential never affects access decisions.
         case .use(.report): self = .heard

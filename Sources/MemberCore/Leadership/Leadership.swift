@@ -34,6 +34,8 @@ struct Leadership {
 
     static let dutyPeriod: Duration = .milliseconds(200)
     static let transfersMax = 256
+    /// Under a steady load, no report has the latest commit index. A state of this age then counts as applied.
+    private static let promotionAgeMaxMilliseconds: UInt64 = 3_000
 
     private let electionTimeout: Duration
     private var transfers = WaitList<Transfer>(limit: transfersMax)
@@ -163,9 +165,16 @@ struct Leadership {
             let (peer, isSelf) = (peers[record.id], record.id == context.id)
             // A leader counts silence from the start of its term at the earliest.
             let lastContact = max(reports.direct[record.id]?.at ?? tenure.since, tenure.since)
+            // A member that has stored the log may still be busy applying it, and would then not answer heartbeats.
+            let hasApplied: Bool =
+                reports.recent(of: record.id, now: context.now).map {
+                    $0.appliedIndex >= context.raft.commitIndex
+                        || $0.ageMilliseconds ?? .max < promotionAgeMaxMilliseconds
+                } ?? false
             return VoterPlan.Candidate(
                 id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: context.isVoter(record.id),
-                isLeader: isSelf, isCaughtUp: peer?.isCaughtUp ?? false, isActive: isSelf || peer?.isActive ?? false,
+                isLeader: isSelf, isCaughtUp: hasApplied && peer?.isCaughtUp == true,
+                isActive: isSelf || peer?.isActive ?? false,
                 isInStep: isSelf || (peer?.match ?? .zero) >= context.raft.commitIndex,
                 silence: isSelf ? .zero : context.now - lastContact)
         }

@@ -36,8 +36,9 @@ package struct FreshnessRule: Equatable, Sendable {
     package var maxStalenessMilliseconds: Int64 { bound.milliseconds }
     package var ageMaxMilliseconds: Int64 { bound.ageMaxMilliseconds }
 
-    package func judge(point: MonotonicInstant?, now: MonotonicInstant) -> Freshness {
-        let age = bound.age(of: point?.nanoseconds, at: now.nanoseconds)
+    /// - Parameter isAgeInDoubt: True if the clock may have missed a pause since `point`. The age is then at least the bound.
+    package func judge(point: MonotonicInstant?, isAgeInDoubt: Bool = false, now: MonotonicInstant) -> Freshness {
+        let age = bound.age(of: point?.nanoseconds, at: now.nanoseconds).map { isAgeInDoubt ? max($0, bound.milliseconds) : $0 }
         let isFresh = bound.isFresh(age: age)
         return Freshness(ageMilliseconds: age, isFresh: isFresh, vouches: isFresh || (policy == .serve && age != nil))
     }

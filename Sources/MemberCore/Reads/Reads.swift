@@ -9,13 +9,14 @@ import TrustStore
 struct Reads {
     private enum BarrierStage: Equatable {
         case queued
-        case requested
+        /// The response to this request or to any later one confirms the barrier.
+        case requested(UInt64)
         case confirmed(LogIndex)
     }
 
     static let indexWaitsMax = 16_384
     static let barriersMax = 8_192
-    /// A barrier request without a response is repeated after this time.
+    /// A barrier request without a response is repeated after this time. A late response still counts.
     static let requestTimeout: Duration = .milliseconds(500)
 
     private var indexWaits = WaitList<LogIndex>(limit: indexWaitsMax)
@@ -24,6 +25,7 @@ struct Reads {
     private var tracker = FreshnessTracker()
     /// The latest instant at which the published state is known to have been up to date.
     private var confirmedAt: MonotonicInstant?
+    private var isAgeInDoubt: Bool = false
     private var lastRequestID: UInt64 = 0
 
     // MARK: - Callers
@@ -62,12 +64,12 @@ struct Reads {
     /// Returns the ID of the ReadIndex request to send for the queued barriers, if one is due.
     mutating func takeBarrierRequest(_ context: MemberContext) -> UInt64? {
         guard context.raft.leader != nil else { return nil }
-        if let request = barrierRequest, context.now - request.sentAt >= Self.requestTimeout {
-            endBarrierRequest(as: .queued)
+        if let request = barrierRequest, context.now - request.sentAt < Self.requestTimeout { return nil }
+        guard barriers.waits.contains(where: { if case .confirmed = $0.value { false } else { true } }) else {
+            return nil
         }
-        guard barrierRequest == nil, barriers.waits.contains(where: { $0.value == .queued }) else { return nil }
-        barriers.updateValues { if $0 == .queued { $0 = .requested } }
         lastRequestID += 1
+        barriers.updateValues { [lastRequestID] in if $0 == .queued { $0 = .requested(lastRequestID) } }
         barrierRequest = (lastRequestID, context.now)
         return lastRequestID
     }
@@ -101,23 +103,18 @@ struct Reads {
     }
 
     mutating func confirmed(_ read: ConfirmedRead, _ context: MemberContext, _ effects: inout Effects) {
-        if !tracker.confirmed(read.id, at: read.index), barrierRequest?.id == read.id {
-            endBarrierRequest(as: .confirmed(read.index))
-        }
+        _ = tracker.confirmed(read.id, at: read.index)
+        if barrierRequest?.id == read.id { barrierRequest = nil }
+        barriers.updateValues { if case .requested(let id) = $0, id <= read.id { $0 = .confirmed(read.index) } }
         settleConfirmedReads(context, &effects)
     }
 
     mutating func failed(_ id: UInt64) {
         tracker.failed(id)
-        if barrierRequest?.id == id { endBarrierRequest(as: .queued) }
+        if barrierRequest?.id == id { barrierRequest = nil }
     }
 
     mutating func leaderChanged() { tracker.askSoon() }
-
-    private mutating func endBarrierRequest(as stage: BarrierStage) {
-        barrierRequest = nil
-        barriers.updateValues { if $0 == .requested { $0 = stage } }
-    }
 
     // MARK: - Progress
 
@@ -133,6 +130,7 @@ struct Reads {
         if let proof = tracker.takeProof(applied: applied), !context.lifecycle.isQuarantined {
             let instant = MonotonicInstant(nanoseconds: proof)
             confirmedAt = max(confirmedAt ?? instant, instant)
+            isAgeInDoubt = false
             effects.append(.confirmFreshness(instant))
         }
         let ready = barriers.remove { if case .confirmed(let index) = $0.value { index <= applied } else { false } }
@@ -142,10 +140,17 @@ struct Reads {
     // MARK: - Freshness
 
     func freshness(_ context: MemberContext) -> Freshness {
-        FreshnessRule(context.settings).judge(point: confirmedAt, now: context.now)
+        FreshnessRule(context.settings).judge(point: confirmedAt, isAgeInDoubt: isAgeInDoubt, now: context.now)
     }
 
-    /// Makes this member stale until the next confirmation.
+    /// Makes this member stale until the next confirmation, because its clock may have missed a pause.
+    mutating func doubtAge(_ effects: inout Effects) {
+        isAgeInDoubt = true
+        discardFreshnessRequests()
+        effects.append(.doubtAge)
+    }
+
+    /// Makes this member reject tokens under every policy until the next confirmation.
     mutating func withdrawFreshness(_ effects: inout Effects) {
         confirmedAt = nil
         effects.append(.withdrawFreshness)

@@ -68,7 +68,11 @@ extension MemberCore {
     func received(_ frame: PeerFrame, from peer: MemberID) {
         guard context.lifecycle.isRunning else { return }
         switch frame {
-        case .raft(let message) where message.from == peer && message.to == context.id: step(.received(message))
+        case .raft(let message) where message.from == peer && message.to == context.id:
+            detours.receivedDirectly(from: peer, context)
+            step(.received(message))
+        case .detoured(let message):
+            if detours.received(message, from: peer, context, &effects) { step(.received(message)) }
         case .raft:
             effects.logWarning(
                 "a member sent a message that names a different sender", ["member": context.name(of: peer)])

@@ -15,6 +15,7 @@ extension MemberCore {
             monitor.observe(
                 reads.freshness(context), isTimeKnown: timekeeper.clock.isKnown, reports.table, context, &effects)
             effects.append(.checkConnections(lastReports: reports.table.direct.mapValues(\.at)))
+            for peer in detours.update(reports.table, context, &effects) { step(.connected(peer)) }
         }
         guard context.lifecycle.isRunning else { return }
         retry()
@@ -34,8 +35,7 @@ extension MemberCore {
 
     private func keepTime() {
         if timekeeper.tick(isStarting: monitor.isCatchingUp, context, &effects) {
-            reads.withdrawFreshness(&effects)
-            reads.discardFreshnessRequests()
+            reads.doubtAge(&effects)
         }
         effects.append(.setClusterTime(offset: timekeeper.clock.carriedOffset, isKnown: timekeeper.clock.isKnown))
         // A replica realigns its timer at every turn.

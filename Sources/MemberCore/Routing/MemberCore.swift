@@ -13,6 +13,7 @@ package final class MemberCore {
     var machine: StateMachine
     var proposals = Proposals()
     var reads = Reads()
+    var detours: Detours = Detours()
     var propagation: Propagation
     var reports: PeerReports
     var discovery: Discovery

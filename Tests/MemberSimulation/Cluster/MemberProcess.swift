@@ -122,7 +122,8 @@ final class MemberProcess {
 
     private func perform(_ effect: Effect) {
         switch effect {
-        case .publish, .confirmFreshness, .withdrawFreshness, .setClusterTime, .setLifecycle: changeView(effect)
+        case .publish, .confirmFreshness, .withdrawFreshness, .doubtAge, .setClusterTime, .setLifecycle:
+            changeView(effect)
         case .answer(let id, let result): cluster.calls.answer(id, with: result, on: self)
 
         case .send(let frame, let peer):
@@ -167,11 +168,13 @@ final class MemberProcess {
             evidence.published(update.state)
         case .confirmFreshness(let instant):
             view.confirmedAt = max(view.confirmedAt ?? instant, instant)
+            view.isAgeInDoubt = false
             cluster.checker.confirmedFreshness(as: instant, on: self)
             cluster.onFreshnessConfirmed?(self)
         case .withdrawFreshness:
             if core.lifecycle.isQuarantined, view.vouches(at: now) { cluster.coverage.note(.freshMemberQuarantined) }
             view.confirmedAt = nil
+        case .doubtAge: view.isAgeInDoubt = true
         case .setClusterTime(let offset, let isKnown): view.isTimeKnown = isKnown && offset != nil
         case .setLifecycle(let lifecycle):
             cluster.checker.lifecycleChanged(to: lifecycle, on: self)

@@ -12,6 +12,7 @@ final class PublishedView {
     private(set) var isQuarantined = false
     private(set) var haltedAt: TrueTime?
     var confirmedAt: MonotonicInstant?
+    var isAgeInDoubt: Bool = false
     var isTimeKnown = false
     /// The number of `Checker.revokedEverywhere` tokens that this state is known to reject.
     var checkedTokenCount = 0
@@ -59,11 +60,11 @@ final class PublishedView {
 
     /// Returns the `Credence-Valid-For` of an acceptance at this instant.
     func validMilliseconds(at now: MonotonicInstant) -> Int64 {
-        rule.validMilliseconds(rule.judge(point: confirmedAt, now: now))
+        rule.validMilliseconds(rule.judge(point: confirmedAt, isAgeInDoubt: isAgeInDoubt, now: now))
     }
 
     private func condition(at now: MonotonicInstant) -> SimulatedTokens.Condition {
-        let freshness: Freshness = rule.judge(point: confirmedAt, now: now)
+        let freshness: Freshness = rule.judge(point: confirmedAt, isAgeInDoubt: isAgeInDoubt, now: now)
         return SimulatedTokens.Condition(
             isTimeKnown: isTimeKnown, isFresh: freshness.isFresh, vouches: freshness.vouches)
     }

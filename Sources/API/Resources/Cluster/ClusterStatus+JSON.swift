@@ -68,6 +68,7 @@ extension MemberTrouble {
         case .storage: "storage"
         case .recovering: "recovering"
         case .outOfService: "out_of_service"
+        case .slowDisk: "slow_disk"
         }
     }
 }

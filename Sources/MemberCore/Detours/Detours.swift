@@ -1,0 +1,77 @@
+import HashTreeCollections
+import Raft
+import TrustStore
+
+/// Routes Raft's messages through another voter while the link between the leader and a member is broken.
+///
+/// Raft tolerates lost, repeated and reordered messages, so the route does not affect safety. Unlike a transfer of
+/// leadership, a detour needs no disk and affects no other member. Only the leader chooses a route. A member responds
+/// on the route of the leader's latest message.
+struct Detours {
+    static let featureLevel: Int64 = 5
+
+    /// The voter through which each peer is reached, for the peers without a direct link.
+    private var routes: [MemberID: MemberID] = [:]
+
+    func send(_ message: Message, _ effects: inout Effects) {
+        guard !routes.isEmpty, Self.mayDetour(message.body), let voter: MemberID = routes[message.to] else {
+            return effects.send(.raft(message), to: message.to)
+        }
+        effects.send(.detoured(message), to: voter)
+    }
+
+    /// Chooses the leader's routes, and returns the peers whose route has changed.
+    mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
+        guard context.raft.isLeader, context.state.featureLevel >= Self.featureLevel else { return [] }
+        func isLinked(_ peer: MemberID) -> Bool {
+            reports.isReachable(peer, now: context.now)
+                && reports.connectivity(of: peer)?.hears.contains(context.id) != false
+        }
+        let voters: [MemberID] = context.otherVoters.filter(isLinked)
+        let previous: [MemberID: MemberID] = exchange(&routes, with: [:])
+        for peer in context.state.members.keys where peer != context.id && !isLinked(peer) {
+            routes[peer] = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
+        }
+        let changed: [MemberID] = Set(previous.keys).union(routes.keys).filter { previous[$0] != routes[$0] }.sorted()
+        for peer in changed {
+            effects.logDebug(
+                "changed the route to a member",
+                ["member": context.name(of: peer), "through": routes[peer].map(context.name(of:)) ?? "none"])
+        }
+        return changed
+    }
+
+    mutating func receivedDirectly(from peer: MemberID, _ context: MemberContext) {
+        if !routes.isEmpty, !context.raft.isLeader { routes[peer] = nil }
+    }
+
+    /// Passes on a message that is for another member. Returns true if this member must handle the message itself.
+    mutating func received(_ message: Message, from peer: MemberID, _ context: MemberContext, _ effects: inout Effects)
+        -> Bool
+    {
+        guard Self.mayDetour(message.body) else { return false }
+        guard message.to == context.id else {
+            // The sender must be the author, so a message takes at most two hops.
+            if message.from == peer, [message.from, message.to].contains(context.raft.leader) {
+                effects.send(.detoured(message), to: message.to)
+            }
+            return false
+        }
+        // Only a voter may speak for another member, and a verifier gains nothing by a detour.
+        guard context.isVoter(peer), let author: MemberRecord = context.state.members[message.from],
+            !author.isVerifier || VerifierFrame(.raft(message), term: context.raft.term) == .heard
+        else { return false }
+        if !context.raft.isLeader { routes = [message.from: peer] }
+        return true
+    }
+
+    /// Elections use only direct links, so a new leader always has a direct link to a majority.
+    private static func mayDetour(_ body: Message.Body) -> Bool {
+        switch body {
+        case .preVote, .preVoteReply, .vote, .voteReply: false
+        case .append, .appendReply, .heartbeat, .heartbeatReply, .readIndex, .readIndexReply, .newerTerm, .timeoutNow,
+            .snapshotOffer, .snapshotWanted, .snapshotChunk, .snapshotRequest:
+            true
+        }
+    }
+}
