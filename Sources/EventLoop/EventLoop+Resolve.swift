@@ -13,6 +13,19 @@ extension EventLoop {
         try await resolve(host: host, port: port, by: .shared, patience: Self.resolvePatience)
     }
 
+    /// The IP addresses that `resolve` would return if the lookup failed now.
+    package static func lastAddresses(of host: String) -> [String]? {
+        NameLookups.shared.lastAddresses(of: host)?.compactMap(\.hostText)
+    }
+
+    /// Sets them from an earlier run, unless this process has already resolved the name.
+    package static func restoreLastAddresses(_ texts: [String], of host: String) {
+        let addresses: [SocketAddress] = texts.prefix(resolvedAddressesMax).compactMap {
+            SocketAddress(HostPort(host: $0, port: 0))
+        }
+        if !addresses.isEmpty, lastAddresses(of: host) == nil { NameLookups.shared.remember(addresses, of: host) }
+    }
+
     func resolve(host: String, port: UInt16, by lookups: NameLookups, patience: Duration) async throws
         -> [SocketAddress]
     {

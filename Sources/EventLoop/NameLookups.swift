@@ -54,11 +54,13 @@ final class NameLookups: Sendable {
     /// Returns the result of the last successful lookup.
     func lastAddresses(of host: String) -> [SocketAddress]? { remembered.withLock { $0[host] } }
 
+    func remember(_ addresses: [SocketAddress], of host: String) {
+        remembered.withLock { if $0[host] != nil || $0.count < Self.rememberedMax { $0[host] = addresses } }
+    }
+
     fileprivate func run(_ host: String) {
         let answer = Result { () throws(EventLoopError) in try lookUp(host) }
-        if case .success(let addresses) = answer {
-            remembered.withLock { if $0[host] != nil || $0.count < Self.rememberedMax { $0[host] = addresses } }
-        }
+        if case .success(let addresses) = answer { remember(addresses, of: host) }
         finish(host, answer)
     }
 

@@ -63,7 +63,8 @@ package enum StateCheck {
     package static let previousMember: String = "previous member"
     package static let peerList: String = "peer list"
     package static let serviceNames: String = "service names"
+    package static let libraries: String = "libraries"
     package static let all: [String] = [
-        issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames,
+        issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries,
     ]
 }

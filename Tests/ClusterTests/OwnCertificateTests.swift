@@ -37,6 +37,34 @@ extension ClusterTests {
             }
         }
 
+        @Test("a member whose OpenSSL rejects a chain refuses to install it, and starts although it is installed")
+        func unloadableChain() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let (member, shell) = (await cluster[0], try await ClusterShell(cluster, directory: cluster.directory))
+                try await shell.run(
+                    #"""
+                    openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=a -addext basicConstraints=CA:false \
+                        -addext subjectAltName=IP:127.0.0.1 -keyout weak.key -out weak.crt
+                    printf 'openssl_conf=a\n[a]\nssl_conf=b\n[b]\nsystem_default=c\n[c]\nCipherString=DEFAULT:@SECLEVEL=3\n' > strict.cnf
+                    """#)
+                try await install("weak", on: member)
+                // A restart applies the last entries again unless the stop has stored them.
+                _ = try await cluster.end(member, by: .terminate)
+                try await cluster.launch(member, environment: ["OPENSSL_CONF": "\(cluster.directory)/strict.cnf"])
+                try await cluster.awaitReady(member)
+                let doctor = try await member.operate("doctor", "--format", "json")
+                #expect(
+                    doctor.exitCode == 1 && doctor.output.contains("cannot load the server certificate"),
+                    "\(doctor.transcript)")
+                #expect(try await member.callLocally("GET", "/metrics").body.contains("credence_unusable_keys 1"))
+
+                try await shell.run("credence cluster update-certificate --reset")
+                let refused = try await shell.attempt("credence cluster update-certificate weak.crt weak.key")
+                #expect(refused.exitCode != 0 && refused.errorOutput.contains("OpenSSL"), "\(refused.transcript)")
+                #expect(try await member.callLocally("GET", "/metrics").body.contains("credence_unusable_keys 0"))
+            }
+        }
+
         /// Runs the CLI as `user`, who has a configuration directory of their own.
         private func run(_ member: Member, as user: String = "laptop", systemCA: String? = nil, _ arguments: String...)
             async throws -> Command

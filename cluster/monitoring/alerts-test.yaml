@@ -191,4 +191,43 @@ tests:
         alertname: CredenceDiskSlow
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "The p99 fsync latency on a is 1.04333312 s", alarm: the-disk-is-full }
+            exp_annotations: { summary: "The p99 fsync latency on a is 1.04333312 s", alarm: a-disk-is-slow }
+  - name: CredenceUndecided fires only for the affected member
+    interval: 1m
+    input_series:
+      - { series: 'credence_tokens_undecided_total{instance="a"}', values: "0+5x90" }
+      - { series: 'credence_tokens_undecided_total{instance="b"}', values: "0x90" }
+      - { series: 'credence_tokens_accepted_total{instance="a"}', values: "0+95x90" }
+      - { series: 'credence_tokens_accepted_total{instance="b"}', values: "0+95x90" }
+      - { series: 'credence_tokens_refused_total{instance="a", reason="r"}', values: "0+5x90" }
+      - { series: 'credence_tokens_refused_total{instance="b", reason="r"}', values: "0+5x90" }
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: CredenceUndecided
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations: { summary: "a cannot decide on more than 1% of the tokens", alarm: a-member-rejects-all-tokens-member_stale }
+  - name: CredenceServerCertificateExpiring fires only for the affected member
+    interval: 1m
+    input_series:
+      - { series: 'credence_server_certificate_expiry_timestamp_seconds{instance="a"}', values: "864000x90" }
+      - { series: 'credence_server_certificate_expiry_timestamp_seconds{instance="b"}', values: "864000x90" }
+      - { series: 'credence_server_certificate_lifetime_seconds{instance="a"}', values: "7776000x90" }
+      - { series: 'credence_server_certificate_lifetime_seconds{instance="b"}', values: "2592000x90" }
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: CredenceServerCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The server certificate of a expires soon and has not been renewed", alarm: the-certificate-that-clients-see }
+  - name: CredenceUnusableKey fires only for the affected member
+    interval: 1m
+    input_series:
+      - { series: 'credence_unusable_keys{instance="a"}', values: "1x90" }
+      - { series: 'credence_unusable_keys{instance="b"}', values: "0x90" }
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: CredenceUnusableKey
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations: { summary: "a cannot load a key or certificate of the cluster", alarm: a-member-cannot-load-a-key }

@@ -104,4 +104,25 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The p99 fsync latency on {{ $labels.instance }} is {{ $value }} s"
-          alarm: the-disk-is-full
+          alarm: a-disk-is-slow
+      - alert: CredenceUndecided
+        expr: rate(credence_tokens_undecided_total[5m]) / (rate(credence_tokens_accepted_total[5m]) + sum without (reason) (rate(credence_tokens_refused_total[5m]))) > 0.01
+        for: 6m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot decide on more than 1% of the tokens"
+          alarm: a-member-rejects-all-tokens-member_stale
+      - alert: CredenceServerCertificateExpiring
+        expr: credence_server_certificate_expiry_timestamp_seconds - time() < clamp_max(credence_server_certificate_lifetime_seconds / 6, 30 * 86400)
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The server certificate of {{ $labels.instance }} expires soon and has not been renewed"
+          alarm: the-certificate-that-clients-see
+      - alert: CredenceUnusableKey
+        expr: credence_unusable_keys > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot load a key or certificate of the cluster"
+          alarm: a-member-cannot-load-a-key

@@ -18,7 +18,8 @@ enum DoctorEndpoint {
         ) {
             (exchange) async throws(Problem) in
             let all: [Finding] =
-                findings(await exchange.member.status(), exchange) + (await certificateFindings(exchange))
+                findings(await exchange.member.status(), exchange) + UnusableValues(exchange).findings
+                + (await certificateFindings(exchange))
             return exchange.markingAge(.sync(.array(all.map(\.json))))
         }
     ]

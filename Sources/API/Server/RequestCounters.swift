@@ -68,6 +68,11 @@ final class RequestCounters: Sendable {
     }
 
     var acceptedCount: UInt64 { accepted.value + acceptances.count }
+    var undecidedCount: UInt64 {
+        zip(RejectionReason.allCases, refused).reduce(0) {
+            $0 + ($1.0 == .memberStale || $1.0 == .clockUnsure ? $1.1.value : 0)
+        }
+    }
     var refusedCallsCount: UInt64 { refusedCalls.value }
 
     var refusedByReason: [(name: String, count: UInt64)] {

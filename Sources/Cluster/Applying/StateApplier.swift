@@ -3,6 +3,7 @@ import EventLoop
 import HashTreeCollections
 import Logging
 import Raft
+import Synchronization
 import TLS
 import Tokens
 import TrustStore
@@ -103,14 +104,24 @@ struct StateApplier {
 
     // MARK: - TLS
 
+    /// This machine's OpenSSL may reject a chain that another member has accepted. That must not prevent a start.
+    func identityAtStart() throws -> TLSServerIdentity {
+        try (try? serverIdentity()) ?? memberIdentity(in: shared.view.state.cluster)
+    }
+
+    /// The member certificate, which peers accept and most clients do not.
+    private func memberIdentity(in cluster: ClusterRecord?) throws -> TLSServerIdentity {
+        let context: TLSContext = try (try? serverContext(identity.tls, cluster)) ?? serverContext(identity.tls, nil)
+        return TLSServerIdentity(context: context, chain: [], own: identity.certificate.fingerprint)
+    }
+
     /// Returns what the listeners must present for the current view.
-    func serverIdentity() throws -> TLSServerIdentity {
+    private func serverIdentity() throws -> TLSServerIdentity {
         let cluster = shared.view.state.cluster
         let own = identity.certificate.fingerprint
         guard let cluster, let secret = serverKey(of: cluster) else {
-            // A joining member may not have the server certificate or its key yet. It must still be able to start, so
-            // it presents its member certificate, which peers accept and clients do not.
-            return TLSServerIdentity(context: try serverContext(identity.tls, cluster), chain: [], own: own)
+            // A joining member may not have the server certificate or its key yet.
+            return try memberIdentity(in: cluster)
         }
         let chain = try cluster.serverCertificate.map { try Certificate(der: $0) }
         let server = TLSIdentity(chain: chain, key: try PrivateKey(pkcs8: secret))
@@ -126,7 +137,9 @@ struct StateApplier {
     private func publishServerIdentity() {
         do {
             shared.listeners.serverIdentity.call(try serverIdentity())
+            shared.serverCertificateProblem.withLock { $0 = nil }
         } catch {
+            shared.serverCertificateProblem.withLock { $0 = "\(error)" }
             logger.error("cannot use the server certificate", metadata: ["reason": "\(error)"])
         }
     }

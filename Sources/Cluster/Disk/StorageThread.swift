@@ -153,7 +153,7 @@ final class StorageThread: Sendable {
         }
     }
 
-    private func onWorker(_ work: @escaping @Sendable (StorageWorker) -> Void) {
+    func onWorker(_ work: @escaping @Sendable (StorageWorker) -> Void) {
         loop.execute { [self] in
             guard let bound = worker.withLock({ $0 }) else { return }
             work(bound.value)

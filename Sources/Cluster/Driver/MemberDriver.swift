@@ -19,6 +19,7 @@ actor MemberDriver {
     private let lineagePath: String
     private let logger: Logger
     private var applier: StateApplier
+    private var addresses: SavedAddresses
     private var duties = DutyRunner()
     private lazy var transport = PeerTransport(shared, driver: self)
     private var tickTimer: LoopTimer?
@@ -34,8 +35,9 @@ actor MemberDriver {
 
     init(
         _ core: sending MemberCore, applier: StateApplier, shared: SharedMemberState, storage: StorageThread,
-        lineagePath: String
+        lineagePath: String, addresses: SavedAddresses
     ) {
+        self.addresses = addresses
         self.core = core
         self.applier = applier
         self.shared = shared
@@ -109,7 +111,7 @@ actor MemberDriver {
         if core.lifecycle.isRunning { transport.accept(connection) }
     }
 
-    func serverIdentity() throws -> TLSServerIdentity { try applier.serverIdentity() }
+    func serverIdentity() throws -> TLSServerIdentity { try applier.identityAtStart() }
 
     private func makeCallID() -> CallID {
         lastCallID += 1
@@ -204,11 +206,15 @@ actor MemberDriver {
             if !transport.enqueue(.proposal(encoded), to: leader) { handle(.forwardFailed(id, to: leader)) }
         case .flush: transport.flush()
         // A replica's next tick may be far off, so new peers are dialed without waiting for it.
-        case .setPeers(let peers): if transport.update(peers) { handleLater(.deferred(.dial)) }
+        case .setPeers(let peers):
+            addresses.follow(peers.dial.flatMap(\.addresses))
+            if transport.update(peers) { handleLater(.deferred(.dial)) }
         case .dial(let preferred): transport.dial(preferred: preferred)
         case .addAddresses(let addresses, let peer): transport.add(addresses, of: peer)
         case .tryAddress(let address, let peer): transport.tryAddress(address, of: peer)
-        case .checkConnections(let lastReports): transport.closeUnresponsiveConnections(lastReports: lastReports)
+        case .checkConnections(let lastReports):
+            transport.closeUnresponsiveConnections(lastReports: lastReports)
+            if addresses.update() { saveAddresses() }
 
         case .persist(let operation, let featureLevel): storage.append(operation, featureLevel: featureLevel)
         case .load(let request): storage.load(request)
@@ -255,6 +261,16 @@ actor MemberDriver {
                 self?.handleLater(.lineageSaved(counter: record.counter))
             } catch {
                 logger.error("cannot write lineage.json", metadata: ["reason": "\(error)"])
+            }
+        }
+    }
+
+    private func saveAddresses() {
+        storage.onWorker { [addresses, logger] _ in
+            do throws(FileError) {
+                try addresses.write()
+            } catch {
+                logger.warning("cannot write addresses.json", metadata: ["reason": "\(error)"])
             }
         }
     }

@@ -8,6 +8,8 @@ final class SharedMemberState: Sendable {
     let loop: EventLoop
     let identity: MemberIdentity
     let logger: Logger
+    /// Why this member cannot load the cluster's server certificate.
+    let serverCertificateProblem: Mutex<String?> = Mutex(nil)
     /// The peers from the join response.
     let bootstrapPeers: [Peer]
     /// The addresses from `--peer`, at which any member may be listening.

@@ -1,9 +1,13 @@
 package import Crypto
 import EventLoop
 import HashTreeCollections
+import Synchronization
 package import TrustStore
 
 extension Member {
+    /// Why this member presents another certificate than the cluster's, or nil if it can load that one.
+    package var serverCertificateProblem: String? { shared.serverCertificateProblem.withLock { $0 } }
+
     /// Shows an operator's own certificate to clients, on every member, from now on.
     ///
     /// - Parameters:

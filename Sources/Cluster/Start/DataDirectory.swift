@@ -14,7 +14,8 @@ final class DataDirectory: Sendable {
     var lineagePath: String { path + "/lineage.json" }
     private var lineageSparePath: String { PrivateFile.spare(of: lineagePath) }
     var usesPath: String { path + "/uses.json" }
-    private var useFiles: [String] { [usesPath, PrivateFile.temporary(of: usesPath)] }
+    var addressesPath: String { path + "/addresses.json" }
+    private var optionalFiles: [String] { [usesPath, addressesPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } }
     /// Exists once the member has found its cluster's successor, and names it.
     var supersededPath: String { path + "/superseded" }
     /// Exists if the member was restored as a test copy.
@@ -87,7 +88,7 @@ final class DataDirectory: Sendable {
 
     /// Removes what an unfinished founding left, member.json last, so that a kill half-way repeats this.
     func clear() throws(StartError) {
-        try remove(databaseFiles + useFiles + markFiles + [keystorePath, keyFilePath, lineagePath, lineageSparePath])
+        try remove(databaseFiles + optionalFiles + markFiles + [keystorePath, keyFilePath, lineagePath, lineageSparePath])
         try removeTemporaries()
         try remove([memberFilePath])
     }
@@ -116,7 +117,7 @@ final class DataDirectory: Sendable {
     func removeMember() throws(StartError) {
         try remove([keystorePath, keyFilePath])
         try removeTemporaries()
-        try remove(databaseFiles + useFiles + markFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
+        try remove(databaseFiles + optionalFiles + markFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
         do throws(StorageError) {
             try SnapshotFiles.removeAll(directory: snapshotPath)
         } catch {

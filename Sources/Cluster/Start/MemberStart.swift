@@ -282,7 +282,8 @@ struct MemberStart {
         let memberCore = MemberCore(
             setup(of: identity, peers: peers), raft: core, state: state, applied: AppliedPosition(applied), lineage: lineage.record,
             digests: StoredDigests(), seed: RequestID.random().low, at: .now())
-        let driver = MemberDriver(memberCore, applier: StateApplier(shared, keys: keys), shared: shared, storage: storage, lineagePath: lineage.path)
+        let driver = MemberDriver(memberCore, applier: StateApplier(shared, keys: keys), shared: shared, storage: storage, lineagePath: lineage.path,
+            addresses: SavedAddresses(restoring: directory.addressesPath))
         return (driver, storage)
     }
 

@@ -1,5 +1,6 @@
 import Bodies
 import Cluster
+import Crypto
 import HTTPTypes
 import HashTreeCollections
 import JOSE
@@ -61,6 +62,10 @@ enum MetricsEndpoints {
             "log_ahead_seconds", .gauge, "Seconds by which the timestamp of the latest change is ahead of the cluster's time.",
             status.clusterTimeMilliseconds.map { Double(max(0, status.logTimeMilliseconds - $0)) / 1_000 })
         text.add("member_certificate_expiry_timestamp_seconds", .gauge, "Expiry time of a member's certificate, in Unix seconds.", each { $0.certificateExpiresAt.map { Double($0) } })
+        let server: Certificate? = state.cluster?.serverCertificate.first.flatMap { try? Certificate(der: $0) }
+        text.add("server_certificate_expiry_timestamp_seconds", .gauge, "Expiry time of the server certificate, in Unix seconds.", server.map { Double($0.notAfterAt) })
+        text.add("server_certificate_lifetime_seconds", .gauge, "Validity period of the server certificate, in seconds.", server.map { Double($0.notAfterAt - $0.notBeforeAt) })
+        text.add("unusable_keys", .gauge, "Number of replicated keys and certificates that this member cannot load.", Double(UnusableValues(exchange).descriptions.count))
         let stored: [(String, Int)] = [
             ("members", state.members.count), ("signing_keys", state.signingKeys.count), ("imported_keys", state.importedKeys.count),
             ("certificates", state.certificates.count), ("named_tokens", state.namedTokens.count), ("revoked_tokens", state.revokedTokens.count),
@@ -117,6 +122,7 @@ enum MetricsEndpoints {
         text.add("http_answers_total", .counter, "HTTP responses since this member started, by status class.", counters.answersByClass.map { ([("class", $0.name)], Double($0.count)) })
         text.add("tokens_accepted_total", .counter, "Tokens accepted, including both callers' own tokens and tokens submitted for verification.", Double(counters.acceptedCount))
         text.add("tokens_refused_total", .counter, "Tokens rejected, by reason.", counters.refusedByReason.map { ([("reason", $0.name)], Double($0.count)) })
+        text.add("tokens_undecided_total", .counter, "Rejected tokens on which this member could not decide, because it was stale or did not know the time.", Double(counters.undecidedCount))
         text.add("calls_refused_total", .counter, "Requests rejected because the caller lacked the required scope.", Double(counters.refusedCallsCount))
     }
 }

@@ -3,6 +3,7 @@ import Cluster
 import Crypto
 import Intake
 import JOSE
+import TLS
 import TrustStore
 
 /// The certificate that all members show to clients.
@@ -62,6 +63,11 @@ extension Body<ServerCertificateRequestFields> {
         }
         guard leaf.mayServe else {
             throw .field("cluster_certificate", "has key usages that do not allow TLS servers (extendedKeyUsage serverAuth), so clients would reject it")
+        }
+        do throws(TLSError) {
+            _ = try TLSContext.server(identity: TLSIdentity(chain: chain, key: parsedKey), peerIdentity: nil, alpn: ["http/1.1"])
+        } catch {
+            throw .field("cluster_certificate", "cannot be loaded by this member's OpenSSL (\(error)); remove or replace certificates with a weak key or signature")
         }
         return (chain, parsedKey)
     }

@@ -1,0 +1,29 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import TrustStore
+
+extension TokenView {
+    /// Describes the replicated keys and CAs that this member cannot load, and whose credentials it therefore rejects.
+    /// The member that added them could load them, but libraries and their policies differ between machines.
+    package var unusableKeys: [String] {
+        var names: [String] = []
+        for record in state.signingKeys.values {
+            let key: TokenKey? = keys.key(for: record)
+            if keys.hasSecrets ? key?.signing == nil : key == nil && record.publicKey != nil {
+                names.append("signing key \(record.kid)")
+            }
+        }
+        let imported: [String] = keys.importedKeys(in: state).map(\.id)
+        for id in state.importedKeys.keys where keys.hasSecrets && !imported.contains(id) {
+            names.append("imported key \(id)")
+        }
+        for issuer in state.issuers.values
+        where issuer.keys.contains(where: { keys.issuerKeys(of: issuer)?[$0] == nil }) {
+            names.append("a key of the issuer \(issuer.name)")
+        }
+        for authority in state.authorities.values where (try? Certificate(der: authority.certificate)) == nil {
+            names.append("trusted CA \(authority.name)")
+        }
+        return names.sorted()
+    }
+}
