@@ -32,6 +32,11 @@ package struct Diagnosis: Sendable {
         }
     }
 
+    private static func reachesMajority(_ status: JSON) -> Bool {
+        let voters: [JSON] = (status["members"]?.arrayValue ?? []).filter { $0["role"] == "voter" }
+        return 2 * voters.count { $0["state"] == "online" } > voters.count
+    }
+
     private func leader(_ status: JSON) -> Finding {
         if let leader = status["leader"]?.stringValue {
             return Finding(
@@ -41,7 +46,9 @@ package struct Diagnosis: Sendable {
         return Finding(
             check: "leader", outcome: .failure, detail: "this member has no leader, so writes are not possible",
             advice:
-                "start the offline members; if a majority of the voters is permanently lost, run credence member recover",
+                Self.reachesMajority(status)
+                ? "a majority of the voters is online, so check their disks and the links between them; an election needs both"
+                : "start the offline members; if a majority of the voters is permanently lost, run credence member recover",
             alarm: "no-leader")
     }
 
@@ -137,6 +144,13 @@ package struct Diagnosis: Sendable {
             return Finding(
                 check: "member \(name)", outcome: .failure, detail: "online, but cannot write to its disk",
                 advice: "free space on its disk, or replace the disk", alarm: "the-disk-is-full")
+        case "slow_disk":
+            return Finding(
+                check: "member \(name)", outcome: .warning,
+                detail: "online, but a write to its disk has been pending for more than a second",
+                advice:
+                    "check the load and the I/O limits of its disk; it rejects tokens while it cannot store committed changes",
+                alarm: "a-disk-is-slow")
         case "out_of_service":
             return Finding(
                 check: "member \(name)", outcome: .failure, detail: "online, but out of service",
@@ -161,6 +175,15 @@ package struct Diagnosis: Sendable {
     /// Members that run 0.1.0 do not report `log_ahead_ms`.
     private func time(_ status: JSON) -> [Finding] {
         guard let ahead = status["log_ahead_ms"] else { return [] }
+        if ahead == .null, !Self.reachesMajority(status) {
+            return [
+                Finding(
+                    check: "cluster's time", outcome: .failure,
+                    detail: "this member cannot determine the time until it reaches a majority of the voters",
+                    advice: "start the offline voters, or check DNS and the network between them and this member",
+                    alarm: "a-member-is-silent")
+            ]
+        }
         guard let ahead = ahead.integerValue else {
             return [
                 Finding(

@@ -149,7 +149,7 @@ extension Caller {
 extension Problem {
     static let memberStale = Problem.unavailable(
         "member_stale: this member cannot confirm that its state is up to date; try another member")
-    static let clockUnsure = Problem.unavailable("clock_unsure: this member cannot determine the current time; try another member")
+    static let clockUnsure = Problem.unavailable("clock_unsure: this member cannot determine the current time, because it has not reached the voters or their clocks disagree; try another member")
 
     /// - Parameter reason: one that says nothing of the token.
     init(ofMember reason: RejectionReason) {

@@ -18,7 +18,9 @@ struct OAuthClientAuthentication {
         let client: OAuthClient
         let assertion: ClientAssertion?
         do throws(RejectionReason) {
-            if case .untrusted(.unknownClient?) = exchange.caller { throw .unknownClient }
+            if case .untrusted(let reason?) = exchange.caller, reason == .unknownClient || reason.isOfMember {
+                throw reason
+            }
             assertion = try clientAssertion(request)
             client = if let assertion { OAuthClient(assertion.client) } else { try presentedClient() }
         } catch {

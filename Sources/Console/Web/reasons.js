@@ -26,7 +26,7 @@ const descriptions = {
   no_rule_met: 'no issuer rule matches',
   certificate_binding_mismatch: 'bound to a different certificate',
   member_stale: 'member is not up to date',
-  clock_unsure: 'member’s clock is unreliable',
+  clock_unsure: 'member does not know the time',
 };
 
 export const describeReason = code => descriptions[code] ?? humanize(code);
