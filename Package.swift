@@ -128,7 +128,7 @@ let package = Package(
         tests("LayeringTests", []),
         .target(name: "HistoryChecker", dependencies: ["Notation"], path: "Tests/HistoryChecker", swiftSettings: server),
         tests("HistoryCheckerTests", ["HistoryChecker"]),
-        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", swiftSettings: unoptimized),
+        .executableTarget(name: "Chaos", dependencies: ["HistoryChecker", "JOSE", crypto, "TrustStore", "Storage", "Notation", arguments], path: "Tests/Chaos", exclude: ["Delays"], swiftSettings: unoptimized),
         .executableTarget(name: "RaftSimulation", dependencies: ["Raft"], path: "Tests/RaftSimulation", swiftSettings: server),
         .executableTarget(
             name: "MemberSimulation", dependencies: ["MemberCore", "Instants", "Notation", "Raft", "TrustStore", "Tokens", "JOSE", crypto, collections],

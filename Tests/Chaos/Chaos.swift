@@ -6,7 +6,7 @@ import JOSE
 struct Chaos: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Runs a real cluster, breaks it in every way this machine allows, and checks what its clients saw.",
-        subcommands: [Mixed.self, Failover.self, Pause.self, Partition.self, Snapshot.self, Agree.self, Judge.self], defaultSubcommand: Mixed.self)
+        subcommands: [Mixed.self, Slow.self, Failover.self, Pause.self, Partition.self, Snapshot.self, Agree.self, Judge.self], defaultSubcommand: Mixed.self)
 }
 
 struct CommonOptions: ParsableArguments {
@@ -26,11 +26,11 @@ struct CommonOptions: ParsableArguments {
 
     /// A cluster for the length of `body`.
     func withFleet(
-        hasSmallDisks: Bool = false, movesClocks: Bool = false, arguments: [String] = [], _ body: (Fleet) throws -> Bool
+        hasSmallDisks: Bool = false, movesClocks: Bool = false, hasDelays: Bool = false, arguments: [String] = [], _ body: (Fleet) throws -> Bool
     ) throws {
         try require((3...50).contains(members), "--members must be between 3 and 50")
         guard FileManager.default.isExecutableFile(atPath: program) else {
-            throw ValidationError("\(program) is not there; build it with: swift build -c release --static-swift-stdlib --product credence")
+            throw ValidationError("\(program) is not there; build it with: cluster/build")
         }
         let network = makeNetwork()
         let directory = "/tmp/credence-chaos-\(getpid())"
@@ -41,6 +41,7 @@ struct CommonOptions: ParsableArguments {
             fleet.remove(keepingFiles: keep || !isGood)
             if keep || !isGood { Report.say("history and logs stay in \(directory)") }
         }
+        if hasDelays { fleet.delays = try Delays(directory: directory) }
         for _ in 0..<members {
             try fleet.add(hasSmallDisk: hasSmallDisks, arguments: arguments)
         }

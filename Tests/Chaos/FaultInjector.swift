@@ -23,8 +23,13 @@ struct FaultInjector {
         return prefersLeader ? fleet.leader(askedOf: all) ?? other : other
     }
 
-    mutating func injectOne() throws {
-        switch kinds[random.below(kinds.count)] {
+    mutating func injectOne(measuredBy meter: RejectionMeter) throws {
+        let kind: FaultKind = kinds[random.below(kinds.count)]
+        try meter.measure(kind.rawValue) { try inject(kind) }
+    }
+
+    private mutating func inject(_ kind: FaultKind) throws {
+        switch kind {
         case .kill: try killSome()
         case .pause: try pause(victim())
         case .partition: try partition()

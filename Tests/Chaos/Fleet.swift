@@ -16,6 +16,7 @@ final class Fleet {
     private var unread: [Int: Pipe] = [:]
     /// Members whose process ended although nobody here ended it, and how.
     private(set) var unexpectedExits: [String] = []
+    var delays: Delays?
     static let fakeTime = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64", "/usr/lib"]
         .map { "\($0)/faketime/libfaketime.so.1" }.first(where: FileManager.default.fileExists) ?? ""
 
@@ -89,7 +90,8 @@ final class Fleet {
 
     /// - Parameter isLogRead: false: what it says goes into a pipe that is full soon.
     func start(_ slot: Int, arguments: [String] = [], isLogRead: Bool = true) throws {
-        var command = ["serve", "--data", data(slot), "--name", names[slot], "--listen", address(slot), "--advertise", address(slot), "--encrypt-keystore", "false"]
+        let advertised: String = try delays?.relay(to: address(slot), in: network?.namespace(slot)) ?? address(slot)
+        var command = ["serve", "--data", data(slot), "--name", names[slot], "--listen", address(slot), "--advertise", advertised, "--encrypt-keystore", "false"]
         command = [binary] + command + arguments
         if let network { command = ["ip", "netns", "exec", network.namespace(slot)] + command }
         let process = Process()
@@ -103,7 +105,7 @@ final class Fleet {
                 ["LD_PRELOAD": Self.fakeTime, "FAKETIME_TIMESTAMP_FILE": clock(slot), "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"]
             ) { $1 }
         }
-        process.environment = environment
+        process.environment = environment.merging(delays?.environment(of: slot) ?? [:]) { $1 }
         if !FileManager.default.fileExists(atPath: log(slot)) { _ = FileManager.default.createFile(atPath: log(slot), contents: nil) }
         let file = try FileHandle(forWritingTo: URL(filePath: log(slot)))
         try file.seekToEnd()
@@ -177,6 +179,7 @@ final class Fleet {
             signal(slot, SIGCONT)
             end(slot, by: SIGKILL)
         }
+        delays?.end()
         network?.remove()
         for mount in mounts {
             _ = try? Shell.run("umount \(mount)", checked: false)

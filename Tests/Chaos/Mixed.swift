@@ -43,11 +43,12 @@ struct Mixed: ParsableCommand {
             for victim in try CertificateVictims.trusted(Self.certificateVictims, by: fleet) { record.minted(victim, isSteady: false) }
             for victim in try KeyVictims.made(Self.keyVictims, by: fleet) { record.minted(victim, isSteady: false) }
             let kinds = kinds(hasNetwork: fleet.network != nil, hasSmallDisks: hasSmallDisks)
-            try torment(fleet, record, kinds)
+            let meter = try RejectionMeter(fleet)
+            try torment(fleet, record, kinds, meter)
             try fleet.awaitEqualIndexes()
             FinalReading(record: record, sockets: fleet.sockets).run()
             let verdict = Verdict(history: HistoryJudgement(record.history), processes: try ProcessFindings(fleet))
-            Report.show(kindRows(record) + verdict.rows, asJSON: common.json)
+            Report.show(meter.rows + kindRows(record) + verdict.rows, asJSON: common.json)
             let examples = HistoryReport.examples(verdict.history)
             for line in examples + verdict.processes.examples { Report.say(line) }
             if !verdict.isGood { Report.say("again: \(replay)") }
@@ -64,7 +65,7 @@ struct Mixed: ParsableCommand {
     }
 
     /// Faults, one after the other, while clients work. Returns when all has healed and the clients have stopped.
-    private func torment(_ fleet: Fleet, _ record: Record, _ kinds: [FaultKind]) throws {
+    private func torment(_ fleet: Fleet, _ record: Record, _ kinds: [FaultKind], _ meter: RejectionMeter) throws {
         let trouble = Trouble(record), stop = StopFlag(), sockets = fleet.sockets, seed = common.seed
         let threads = (0..<clients * common.members).map { process in
             Threads.start {
@@ -81,7 +82,7 @@ struct Mixed: ParsableCommand {
         let end = Clock.now() + UInt64(minutes * 60e9)
         var pauses = Randomness(seed: seed ^ 0xff)
         while Clock.now() < end, !kinds.isEmpty {
-            try injector.injectOne()
+            try injector.injectOne(measuredBy: meter)
             Clock.pause(seconds: pauses.between(0.5, 3))
         }
         try injector.healAll()
