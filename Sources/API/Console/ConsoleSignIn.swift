@@ -140,6 +140,7 @@ struct ConsoleSessions {
     /// The session never has more scopes or a longer lifetime than the caller's credential, and is revoked with it.
     private func sessionRequest() throws(Problem) -> MintRequest {
         let scopes: [String] = ConsoleSession.scopes(of: exchange.caller, in: exchange.view.tokens)
+        if case .untrusted(let reason?) = exchange.caller, reason.isOfMember { throw Problem(ofMember: reason) }
         guard !scopes.isEmpty else { throw .notAuthorized(.missing) }
         let now = exchange.member.time.roughSeconds
         var mint: MintRequest

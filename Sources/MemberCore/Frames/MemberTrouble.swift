@@ -1,3 +1,5 @@
+import TrustStore
+
 /// A condition of a member that is online, which the other members cannot observe themselves.
 package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     /// It cannot write its log, usually because its disk is full.
