@@ -24,8 +24,11 @@ struct Detours {
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         guard context.raft.isLeader, context.state.featureLevel >= Self.featureLevel else { return [] }
         func isLinked(_ peer: MemberID) -> Bool {
-            reports.isReachable(peer, now: context.now)
-                && reports.connectivity(of: peer)?.hears.contains(context.id) != false
+            guard reports.isReachable(peer, now: context.now) else { return false }
+            // A member with an old state may not list the leader, and may not recognize the voter of a detour.
+            return reports.connectivity(of: peer)?.hears.contains(context.id) != false
+                || reports.direct[peer]?.report.appliedIndex ?? .zero < context.state.members[context.id]?.joinedIndex
+                    ?? .zero
         }
         let voters: [MemberID] = context.otherVoters.filter(isLinked)
         let previous: [MemberID: MemberID] = exchange(&routes, with: [:])
