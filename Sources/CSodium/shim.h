@@ -8,5 +8,6 @@
 #include <sodium/crypto_pwhash_scryptsalsa208sha256.h>
 #include <sodium/crypto_secretbox.h>
 #include <sodium/crypto_sign_ed25519.h>
+#include <sodium/version.h>
 
 #endif
