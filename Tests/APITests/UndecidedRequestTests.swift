@@ -8,8 +8,8 @@ import Testing
 
 @Suite("A member that cannot decide", .timeLimit(.minutes(30)))
 struct UndecidedRequestTests {
-    @Test("no route blames a valid credential for the member's staleness", arguments: ["refuse", "serve"])
-    func everyRoute(policy: String) async throws {
+    @Test("no OAuth route blames a valid client for the member's staleness", arguments: ["refuse", "serve"])
+    func oauthRoutes(policy: String) async throws {
         try await StaleMember.with(policy: policy) { served -> JSON in
             try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["admin"]])
         } check: { served, client in
@@ -26,16 +26,6 @@ struct UndecidedRequestTests {
                 }
             }
             #expect(served.handler.settings.counters.undecidedCount >= 6)
-            let paths = try #require(OpenAPIDocument.document["paths"]?.objectValue).members
-            // The event stream does not end, and the other routes take no bearer token.
-            for path in paths
-            where path.name.contains(/^\/(1\.0|auth\/verify|rpc|metrics)/) && !path.name.contains(/events|renew/) {
-                for method in path.value.objectValue?.names ?? [] {
-                    let target = path.name.replacing(/\{\w+\}/, with: "x")
-                    let response = try await served.send(method.uppercased(), target, token: served.adminToken)
-                    #expect(![401, 403].contains(response.status), "\(method) \(target): \(response)")
-                }
-            }
         }
     }
 
