@@ -1418,6 +1418,11 @@ paths:
                     - string
                     - "null"
                   description: "Client certificate to revoke, as a fingerprint or PEM. This covers its connections, its tokens, and tokens bound to it."
+                keep_api_keys:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "With only before, revoke JWTs and keep API keys."
                 before:
                   type:
                     - integer
@@ -3414,6 +3419,16 @@ paths:
                 superseded:
                   type: boolean
                   description: "Whether the caller has stopped verifying tokens."
+                verifier_index:
+                  type:
+                    - integer
+                    - "null"
+                  description: "The applied index of a verifier."
+                lost_revocations:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Whether a verifier has revocations that this cluster lacks. False requests a join token."
               additionalProperties: true
               required:
                 - member_id
@@ -3443,6 +3458,102 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/cluster/declare-gone":
+    post:
+      operationId: declareMembersGone
+      tags:
+        - members
+      summary: "Declare that members from before a restore or a recovery no longer accept tokens"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                names:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Default: all previous members."
+                discard_revocations:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Let verifiers join again even if they have revocations that this cluster lacks."
+              additionalProperties: false
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/PreviousMembersResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
           content:
             "application/json":
               schema:
@@ -4887,6 +4998,21 @@ paths:
                   items:
                     type: object
                   description: "Up to 2000 requests, in the order in which they would be sent."
+                revoke_everything:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Also rehearse a revocation of all tokens, after the steps."
+                before:
+                  type:
+                    - integer
+                    - "null"
+                  description: "The cutoff of that revocation. Default: now."
+                keep_api_keys:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Whether that revocation applies only to JWTs."
               additionalProperties: false
               required:
                 - steps
@@ -14307,6 +14433,28 @@ components:
         metadata:
           "$ref": "#/components/schemas/CreatedIssuerRule"
       description: "An envelope whose metadata field holds the result."
+    CredentialLoss:
+      type: object
+      required:
+        - api_keys
+        - tokens
+        - certificates
+        - permanent
+      properties:
+        api_keys:
+          type: integer
+          format: int64
+        tokens:
+          type: integer
+          format: int64
+          description: "Tokens without a name are not stored, and are not counted."
+        certificates:
+          type: integer
+          format: int64
+        permanent:
+          type: boolean
+          description: "False if reversing the changes makes them work again."
+      description: "The stored credentials that work now and would stop working."
     CredentialMatch:
       type: object
       required:
@@ -15866,7 +16014,7 @@ components:
           type:
             - string
             - "null"
-          description: "A problem that an online member reports: storage (it cannot write its log), recovering or out_of_service."
+          description: "A problem that an online member reports: storage (it cannot write its log), slow_disk, recovering or out_of_service."
       description: "The status of a member. Unknown values are null."
     MemberUseReport:
       type: object
@@ -16439,6 +16587,44 @@ components:
           type: string
           format: date-time
       description: "The previous cluster CA during a rotation."
+    PreviousMembers:
+      type: object
+      required:
+        - names
+      properties:
+        names:
+          type: array
+          items:
+            type: string
+      description: "The previous members that were declared gone."
+    PreviousMembersResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/PreviousMembers"
+      description: "An envelope whose metadata field holds the result."
     ProviderRedirect:
       type: object
       required:
@@ -16488,6 +16674,8 @@ components:
           description: "The step after which the caller would no longer be an administrator. Later steps are not checked."
         auth_sources:
           "$ref": "#/components/schemas/CallerSources"
+        ends:
+          "$ref": "#/components/schemas/CredentialLoss"
       description: "What a sequence of requests would do."
     RehearsalFailure:
       type: object
@@ -16710,6 +16898,9 @@ components:
           type: string
         issuer:
           type: string
+        keeps_api_keys:
+          type: boolean
+          description: "True if before applies only to JWTs."
         session:
           type: string
         since:
@@ -16885,6 +17076,9 @@ components:
           type: string
         issuer:
           type: string
+        keeps_api_keys:
+          type: boolean
+          description: "True if before applies only to JWTs."
         session:
           type: string
         since:
@@ -17786,6 +17980,20 @@ components:
           items:
             type: string
           description: "Proofs of the cluster's keys. Empty if it has not."
+        common_index:
+          type: integer
+          format: int64
+          description: "The last entry that both logs can have."
+        common_chain:
+          type: string
+          description: "The hash at that entry, in base64url."
+        discard_through:
+          type: integer
+          format: int64
+          description: "The last entry that the verifier may discard."
+        join_token:
+          type: string
+          description: "The token with which the verifier joins again."
       description: "Whether this cluster has replaced the caller's. Internal to Credence."
     SuccessorResultResponse:
       type: object

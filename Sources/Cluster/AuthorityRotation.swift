@@ -12,12 +12,16 @@ struct AuthorityRotation {
 
     private static let suffixBytes = 2
 
+    static func generate(clusterID: String, at time: Int64) throws(CryptoError) -> (Certificate, PrivateKey) {
+        let key = try PrivateKey.generate(.p256)
+        let suffix = " " + Hex.encode(SecureRandom.bytes(suffixBytes))
+        return (try Founding.makeAuthority(key, clusterID: clusterID, suffix: suffix, now: time), key)
+    }
+
     /// Nil before the cluster is known here.
     func begin(overlapSeconds: Int64) throws(CryptoError) -> RotateAuthority? {
         guard let cluster = state.cluster else { return nil }
-        let key = try PrivateKey.generate(.p256)
-        let suffix = " " + Hex.encode(SecureRandom.bytes(Self.suffixBytes))
-        let authority = try Founding.makeAuthority(key, clusterID: cluster.id, suffix: suffix, now: time)
+        let (authority, key) = try Self.generate(clusterID: cluster.id, at: time)
         return RotateAuthority(
             certificate: authority.der, sealedKey: try custody.seal(key.pkcs8(), for: .authorityKey), former: cluster.caCertificate,
             overlapSeconds: overlapSeconds, fingerprint: authority.fingerprint)

@@ -41,6 +41,11 @@ package struct Backup: Sendable {
         do throws(BackupError) { return Backup(try BackupFile.check(path)) } catch { throw BackupFault(description: error.description) }
     }
 
+    /// Reads only the description at the start of the file.
+    package static func describe(_ path: String) throws(BackupFault) -> Backup {
+        do throws(BackupError) { return Backup(try BackupFile.readHead(path).0) } catch { throw BackupFault(description: error.description) }
+    }
+
     /// Takes the state out as well, and looks at every page and row of it: what a restore would do.
     ///
     /// - Parameter scratch: a path for the copy, which is removed again.

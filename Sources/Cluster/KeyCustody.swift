@@ -176,10 +176,19 @@ extension KeyCustody {
     /// - Parameter key: that state's. The one in use may be replaced meanwhile.
     /// - Throws: when something in the state cannot be opened; a member's key is `unsupported` on another curve than P-256.
     func rotation(of state: TrustState, from key: DataKey) throws(CryptoError) -> RotateDataKey? {
-        guard let cluster = state.cluster, let serverCertificate = cluster.serverCertificate.first else { return nil }
+        try withNewKey().takingOver(state) { (sealed, purpose) throws(CryptoError) in try open(sealed, for: purpose, under: key) }
+    }
+
+    func withNewKey() -> KeyCustody {
         let bytes = SecretBytes(count: AESGCM.keyByteCount)
-        let next = KeyCustody(dataKey: bytes, id: id(of: bytes), clusterID: clusterID)
-        func resealed(_ sealed: [UInt8], _ purpose: Purpose) throws(CryptoError) -> [UInt8] { try next.seal(open(sealed, for: purpose, under: key), for: purpose) }
+        return KeyCustody(dataKey: bytes, id: id(of: bytes), clusterID: clusterID)
+    }
+
+    /// The change that encrypts all secrets of a state with this key.
+    func takingOver(_ state: TrustState, decrypting: ([UInt8], Purpose) throws(CryptoError) -> SecretBytes) throws(CryptoError) -> RotateDataKey? {
+        guard let cluster = state.cluster, let serverCertificate = cluster.serverCertificate.first else { return nil }
+        let bytes = dataKey.bytes
+        func resealed(_ sealed: [UInt8], _ purpose: Purpose) throws(CryptoError) -> [UInt8] { try seal(decrypting(sealed, purpose), for: purpose) }
         func former() throws(CryptoError) -> [UInt8]? {
             guard let sealed = cluster.formerAuthority?.sealedKey else { return nil }
             return try resealed(sealed, .authorityKey)
@@ -199,7 +208,7 @@ extension KeyCustody {
             importedKeys.append(RotateDataKey.Resealed(key.id, try resealed(key.sealedSecret, .importedKey(id: key.id))))
         }
         return RotateDataKey(
-            id: next.dataKey.id, formerID: cluster.dataKeyID, members: members, signingKeys: signingKeys, importedKeys: importedKeys,
+            id: dataKey.id, formerID: cluster.dataKeyID, members: members, signingKeys: signingKeys, importedKeys: importedKeys,
             caCertificate: cluster.caCertificate, sealedCAKey: try resealed(cluster.sealedCAKey, .authorityKey),
             sealedFormerCAKey: try former(),
             serverCertificate: serverCertificate, sealedServerKey: try resealed(cluster.sealedServerKey, .serverKey))

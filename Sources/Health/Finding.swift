@@ -64,7 +64,8 @@ package enum StateCheck {
     package static let peerList: String = "peer list"
     package static let serviceNames: String = "service names"
     package static let libraries: String = "libraries"
+    package static let backup: String = "backup"
     package static let all: [String] = [
-        issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries,
+        issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
     ]
 }

@@ -90,7 +90,7 @@ enum TokenRules {
             return .issuerRevoked
         }
         if let name = token.sessionRevocationName, revocations[name] != nil { return .sessionEnded }
-        if let record = revocations[RevocationTarget.nameOfEverything], !isYounger(token, than: record, in: view) {
+        if let record = view.state.revocationOfEverything(forAPIKey: token.isAPIKey), !isYounger(token, than: record, in: view) {
             let parentIssuedAt = isYounger(firstOf: token.lineage.keyIDs, than: record, in: view) ? nil : parentIssuedAt
             if isIssued(token.issuedAt, from: parentIssuedAt, upTo: record, at: now) { return .everythingRevoked }
             if IssuerTimes.isWithinAllowance(token, of: record, in: view) { return .everythingRevoked }

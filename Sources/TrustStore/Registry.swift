@@ -21,6 +21,7 @@ enum Registry {
         Thing(
             MemberRecord.self, RemovedMemberRecord.self, changes: JoinMember.self, ChangeMemberAddresses.self,
             ChangeMember.self, RemoveMember.self, RenewMemberCertificate.self),
+        Thing(changes: SettlePreviousMembers.self),
         Thing(JoinTokenRecord.self, changes: AddJoinToken.self, RemoveJoinToken.self),
         Thing(
             SigningKeyRecord.self, changes: NewSigningKey.self, ActivateSigningKey.self, RetireSigningKey.self,

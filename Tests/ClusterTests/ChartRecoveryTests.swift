@@ -7,7 +7,7 @@ extension ClusterTests {
         "Recovery with the Helm chart", .long,
         .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
     struct ChartRecoveryTests {
-        /// Returns a token that is newer than the revocation of everything.
+        /// Waits until the first pod accepts a new token.
         private func validToken(_ pods: Deployment) async throws -> String {
             try await eventually("a new token is valid") {
                 let token = try await pods.issueToken(on: 0)
@@ -45,10 +45,14 @@ extension ClusterTests {
                 let token = try await validToken(pods)
                 let clients = try await pods.member(0).operate("client", "list").output
                 #expect(clients.contains("kept") && !clients.contains("removed"), "\(clients)")
-                if away.isEmpty { try await pods.awaitCluster() }
+                if away.isEmpty {
+                    try await pods.awaitCluster()
+                    try await procedure.follow("Finish")
+                }
 
                 // The old pods are a majority of the old cluster.
                 for number in away { try await pods.start(number) }
+                for number in away { try await pods.awaitLog(number, "superseded") }
                 try await operate(pods, "token", "revoke", token, "--wait", "everywhere")
                 for number in 0..<3 {
                     let status: Int = try await eventually("pod \(number) responds") {
@@ -58,7 +62,6 @@ extension ClusterTests {
                     #expect(status == (away.contains(number) ? 503 : 401), "pod \(number)")
                 }
                 for number in away {
-                    try await pods.awaitLog(number, "superseded")
                     #expect(try await pods.member(number).call("GET", "/readyz").status == 503)
                     #expect(try await pods.member(number).call("GET", "/auth/verify", token: token).status == 503)
                 }

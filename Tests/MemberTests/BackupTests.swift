@@ -285,9 +285,12 @@ struct BackupTests {
             JoinMember(tokenID: "t", secretHash: secret, member: stranger))
         var plan: Recovering.Plan?
         #expect(throws: StartError.self, "too far ahead") {
-            try Recovering(dataDirectory: home.path, revokeBefore: WallClock.nowSeconds() + 100_000).run {
+            try Recovering(dataDirectory: home.path, revokeBefore: WallClock.nowSeconds() + 100_000).run { _ in true }
+        }
+        #expect(throws: StartError.self, "declined") {
+            try Recovering(dataDirectory: home.path, revokeBefore: nil).run {
                 plan = $0
-                return true
+                return false
             }
         }
         #expect(plan?.others.map(\.name) == ["n2"], "of whom only the entries that are not applied speak")

@@ -10,7 +10,7 @@ import TrustStore
 /// signed keeps trying to renew. A model, which knows the true order of all certificates, says which ones may.
 @Suite("Renewing never grants access")
 struct NobodyGainsByRenewalTests {
-    @Test("only the latest certificate of an entry that is still trusted can renew")
+    @Test("only the latest certificate of an entry that is still trusted can renew", .long)
     func histories() throws { try Self.search(1...25) }
 
     @Test("the invariants hold for many more seeds", .long)

@@ -10,14 +10,14 @@ struct ReplayTests {
     /// Commands that meet: few ids, so that most things exist, are repeated, replaced and removed.
     ///
     /// - Parameter kinds: of those in `body`. A history that was written down keeps to those that were there then.
-    static func commands(seed: UInt64, count: Int, kinds: Int = 34) -> [(command: Command, gap: UInt64)] {
+    static func commands(seed: UInt64, count: Int, kinds: Int = 34, hasGaps: Bool = true) -> [(command: Command, gap: UInt64)] {
         var random = SplitMix64(seed: seed)
         var clock = Fixtures.start
         var index: UInt64 = 0
         var begun = LogIndex(2)
         var issuerSince = LogIndex(2)
         return (0..<count).map { number in
-            let gap: UInt64 = Int.random(in: 0..<50, using: &random) == 0 ? .random(in: 1...70_000, using: &random) : 0
+            let gap: UInt64 = hasGaps && Int.random(in: 0..<50, using: &random) == 0 ? .random(in: 1...70_000, using: &random) : 0
             index += 1 + gap
             clock += .random(in: -2_000...20_000, using: &random)
             let request = RequestID(high: 0, low: .random(in: 0..<UInt64(count) * 3, using: &random))

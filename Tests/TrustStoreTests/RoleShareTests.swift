@@ -1,5 +1,6 @@
 import HashTreeCollections
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -62,7 +63,9 @@ struct RoleShareTests {
         #expect(log.apply(enrollment(897)).refusal == nil)
     }
 
-    @Test("a role that fills a table blocks only itself", arguments: ["tokens", "issued certificates", "revocations"])
+    @Test(
+        "a role that fills a table blocks only itself", .long,
+        arguments: ["tokens", "issued certificates", "revocations"])
     func otherTables(table: String) {
         var log: Log = cluster()
         var issued: IssueCertificate = Fixtures.issued("a")

@@ -8,7 +8,7 @@ enum StateFindings {
 
     static func all(in state: TrustState) -> [Finding] {
         capacity(TableUsage.all(in: state)) + issuerNames(in: state)
-            + [IssuerURLFinding(state)?.finding].compactMap(\.self)
+            + [IssuerURLFinding(state)?.finding, backup(of: state)].compactMap(\.self)
     }
 
     static func capacity(_ tables: [TableUsage]) -> [Finding] {
@@ -27,6 +27,14 @@ enum StateFindings {
                 advice: table.remedy,
                 alarm: "a-table-is-almost-full")
         }
+    }
+
+    private static func backup(of state: TrustState) -> Finding? {
+        guard state.cluster?.backupNeededFrom != nil else { return nil }
+        return Finding(
+            check: StateCheck.backup, outcome: .warning,
+            detail: "no backup has the current encryption key, so a restore would lose the newer secrets",
+            advice: "run credence snapshot save", alarm: "a-backup-is-missing")
     }
 
     /// Earlier versions accepted names that are reserved now.

@@ -29,6 +29,7 @@ struct EndpointTable: Sendable {
             ClusterEndpoints.all,
             BootstrapEndpoint.all,
             SuccessorEndpoint.all,
+            PreviousMemberEndpoint.all,
             MemberEndpoints.all,
             ServerCertificateEndpoints.all,
             DataKeyEndpoints.all,

@@ -107,7 +107,7 @@ package final class CredenceServer: Sendable {
         settings.console = options.console
         settings.bootstrap = options.clusterSecret.map { BootstrapAdmission(secret: $0, logger: logger) }
         settings.mayCreateCluster = options.member.mayCreateCluster
-        let search = SuccessorSearch(for: member, on: loops[0])
+        let search = SuccessorSearch(for: member, on: loops[0]) { endNotice.end(.rejoin) }
         await search.sweepAtStart()
         var serving = options.listener.serverSettings
         serving.operatorUserIDs = [0, options.ownUserID]

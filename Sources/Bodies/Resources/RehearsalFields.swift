@@ -7,6 +7,11 @@ package struct RehearsalRequestFields: Fields {
     package let steps = Field(
         "steps", .array(.any.documented(as: .object(RehearsalStepFields.requestProperties)), max: Self.stepsMax),
         "Up to \(Self.stepsMax) requests, in the order in which they would be sent.")
+    package let revokeEverything = Field(
+        "revoke_everything", .boolean, "Also rehearse a revocation of all tokens, after the steps.", absent: false)
+    package let before = OptionalField("before", .unixSeconds, "The cutoff of that revocation. Default: now.")
+    package let keepAPIKeys = Field(
+        "keep_api_keys", .boolean, "Whether that revocation applies only to JWTs.", absent: false)
 
     package init() {}
 }
@@ -30,6 +35,7 @@ package struct RehearsalFields: Fields {
         "lockout_step", .integer,
         "The step after which the caller would no longer be an administrator. Later steps are not checked.")
     package let authSources = OptionalField("auth_sources", .object(CallerSourcesFields.self))
+    package let ends = OptionalField("ends", .object(CredentialLossFields.self))
 
     package init() {}
 }

@@ -16,6 +16,7 @@ package struct RevocationFields: Fields {
     package let certificate = OptionalField("certificate", .string)
     package let keyID = OptionalField("key_id", .string)
     package let issuer = OptionalField("issuer", .string)
+    package let keepsAPIKeys = OptionalField("keeps_api_keys", .boolean, "True if before applies only to JWTs.")
     package let session = OptionalField("session", .string)
     package let since = OptionalField("since", .integer, "Unix time in seconds. Descendants issued earlier stay valid.")
     package let before = OptionalField(
@@ -64,6 +65,8 @@ package struct RevocationRequestFields: Fields {
         "certificate", .string(min: 1, max: RequestLimits.certificateBytesMax),
         "Client certificate to revoke, as a fingerprint or PEM. This covers its connections, its tokens, and tokens bound to it."
     )
+    package let keepAPIKeys = Field(
+        "keep_api_keys", .boolean, "With only before, revoke JWTs and keep API keys.", absent: false)
     package let before = OptionalField(
         "before", .unixSeconds,
         "Unix time in seconds, at most 600 s in the future. Revokes tokens issued in or before that second. If given alone, it applies to every token."

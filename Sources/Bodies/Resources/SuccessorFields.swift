@@ -10,6 +10,10 @@ package struct SuccessorRequestFields: Fields {
     package let rebuiltAt = Field("rebuilt_at", .integer, "When the caller's cluster may last have been rebuilt.")
     package let rebuiltIndex = Field("rebuilt_index", .integer, "The log index of that rebuild.")
     package let superseded = Field("superseded", .boolean, "Whether the caller has stopped verifying tokens.")
+    package let verifierIndex = OptionalField("verifier_index", .integer, "The applied index of a verifier.")
+    package let lostRevocations = OptionalField(
+        "lost_revocations", .boolean,
+        "Whether a verifier has revocations that this cluster lacks. False requests a join token.")
 
     package init() {}
 }
@@ -20,6 +24,11 @@ package struct SuccessorResultFields: Fields {
     package let memberID = Field("member_id", .string)
     package let serverName = Field("server_name", .string)
     package let proofs = Field("proofs", .strings, "Proofs of the cluster's keys. Empty if it has not.")
+    package let commonIndex = OptionalField("common_index", .integer, "The last entry that both logs can have.")
+    package let commonChain = OptionalField("common_chain", .string, "The hash at that entry, in base64url.")
+    package let discardThrough = OptionalField(
+        "discard_through", .integer, "The last entry that the verifier may discard.")
+    package let joinToken = OptionalField("join_token", .string, "The token with which the verifier joins again.")
 
     package init() {}
 }

@@ -1,4 +1,5 @@
 import EventLoop
+import Raft
 import Storage
 
 /// Files of a member that does not run, or copies of them, whose record is to be checked.
@@ -19,6 +20,25 @@ package enum AuditFiles {
         package let stateChain: [UInt8]?
     }
 
+    package typealias EntryHandler = (_ index: UInt64, _ term: UInt64, _ kind: UInt8, _ bytes: [UInt8], _ previousChain: [UInt8], _ chain: [UInt8]) -> Void
+
+    /// Opens and closes the databases of a stopped member. After a power failure, its last entries may be only in the journal.
+    package static func settle(directory path: String) throws(StartError) {
+        let directory = try DataDirectory(existing: path)
+        defer { directory.release() }
+        guard let file = try directory.readMemberFile(), let clusterID = file.clusterID else { throw .noMember(path: path) }
+        do throws(StorageError) {
+            let (stores, _) = try MemberStores.open(
+                logPath: directory.logPath, statePath: directory.statePath, archivePath: directory.archivePath,
+                identity: StoreIdentity(clusterID: clusterID, memberID: file.memberID))
+            try stores.log.close()
+            try stores.state.close()
+            try stores.archive.close()
+        } catch {
+            throw .storage(error)
+        }
+    }
+
     private static let names = ["audit.db", "log.db", "state.db"]
 
     /// - Parameters:
@@ -31,10 +51,10 @@ package enum AuditFiles {
     }
 
     /// - Parameter path: a data directory, or one file of it, or a snapshot.
-    package static func check(_ path: String) throws(AuditFault) -> Report {
+    package static func check(_ path: String, each: EntryHandler? = nil) throws(AuditFault) -> Report {
         let found = names.map { "\(path)/\($0)" }.filter { PrivateFile.exists($0) }
         do throws(AuditFileError) {
-            return Report(try AuditFileCheck.check(found.isEmpty ? [path] : found))
+            return Report(try AuditFileCheck.check(found.isEmpty ? [path] : found) { each?($0.index.rawValue, $0.term.rawValue, $0.kind.rawValue, $0.payload, $1, $2) })
         } catch {
             switch error {
             case .fault(let file, let fault): throw .entry(index: fault.index, what: "\(fault.what) (\(file))")

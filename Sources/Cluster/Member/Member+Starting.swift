@@ -35,6 +35,7 @@ extension Member {
 
     /// Whether a start with these options is a verifier's. What cannot be read is for the start to complain of.
     package static func startsAsVerifier(_ options: MemberOptions) -> Bool {
+        if RejoinFile.read(in: options.dataDirectory) != nil { return true }
         if let token = options.joinToken { return (try? JoinToken(text: token))?.isForVerifiers ?? false }
         let bytes = try? PrivateFile.read(options.dataDirectory + "/member.json", bytesMax: MemberFile.bytesMax)
         return bytes.flatMap { try? MemberFile(JSON(parsing: $0)) }?.isVerifier ?? false

@@ -1,4 +1,4 @@
-import MemberCore
+package import MemberCore
 import Raft
 import Synchronization
 import Tokens
@@ -23,7 +23,9 @@ package final class Rehearsal: Sendable {
     package func takeRefusal() -> RefusalCode? { refusal.withLock { $0.take() } }
 
     /// - Parameter now: Unix seconds.
-    func apply(_ change: any Change, by actor: TrustStore.Actor, at now: Int64) throws(ProposeError) -> Committed {
+    package func apply(_ change: any Change, by actor: TrustStore.Actor, at now: Int64) throws(ProposeError)
+        -> Committed
+    {
         let before: MemberView = view
         guard change.isKnown(at: before.state.featureLevel) else {
             throw .featureLevel(needed: change.featureLevel, behind: ["at least one member"])

@@ -115,7 +115,7 @@ final class DataDirectory: Sendable {
 
     /// Everything that a member leaves in its directory, the secrets first; member.json, which says that this is under way, stays.
     func removeMember() throws(StartError) {
-        try remove([keystorePath, keyFilePath])
+        try remove([keystorePath, keyFilePath, RejoinFile.path(in: path)])
         try removeTemporaries()
         try remove(databaseFiles + optionalFiles + markFiles + DiskReserve.files(reservePath) + [lineagePath, lineageSparePath, socketPath])
         do throws(StorageError) {

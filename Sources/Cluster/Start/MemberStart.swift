@@ -30,6 +30,9 @@ struct MemberStart {
 
     /// Founds, joins or reopens, by what the directory holds.
     mutating func run(onHalt: @escaping @Sendable (String) -> Void) async throws(StartError) -> StartedMember {
+        if let rejoin = RejoinFile.read(in: directory.path), let keystore = try await joinSuccessor(rejoin) {
+            return try await reopen(keystore: keystore, onHalt: onHalt)
+        }
         let file = try directory.readMemberFile()
         var made: Keystore?
         switch (file?.phase, options.joinToken) {
@@ -53,6 +56,21 @@ struct MemberStart {
             throw .unfinished(path: options.dataDirectory, command: file?.phase.command ?? "")
         }
         return try await reopen(keystore: made, onHalt: onHalt)
+    }
+
+    /// Returns nil if an earlier start has joined already. The token is kept until the successor has accepted or rejected it.
+    private mutating func joinSuccessor(_ rejoin: RejoinFile) async throws(StartError) -> Keystore? {
+        if try directory.readMemberFile()?.memberID == rejoin.previousID { try directory.clear() }
+        let file = try directory.readMemberFile()
+        let token = try JoinToken(text: rejoin.token)
+        var isFinal = true
+        defer { if isFinal { try? PrivateFile.remove(RejoinFile.path(in: directory.path)) } }
+        do throws(StartError) {
+            return file == nil || file?.phase == .joining ? try await join(file, token) : nil
+        } catch {
+            if case .joinRefused = error {} else { isFinal = token.expiresAt <= WallClock.nowSeconds() && PrivateFile.exists(directory.memberFilePath) }
+            throw error
+        }
     }
 
     /// Nothing outside this directory knows of the cluster before `ready` is on disk, so whatever an

@@ -1,4 +1,5 @@
 import EventLoop
+import HashTreeCollections
 import Raft
 import Storage
 import TrustStore
@@ -7,29 +8,24 @@ import TrustStore
 /// entry that is kept, in a term of their own, and are applied before any member runs from them: nobody of before is ever
 /// listened to (docs/consensus.md §10).
 struct Rebuilding {
-    let position: LogPosition
     let term: Term
     let command: RebuildCluster
-    /// Made once: what is tried out is what is written.
-    let entries: [Entry]
+    /// Those two, and the changes that were added afterwards. Each has been tried, and none is rejected.
+    private(set) var entries: [Entry]
+    /// The state after the entries.
+    private(set) var state: TrustState
+    private var lastIndex: LogIndex
 
     /// - Parameters:
-    ///   - position: the last entry that is kept.
+    ///   - kept: has applied the last entry that is kept.
     ///   - hardState: the newest term that is known.
-    init(after position: LogPosition, hardState: HardState, _ command: RebuildCluster) {
-        self.position = position
-        term = Term(max(position.term, hardState.term).rawValue + 1)
+    init(after kept: Replay, hardState: HardState, _ command: RebuildCluster) throws(StartError) {
+        term = Term(max(kept.applied.position.term, hardState.term).rawValue + 1)
         self.command = command
-        let first = position.index.next
-        let proposal = TrustStore.Proposal(
-            requestID: .random(), proposedAfter: first, actor: Self.operatorOfMachine, change: command)
-        entries = [
-            Entry(
-                index: first, term: term, kind: .configuration, payload: Configuration(voters: [command.member.id]).encoded()),
-            Entry(
-                index: first.next, term: term, kind: .command,
-                payload: Command(proposal, stampedAtMilliseconds: WallClock.nowMilliseconds()).encode()),
-        ]
+        state = kept.state
+        lastIndex = kept.applied.index.next
+        entries = [Entry(index: lastIndex, term: term, kind: .configuration, payload: Configuration(voters: [command.member.id]).encoded())]
+        try add(command)
     }
 
     var hardState: HardState { HardState(term: term, vote: command.member.id) }
@@ -39,15 +35,41 @@ struct Rebuilding {
 
     static func isOne(_ entry: Entry) -> Bool {
         guard entry.kind == .command, let command = try? Command(decoding: entry.payload) else { return false }
-        return command.change is RebuildCluster
+        return command.actor.method == operatorOfMachine.method
     }
 
-    /// The command was refused: by its own rules, which a wrong name or address breaks.
-    static func check(_ outcome: CommandOutcome?) throws(StartError) {
-        switch outcome {
-        case .done?: return
-        case .refused(let refusal)?: throw .internalFailure("cannot rebuild the cluster: \(refusal.message)")
-        case nil: throw .internalFailure("cannot rebuild the cluster: the rebuild entry is missing from the log")
-        }
+    /// The last entry that a previous member can have in common with the rebuilt cluster.
+    static func lastKeptIndex(for previous: RemovedMemberRecord) -> LogIndex { previous.index.previous.previous }
+
+    mutating func add(_ change: any Change) throws(StartError) {
+        if let refusal = attempt(change) { throw .internalFailure("cannot rebuild the cluster: \(refusal.message)") }
+    }
+
+    /// Adds no entry if the state rejects the change.
+    mutating func attempt(_ change: any Change, trace: IssuanceTrace? = nil) -> CommandRefusal? {
+        guard change.isKnown(at: state.featureLevel) else { return CommandRefusal(.invalid, "the cluster's feature level does not support it") }
+        var actor = Self.operatorOfMachine
+        if let trace { actor.trace = trace }
+        let proposal = TrustStore.Proposal(requestID: .random(), proposedAfter: lastIndex, actor: actor, change: change)
+        let command = Command(proposal, stampedAtMilliseconds: WallClock.nowMilliseconds())
+        let payload = command.encode()
+        guard payload.count <= Command.encodedBytesMax else { return CommandRefusal(.invalid, "\(change.kind.name) does not fit in one log entry") }
+        let transition = state.applying(command, at: lastIndex.next)
+        if case .refused(let refusal) = transition.outcome { return refusal }
+        (state, lastIndex) = (transition.state, lastIndex.next)
+        entries.append(Entry(index: lastIndex, term: term, kind: .command, payload: payload))
+        return nil
+    }
+
+    /// Does nothing below the feature level that tracks previous members.
+    mutating func settle(_ change: SettlePreviousMembers) throws(StartError) {
+        if change.isKnown(at: state.featureLevel), !change.members.isEmpty { try add(change) }
+    }
+
+    /// Raises the feature level if necessary, because no earlier level can keep API keys.
+    mutating func revokeJWTs(issuedUntil before: Int64) throws(StartError) {
+        let revocation = Revoke(.everything(before: before), reason: "the cluster was rebuilt; later revocations may be lost", keepsAPIKeys: true)
+        if !revocation.isKnown(at: state.featureLevel) { try add(RaiseFeatureLevel(revocation.featureLevel)) }
+        try add(revocation)
     }
 }

@@ -29,11 +29,16 @@ package struct Recovering {
         package let damage: String?
         /// Of the last entry, in Unix seconds.
         package let changedAt: Int64
+        package let rebuild: RebuildPlan
     }
 
     package var dataDirectory: String
     /// Unix seconds; tokens issued then or earlier are revoked.
     package var revokeBefore: Int64?
+    /// True if `revokeBefore` does not apply to API keys.
+    package var keepsAPIKeys: Bool = false
+    /// Adds the entries of audit exports, which are then replayed.
+    package var readExports: ((inout LaterEntries) throws(StartError) -> Void)?
 
     package init(dataDirectory: String, revokeBefore: Int64?) {
         self.dataDirectory = dataDirectory
@@ -58,21 +63,25 @@ package struct Recovering {
                 try? stores.state.close()
                 try? stores.archive.close()
             }
-            var replay = Replay(state, in: stores.state)
+            var replay = Replay(state, at: stores.state.applied)
             let voters = try Self.newestConfiguration(stores)
-            let replayed = try replay.preview(through: stores.log).state
+            let history = try history(after: replay, stores, file)
+            let replayed = history.kept.state
             let member = try check(replayed, before: replay.state, file, voters, hasLostEntries: stores.log.isRecovering)
-            guard confirm(Self.plan(replayed, applied: replay.state, member, voters, stores)) else { throw StartError.declined }
+            // Refused before anything is written.
+            let rebuilding = try rebuilding(member, after: history.kept, hardState: stores.log.hardState)
+            guard confirm(Self.plan(replayed, applied: replay.state, member, voters, stores, RebuildPlan(history, rebuilding))) else { throw StartError.declined }
+
             // An interrupted run came so far. Any other log that ends so is that of a member which is alone already.
             let hasRebuilt = try file.phase == .recovering && Self.endsWithRebuilding(stores.log) && isRebuilt(replayed, around: member)
-            // Refused before anything is written.
-            let rebuilding = hasRebuilt ? nil : try rebuilding(member, after: stores, replay)
             file.phase = .recovering
             try directory.write(file)
-            if let rebuilding {
-                try stores.log.perform([StorageOperation(id: 1, hardState: rebuilding.hardState, entries: rebuilding.entries)])
+            if !hasRebuilt {
+                let entries = history.keptEntries + rebuilding.entries
+                let replacedFrom = entries[0].index <= stores.log.lastIndex ? entries[0].index : nil
+                try stores.log.perform([StorageOperation(id: 1, hardState: rebuilding.hardState, truncateFrom: replacedFrom, entries: entries)])
             }
-            _ = try replay.run(through: stores.log)
+            try replay.apply(replay.pending(in: stores.log), to: stores.state)
             guard isRebuilt(replay.state, around: member) else { throw Self.isNotRebuilt }
         } catch {
             throw StartError(error, doing: "cannot recover the member")
@@ -80,6 +89,22 @@ package struct Recovering {
         file.peers = []
         file.phase = .ready
         try directory.write(file)
+    }
+
+    /// Applies the member's own entries, and then those that only the exports have.
+    private func history(after stored: Replay, _ stores: MemberStores, _ file: MemberFile) throws -> ReplayedHistory {
+        let own = try stored.pending(in: stores.log)
+        var later = LaterEntries(after: stored.applied.index.rawValue, chain: stores.state.applied.chain, own: own)
+        // An interrupted run has written the exported entries together with the rebuild.
+        if try file.phase != .recovering || !Self.endsWithRebuilding(stores.log) { try readExports?(&later) }
+        let missing = later.missing
+        var start = stored
+        try start.apply(own.filter { $0.index < missing.first?.index ?? .max })
+        let history = try ReplayedHistory(missing, after: start)
+        guard missing.isEmpty || history.latest.members[file.memberID] != nil else {
+            throw StartError.nothingToRecover(path: dataDirectory, reason: "the export contains its removal; restore a backup with --replay instead")
+        }
+        return history
     }
 
     private static func readMemberFile(_ directory: DataDirectory) throws(StartError) -> MemberFile {
@@ -136,7 +161,7 @@ package struct Recovering {
     private func isRebuilt(_ state: TrustState, around member: MemberRecord) -> Bool {
         guard Self.isAlone(member, in: state) else { return false }
         guard let revokeBefore else { return true }
-        guard let before = state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before else { return false }
+        guard let before = state.revocationOfEverything(forAPIKey: !keepsAPIKeys)?.target.before else { return false }
         return before >= revokeBefore
     }
 
@@ -146,15 +171,15 @@ package struct Recovering {
 
     /// - Parameter applied: names the others even when an interrupted run has written already that they are none any more.
     private static func plan(
-        _ state: TrustState, applied: TrustState, _ member: MemberRecord, _ voters: Configuration, _ stores: MemberStores
+        _ state: TrustState, applied: TrustState, _ member: MemberRecord, _ voters: Configuration, _ stores: MemberStores, _ rebuild: RebuildPlan
     ) -> Plan {
         let known = state.members.values + applied.members.values.filter { state.members[$0.id] == nil }
         let others = known.filter { $0.id != member.id }.sorted { $0.name < $1.name }
         return Plan(
             name: member.name, clusterID: state.cluster?.id ?? "", appliedIndex: stores.state.applied.position.index.rawValue,
-            lastIndex: stores.log.lastIndex.rawValue, others: others.map { Plan.Other(name: $0.name, addresses: $0.addresses) },
+            lastIndex: rebuild.lastIndex, others: others.map { Plan.Other(name: $0.name, addresses: $0.addresses) },
             isRemoved: state.members[member.id] == nil, isReplica: !voters.isVoter(member.id), hasLostEntries: stores.log.isRecovering,
-            damage: stores.log.damage, changedAt: state.appliedAtMilliseconds / 1_000)
+            damage: stores.log.damage, changedAt: state.appliedAtMilliseconds / 1_000, rebuild: rebuild)
     }
 
     private static func endsWithRebuilding(_ log: LogStore) throws(StorageError) -> Bool {
@@ -162,18 +187,17 @@ package struct Recovering {
     }
 
     /// What is to follow the log's last entry, tried out.
-    private func rebuilding(_ member: MemberRecord, after stores: MemberStores, _ replay: Replay) throws -> Rebuilding {
-        let rebuilding = Rebuilding(
-            after: stores.log.lastPosition, hardState: stores.log.hardState,
+    private func rebuilding(_ member: MemberRecord, after kept: Replay, hardState: HardState) throws -> Rebuilding {
+        var rebuilding = try Rebuilding(
+            after: kept, hardState: hardState,
             RebuildCluster(
                 origin: .survivor,
                 member: NewMember(
                     id: member.id, name: member.name, addresses: member.addresses, publicKey: member.publicKey,
                     certificate: member.certificate),
-                revokeBefore: revokeBefore))
-        let (state, answer) = try replay.preview(through: stores.log, and: rebuilding.entries)
-        try Rebuilding.check(answer)
-        guard isRebuilt(state, around: member) else { throw Self.isNotRebuilt }
+                revokeBefore: keepsAPIKeys ? nil : revokeBefore))
+        if let revokeBefore, keepsAPIKeys { try rebuilding.revokeJWTs(issuedUntil: revokeBefore) }
+        guard isRebuilt(rebuilding.state, around: member) else { throw Self.isNotRebuilt }
         return rebuilding
     }
 }

@@ -1,5 +1,6 @@
 package import Crypto
 import EventLoop
+import HashTreeCollections
 import Raft
 import Storage
 import Tokens
@@ -22,8 +23,13 @@ package struct Restoring: Sendable {
     package var isTestCopy: Bool = false
     /// Unix seconds; tokens issued then or earlier are revoked.
     package var revokeBefore: Int64?
-    /// The revocations and removals among these entries are applied again.
+    /// True if `revokeBefore` does not apply to API keys.
+    package var keepsAPIKeys: Bool = false
+    /// These entries are replayed, up to `until`.
     package var laterEntries: LaterEntries?
+    package var until: ReplayLimit?
+    /// If true, only the revocations and removals among `laterEntries` are applied.
+    package var onlyRemovesAccess: Bool = false
 
     package init(
         path: String, dataDirectory: String, name: String, advertise: [String], encryptsKeystore: Bool, passphrase: SecretBytes?,
@@ -42,9 +48,9 @@ package struct Restoring: Sendable {
     /// Blocks. Until everything has been checked that can be without a copy of the state, nothing is written; from then on a
     /// crash leaves a directory that serves nothing until this is run again, which begins anew.
     ///
-    /// - Returns: nil without `laterEntries`.
+    /// - Parameter confirm: asked once, while the directory is held.
     @discardableResult
-    package func run() throws(StartError) -> RepeatedRevocations? {
+    package func run(confirm: (RebuildPlan) -> Bool = { _ in true }) throws(StartError) -> RebuildPlan {
         guard MemberName.isValid(name) else { throw .nameInvalid(name) }
         guard !advertise.isEmpty else { throw .addressInvalid("") }
         for address in advertise where !MemberAddress.isValid(address) { throw .addressInvalid(address) }
@@ -56,7 +62,7 @@ package struct Restoring: Sendable {
             defer { directory.release() }
             try Self.checkIsUnused(directory)
             do {
-                return try build(in: directory, manifest, dataKey, keystoreLock(directory))
+                return try build(in: directory, manifest, dataKey, keystoreLock(directory), confirm)
             } catch {
                 try? directory.clear()
                 throw error
@@ -82,8 +88,8 @@ package struct Restoring: Sendable {
     }
 
     private func build(
-        in directory: DataDirectory, _ manifest: BackupManifest, _ dataKey: SecretBytes, _ lock: KeystoreLock
-    ) throws -> RepeatedRevocations? {
+        in directory: DataDirectory, _ manifest: BackupManifest, _ dataKey: SecretBytes, _ lock: KeystoreLock, _ confirm: (RebuildPlan) -> Bool
+    ) throws -> RebuildPlan {
         try directory.clear()
         let id = MemberStart.newMemberID()
         var file = MemberFile(
@@ -94,46 +100,66 @@ package struct Restoring: Sendable {
         guard let cluster = state.cluster, cluster.id == manifest.clusterID else {
             throw BackupError.damaged(file: path, what: "it does not contain a cluster's state")
         }
-        let authority = try Certificate(der: cluster.caCertificate)
-        let authorityKey = try Self.authorityKey(of: state, cluster, dataKey, file: path)
+        var replay = Replay(state, at: store.applied)
+        let history = try ReplayedHistory(onlyRemovesAccess ? [] : laterEntries?.entries ?? [], after: replay, until: until)
+        let secrets = try RestoredSecrets(
+            history, cluster: history.kept.state.cluster ?? cluster, backupCustody: Self.custody(of: state, cluster, dataKey, file: path), isTestCopy: isTestCopy)
         let key = try PrivateKey.generate(.p256)
         let certificate = try Founding.makeMemberCertificate(
-            key.publicKey, clusterID: cluster.id, member: id, authority: authority, authorityKey, now: WallClock.nowSeconds())
-        let rebuilding = Rebuilding(
-            after: store.applied.position, hardState: HardState(),
-            RebuildCluster(
-                origin: .backup,
-                member: NewMember(
-                    id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der),
-                revokeBefore: revokeBefore))
-        let repeated = try laterEntries.map { try RepeatedRevocations($0, after: state, rebuilding, dataKey: dataKey) }
-        let identity = StoreIdentity(clusterID: cluster.id, memberID: id)
+            key.publicKey, clusterID: cluster.id, member: id, authority: secrets.authority, secrets.authorityKey, now: WallClock.nowSeconds())
+        let (rebuilding, plan) = try rebuild(
+            around: NewMember(id: id, name: name, addresses: advertise, publicKey: key.publicKey.spki, certificate: certificate.der), history, secrets)
+        guard confirm(plan) else { throw StartError.declined }
+
+        let entries = history.keptEntries + rebuilding.entries
         let log = try LogStore.create(
-            path: directory.logPath, identity: identity, after: store.applied, entries: rebuilding.entries + (repeated?.entries ?? []),
+            path: directory.logPath, identity: StoreIdentity(clusterID: cluster.id, memberID: id), after: store.applied, entries: entries,
             hardState: rebuilding.hardState)
-        var replay = Replay(state, in: store)
-        try Rebuilding.check(try replay.run(through: log))
+        try replay.apply(entries, to: store)
         try log.close()
         try store.close()
         _ = try Keystore.create(
             path: directory.keystorePath, memberID: id, memberKey: key.pkcs8(),
-            membership: Keystore.Membership(clusterID: cluster.id, dataKey: dataKey), lock: lock)
+            membership: Keystore.Membership(clusterID: cluster.id, dataKey: secrets.custody.shared), lock: lock)
         if isTestCopy { try PrivateFile.write([UInt8](), to: directory.testCopyPath) }
         file.certificate = certificate.der
-        file.caCertificate = authority.der
+        file.caCertificate = secrets.authority.der
         file.phase = .ready
         try directory.write(file)
-        return repeated
+        return plan
+    }
+
+    private func rebuild(around member: NewMember, _ history: ReplayedHistory, _ secrets: RestoredSecrets) throws -> (Rebuilding, RebuildPlan) {
+        var rebuilding = try Rebuilding(
+            after: history.kept, hardState: HardState(), RebuildCluster(origin: .backup, member: member, revokeBefore: keepsAPIKeys ? nil : revokeBefore))
+        let replaced = try secrets.install(in: &rebuilding)
+        var repeated: RepeatedRevocations?
+        if let laterEntries, onlyRemovesAccess {
+            repeated = try RepeatedRevocations(laterEntries, after: history.kept.state, in: &rebuilding, custody: secrets.custody)
+        }
+        if let revokeBefore, keepsAPIKeys { try rebuilding.revokeJWTs(issuedUntil: revokeBefore) }
+
+        let previous = history.kept.state.members.values.sorted { $0.id < $1.id }
+        // No client can reach a previous member whose addresses all lead to the new one.
+        let displaced = previous.filter { !$0.addresses.isEmpty && $0.addresses.allSatisfy(advertise.contains) }
+        try rebuilding.settle(SettlePreviousMembers(isTestCopy ? rebuilding.state.previousMembers.map(\.id) : displaced.map(\.id), haveStopped: true))
+        if let reviewed = laterEntries.map({ LogIndex($0.lastIndex) }), reviewed > history.kept.applied.index {
+            try rebuilding.settle(SettlePreviousMembers(previous.filter(\.isVerifier).map(\.id), discardThrough: reviewed))
+        }
+        var plan = RebuildPlan(history, rebuilding)
+        (plan.replacedSecrets, plan.repeated) = (replaced, repeated)
+        return (rebuilding, plan)
     }
 
     /// The data key may open and still not be the one under which this state was sealed.
-    private static func authorityKey(
+    private static func custody(
         of state: TrustState, _ cluster: ClusterRecord, _ dataKey: SecretBytes, file: String
-    ) throws -> PrivateKey {
+    ) throws -> KeyCustody {
         let custody = KeyCustody(dataKey: dataKey, clusterID: cluster.id)
         do {
             _ = try custody.follow(state, as: MemberID(high: 0, low: 0), nil)
-            return try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
+            _ = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
+            return custody
         } catch {
             throw BackupError.damaged(file: file, what: "its encryption key does not decrypt the cluster's keys")
         }

@@ -30,6 +30,7 @@ package enum StartError: Error, Sendable {
     case backup(BackupError)
     /// The operator said no.
     case declined
+    case cannotReplay(String)
     case joinTokenMalformed(reason: String)
     case joinTokenExpired(expiredAt: Int64)
     case joinRefused(address: String, reason: String)
@@ -78,6 +79,7 @@ extension StartError: CustomStringConvertible {
         case .notEmpty(let path): "\(path) already contains a member's data; choose an empty --data directory, or delete the data with `credence member wipe`"
         case .nothingToRecover(let path, let reason): "cannot recover the member in \(path): \(reason)"
         case .backup(let error): error.description
+        case .cannotReplay(let reason): reason
         case .declined: "nothing was changed"
         case .joinTokenMalformed(let reason):
             "the join token is malformed (\(reason)); copy the complete token that `credence cluster add` printed"

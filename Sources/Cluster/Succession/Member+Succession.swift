@@ -16,15 +16,25 @@ extension Member {
     /// Returns nil if the request does not prove that it comes from a member of this cluster or of a copy of it.
     package func respond(to request: SuccessorRequest, channelBinding: [UInt8]?) async -> SuccessorResponse? {
         guard let proof = SuccessionProof(identity, view.state, channelBinding: channelBinding),
-            proof.authenticate(request) != nil
+            let key = proof.authenticate(request)
         else { return nil }
         guard await succeeds(request) else { return SuccessorResponse(member: id, name: name, proofs: []) }
         shared.previousMembers.note(
-            PreviousMember(name: request.name, isSuperseded: request.isSuperseded), id: request.member,
+            PreviousMember(
+                name: request.name, isSuperseded: request.isSuperseded,
+                hasLostRevocations: request.hasLostRevocations == true), id: request.member,
             index: view.index, now: .now(), logger: logger)
         // A stale DNS record can lead a member to a copy that runs under other names. That copy has replaced nothing.
         let isAddressed: Bool = ownAddresses.contains { $0.lowercased() == request.address.lowercased() }
-        return SuccessorResponse(member: id, name: name, proofs: isAddressed ? proof.ofSuccessor : [])
+        var response = SuccessorResponse(member: id, name: name, proofs: isAddressed ? proof.ofSuccessor : [])
+        guard request.isSuperseded, let record = view.state.removedMembers[request.member], record.publicKey == key
+        else { return response }
+        // After a failure, the member's next request repeats this.
+        if record.mayBeRunning {
+            _ = try? await propose(SettlePreviousMembers([record.id], haveStopped: true), by: .system)
+        }
+        if isAddressed { response.offer = await offer(for: request, from: record) }
+        return response
     }
 
     private func succeeds(_ request: SuccessorRequest) async -> Bool {
@@ -49,7 +59,10 @@ extension Member {
     func supersede(by successor: String) async {
         let reason: String =
             "\(Self.supersededSummary): the cluster was recovered without this member, or restored from a backup, and "
-            + "continues on \(successor); stop this member, run `credence member wipe`, and join again"
+            + "continues on \(successor); "
+            + (isVerifier
+                ? "if this verifier does not join it automatically, run `credence doctor` there"
+                : "stop this member, run `credence member wipe`, and join again")
         await driver.supersede(reason)
     }
 }

@@ -10,8 +10,11 @@ package struct PreviousMember: Equatable, Sendable {
     package let name: String
     /// False if it may still accept tokens.
     package let isSuperseded: Bool
+    /// True for a verifier that has revocations which this cluster lacks.
+    package let hasLostRevocations: Bool
 
-    package init(name: String, isSuperseded: Bool) {
+    package init(name: String, isSuperseded: Bool, hasLostRevocations: Bool = false) {
+        self.hasLostRevocations = hasLostRevocations
         self.name = name
         self.isSuperseded = isSuperseded
     }
@@ -48,7 +51,7 @@ final class PreviousMembers: Sendable {
         }
         guard isNew else { return }
         logger.warning(
-            "a member from before the restore or recovery is running; stop it, and run `credence member wipe` on it",
+            "a member from before the restore or recovery is running; run `credence doctor` for advice",
             metadata: ["member": "\(member.name)", "stopped_verifying": "\(member.isSuperseded)"])
     }
 

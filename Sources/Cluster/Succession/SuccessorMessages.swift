@@ -19,6 +19,10 @@ package struct SuccessorRequest: Equatable, Sendable {
     let generation: Generation
     /// True if the member has already stopped verifying tokens.
     let isSuperseded: Bool
+    /// The applied index of a verifier.
+    var verifierIndex: LogIndex?
+    /// Set once a verifier has compared its log with the successor's. False requests a join token.
+    var hasLostRevocations: Bool?
 }
 
 extension SuccessorRequest {
@@ -35,16 +39,21 @@ extension SuccessorRequest {
         guard MemberAddress.isValid(address) else { throw reader.error("address", "must be HOST:PORT") }
         generation = Generation(rebuiltAt: try reader.integer("rebuilt_at"), index: try reader.integer("rebuilt_index"))
         isSuperseded = try reader.bool("superseded")
+        verifierIndex = try reader.logIndex("verifier_index")
+        hasLostRevocations = try reader.optionalBool("lost_revocations")
         try reader.finish(unknown: .ignore)
     }
 
     var json: JSON {
-        [
+        var object: JSONObject = [
             "member_id": .string(member.description), "server_name": .string(name),
             "certificate": .string(Base64URL.encode(certificate)), "proof": .string(Base64URL.encode(proof)),
             "address": .string(address), "rebuilt_at": .integer(generation.rebuiltAt),
             "rebuilt_index": .integer(generation.index), "superseded": .bool(isSuperseded),
         ]
+        object["verifier_index"] = verifierIndex.map { .integer(Int64(clamping: $0.rawValue)) }
+        object["lost_revocations"] = hasLostRevocations.map(JSON.bool)
+        return .object(object)
     }
 }
 
@@ -56,6 +65,8 @@ package struct SuccessorResponse: Equatable, Sendable {
     let name: String
     /// See `SuccessionProof.ofSuccessor`. Empty if the responder does not supersede the requester.
     let proofs: [[UInt8]]
+    /// Set for a verifier that may follow the successor.
+    var offer: FollowOffer?
 }
 
 extension SuccessorResponse {
@@ -69,18 +80,34 @@ extension SuccessorResponse {
         let texts: [String] = try reader.strings("proofs", max: Self.proofsMax, each: 2 * SuccessionProof.bytesMax)
         proofs = texts.compactMap { Base64URL.decode($0) }
         guard proofs.count == texts.count else { throw reader.error("proofs", "must be in unpadded base64url") }
+        if let index = try reader.logIndex("common_index") {
+            offer = FollowOffer(
+                commonIndex: index, commonChain: try reader.optionalBase64URL("common_chain", maxBytes: 64),
+                discardThrough: try reader.logIndex("discard_through") ?? .zero,
+                joinToken: try reader.optionalString("join_token", max: SuccessorSearch.responseBytesMax))
+        }
         try reader.finish(unknown: .ignore)
     }
 
     package var json: JSON {
-        [
+        var object: JSONObject = [
             "member_id": .string(member.description), "server_name": .string(name),
             "proofs": .strings(proofs.map { Base64URL.encode($0) }),
         ]
+        guard let offer else { return .object(object) }
+        object["common_index"] = .integer(Int64(clamping: offer.commonIndex.rawValue))
+        object["common_chain"] = offer.commonChain.map { .string(Base64URL.encode($0)) }
+        object["discard_through"] = .integer(Int64(clamping: offer.discardThrough.rawValue))
+        object["join_token"] = offer.joinToken.map(JSON.string)
+        return .object(object)
     }
 }
 
 extension JSONObjectReader {
+    fileprivate mutating func logIndex(_ name: String) throws(JSONFieldError) -> LogIndex? {
+        try optionalInteger(name, in: 0...Int64.max).map { LogIndex(UInt64($0)) }
+    }
+
     fileprivate mutating func memberName() throws(JSONFieldError) -> String {
         let name: String = try string("server_name")
         guard MemberName.isValid(name) else { throw error("server_name", "must be a valid member name") }

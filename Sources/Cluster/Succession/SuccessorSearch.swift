@@ -30,8 +30,14 @@ package actor SuccessorSearch {
     private var sweeps: Int = 0
     /// The successor that this member has found, until that is on disk.
     private var unsaved: String?
+    /// The result of this verifier's last comparison with the successor's log.
+    private var hasLostRevocations: Bool?
+    private var hasJoinToken: Bool = false
+    private let restart: @Sendable () -> Void
 
-    package init(for member: Member, on loop: EventLoop) {
+    /// - Parameter restart: Called when a verifier has saved the token with which its next start joins the successor.
+    package init(for member: Member, on loop: EventLoop, restart: @escaping @Sendable () -> Void) {
+        self.restart = restart
         self.member = member
         self.loop = loop
     }
@@ -63,8 +69,38 @@ package actor SuccessorSearch {
             addresses += Self.batch(sweeps, of: peers.unreachableReplicas)
             sweeps += 1
         }
-        await withTaskGroup(of: Void.self) { group in
-            for address in Set(addresses) { group.addTask { await self.examine(address, timeout: timeout) } }
+        let found: [String] = await withTaskGroup(of: String?.self) { group in
+            for address in Set(addresses) {
+                group.addTask { await self.examine(address, timeout: timeout) ? address : nil }
+            }
+            var found: [String] = []
+            for await case let address? in group { found.append(address) }
+            return found
+        }
+        // One at a time, because a second join token would cancel the first.
+        for address in found where member.isVerifier && !hasJoinToken { await follow(address) }
+    }
+
+    private func follow(_ address: String) async {
+        guard let offer = await successor(at: address, timeout: Self.queryTimeout)?.offer,
+            let hasLost = try? await member.hasRevocations(beyond: offer)
+        else { return }
+        if hasLost, hasLostRevocations != true {
+            member.logger.error(
+                "this verifier does not join the successor, which lacks some of its revocations; run `credence doctor` there",
+                metadata: ["successor": "\(address)", "after_index": "\(offer.commonIndex)"])
+        }
+        hasLostRevocations = hasLost
+        guard
+            let token = await successor(at: address, timeout: Self.queryTimeout, wantsToken: !hasLost)?.offer?.joinToken
+        else { return }
+        do throws(FileError) {
+            try RejoinFile(previousID: member.id, token: token).write(in: member.directory.path)
+            hasJoinToken = true
+            member.logger.notice("restarting to join the successor", metadata: ["successor": "\(address)"])
+            restart()
+        } catch {
+            member.logger.error("cannot save the successor's join token", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -74,15 +110,18 @@ package actor SuccessorSearch {
         }
     }
 
-    private func examine(_ address: String, timeout: Duration) async {
+    /// Returns true if the successor is at this address.
+    private func examine(_ address: String, timeout: Duration) async -> Bool {
         let wasSuperseded: Bool = member.isSuperseded
-        guard let name = await successor(at: address, timeout: timeout), !wasSuperseded else { return }
+        guard let name = await successor(at: address, timeout: timeout)?.name else { return false }
+        guard !wasSuperseded else { return true }
         let successor: String = "\(name) (\(address))"
         await member.supersede(by: successor)
         unsaved = successor
         save()
         // The second request tells the successor that this member has stopped.
         _ = await self.successor(at: address, timeout: timeout)
+        return true
     }
 
     private func save() {
@@ -96,10 +135,15 @@ package actor SuccessorSearch {
         }
     }
 
-    /// Returns the name of the member at this address if it proves that it belongs to the successor.
+    /// Returns the response of the member at this address if it proves that it belongs to the successor.
     ///
     /// Any certificate is accepted, because the response has its own proof.
-    private nonisolated func successor(at address: String, timeout: Duration) async -> String? {
+    private nonisolated func successor(at address: String, timeout: Duration, wantsToken: Bool = false) async
+        -> SuccessorResponse?
+    {
+        let lastResult: Bool? = await hasLostRevocations
+        let hasLost: Bool? = wantsToken ? false : lastResult == true ? true : nil
+        let verifierIndex: LogIndex? = member.isVerifier ? member.view.index : nil
         guard let target = try? HostPort(parsing: address),
             let context = try? TLSContext.client(identity: nil, alpn: ["http/1.1"], verification: .custom { _ in true })
         else { return nil }
@@ -112,7 +156,8 @@ package actor SuccessorSearch {
             let body = SuccessorRequest(
                 member: identity.id, name: name, certificate: identity.certificate.der,
                 proof: SuccessionProof(identity, state, channelBinding: channelBinding)?.ofRequest ?? [],
-                address: address, generation: .latestPossible(of: state), isSuperseded: isSuperseded)
+                address: address, generation: .latestPossible(of: state), isSuperseded: isSuperseded,
+                verifierIndex: verifierIndex, hasLostRevocations: hasLost)
             return ClientRequest(
                 method: .post, target: SuccessorRequest.path, fields: [.contentType: "application/json"],
                 body: .bytes(body.json.encoded()))
@@ -121,6 +166,6 @@ package actor SuccessorSearch {
             let body = try? SuccessorResponse(json: metadata),
             SuccessionProof(identity, member.view.state, channelBinding: response.channelBinding)?.accepts(body) == true
         else { return nil }
-        return body.name
+        return body
     }
 }

@@ -30,6 +30,7 @@ struct ApplyCommand: Verb {
     @Flag(help: "Also remove what a section of the file does not list. Your own access is never removed.")
     var prune: Bool = false
 
+    @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
@@ -49,6 +50,7 @@ struct ApplyCommand: Verb {
         let plan: ConfigurationPlan = try await .rehearsed(wanted, named: path, at: remote, prunes: prune, now: now)
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }
         for change in plan.changes { say(change.text) }
+        try plan.loss?.confirm(yes: yes || dryRun)
         try await carryOut(plan, through: ChangeSender(remote: remote, now: now))
         if exitCode, !plan.changes.isEmpty {
             throw CommandFailure(status: .drift, message: "the cluster differs from \(path)")

@@ -1,3 +1,4 @@
+import Bodies
 import HTTP
 import HTTPTypes
 import JOSE
@@ -7,6 +8,13 @@ struct ChangeRequest: Sendable {
     let method: HTTPRequest.Method
     let path: String
     var body: JSONObject?
+
+    var rehearsalStep: JSON {
+        var step = Body<RehearsalStepFields>()
+        (step.method, step.target) = (method.rawValue, path)
+        step.body = body
+        return step.json
+    }
 
     /// A new issuer gets its rules in a second request. Every other change is one request.
     static func all(for change: PlannedChange) -> [ChangeRequest] {

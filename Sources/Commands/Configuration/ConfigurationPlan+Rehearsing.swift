@@ -34,7 +34,7 @@ extension ConfigurationPlan {
         } catch {
             throw error.failure(in: path, status: .refused)
         }
-        guard case .done(_, let sources) = rehearsal else { return (plan, nil) }
+        guard case .done(_, let sources, _) = rehearsal else { return (plan, nil) }
         return (plan, sources)
     }
 }

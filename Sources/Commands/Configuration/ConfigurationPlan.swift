@@ -6,6 +6,7 @@ struct ConfigurationPlan {
     private(set) var changes: [PlannedChange] = []
     /// What the plan leaves different from the file, and why.
     private(set) var notices: [String] = []
+    private(set) var loss: LossPreview?
     private var problems: [ConfigurationProblem] = []
     private var removals: [PlannedChange] = []
     private let cluster: ClusterConfiguration
@@ -39,7 +40,8 @@ struct ConfigurationPlan {
             for change in changes where cluster.caller.isAtRisk(from: change) {
                 report(line(of: change), "cannot \(change.title), because that could remove \(Self.ownAccess)")
             }
-        case .done(let outcomes, _):
+        case .done(let outcomes, _, let loss):
+            self.loss = loss
             for (position, change) in changes.enumerated() {
                 switch outcomes[position] {
                 case nil: break

@@ -8,7 +8,8 @@ enum PlanRehearsal {
     /// - Parameters:
     ///   - outcomes: The changes that would not simply succeed, by their position in the plan.
     ///   - sources: The resources on which the caller's access would depend afterwards.
-    case done(outcomes: [Int: Outcome], sources: JSON?)
+    ///   - loss: The credentials that the changes would end.
+    case done(outcomes: [Int: Outcome], sources: JSON?, loss: LossPreview?)
     case needsAdministrator
     /// The reason completes the sentence "the changes were not checked, because".
     case unavailable(reason: String)
@@ -46,18 +47,12 @@ enum PlanRehearsal {
                 guard steps.indices.contains(Int(step)) else { throw .refused("the member reported an unknown step") }
                 outcomes[steps[Int(step)].change] = outcome
             }
-            self = .done(outcomes: outcomes, sources: result.authSources?.json)
+            self = .done(outcomes: outcomes, sources: result.authSources?.json, loss: result.ends.map(LossPreview.init))
         }
     }
 
     private static func body(_ requests: [ChangeRequest]) -> [UInt8] {
-        let steps: [JSON] = requests.map { request in
-            var step = Body<RehearsalStepFields>()
-            (step.method, step.target) = (request.method.rawValue, request.path)
-            step.body = request.body
-            return step.json
-        }
-        return JSON.object(["steps": .array(steps)]).encoded()
+        JSON.object(["steps": .array(requests.map(\.rehearsalStep))]).encoded()
     }
 
     private static func send(_ body: [UInt8], to remote: Remote) async throws(CommandFailure) -> ClientResponse {

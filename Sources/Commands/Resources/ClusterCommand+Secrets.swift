@@ -149,7 +149,9 @@ extension ClusterCommand {
 
         func perform() async throws(CommandFailure) {
             _ = try await connection.remote().post("/1.0/cluster/data-key", [:])
-            Terminal.error("rotated the encryption key and re-encrypted all cluster secrets")
+            Terminal.error(
+                "rotated the encryption key and re-encrypted all cluster secrets; save a new backup, because earlier ones lack this key"
+            )
         }
     }
 

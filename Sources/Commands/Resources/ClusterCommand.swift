@@ -14,7 +14,7 @@ struct ClusterCommand: Noun {
         commandName: "cluster", abstract: "Manage cluster members, the server certificate and the cluster CA.",
         groupedSubcommands: [
             CommandGroup(name: "Inspect", subcommands: [List.self, Show.self, Status.self, Top.self]),
-            CommandGroup(name: "Add and remove members", subcommands: [Add.self, Remove.self, ListTokens.self, RevokeToken.self]),
+            CommandGroup(name: "Add and remove members", subcommands: [Add.self, Remove.self, DeclareGoneCommand.self, ListTokens.self, RevokeToken.self]),
             CommandGroup(name: "Maintain", subcommands: [Role.self, Rename.self, Address.self, Transfer.self, SetTime.self]),
             CommandGroup(
                 name: "Certificates and secrets",
@@ -137,7 +137,7 @@ extension ClusterCommand {
             abstract: "Reset the log's time after fast clocks have timestamped changes in the future.",
             discussion: """
                 `credence doctor` reports when this is needed. Correct the system clocks first. This command \
-                invalidates all existing tokens, including join tokens and enrollment tokens, because they may \
+                invalidates all existing tokens, including API keys, join tokens and enrollment tokens, because they may \
                 be timestamped in the future. It also replaces the signing keys.
                 """)
         @Flag(help: "Do not prompt for confirmation.") var yes = false
@@ -147,7 +147,8 @@ extension ClusterCommand {
             let remote = try connection.remote()
             let status = try await remote.status()
             guard let time = status.time.map(RFC3339.text) else { throw .refused("this member cannot determine the cluster time; correct its clock first (see `credence doctor`)") }
-            if !yes { try Terminal.confirm("Set the time to \(time) and invalidate all existing tokens?") }
+            try await LossPreview.ofRevokingEverything(before: nil, at: remote)?.confirm(yes: true)
+            if !yes { try Terminal.confirm("Set the time to \(time) and invalidate all existing tokens and API keys?") }
             _ = try await remote.post("/1.0/cluster/time", [:])
             Terminal.error("the log's time has been reset; issue new tokens with `credence token create`")
         }

@@ -108,20 +108,39 @@ struct RevokeCommand: Noun {
             var isFile = certificate.contains("/") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
             // A name may have a dot, as a file that is not there has.
             if !isFile, certificate.contains(".") { isFile = (try? await TrustArgument.fingerprint(certificate, remote)) == nil }
-            let fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.whole(certificate, remote)
+            var fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.whole(certificate, remote)
+            if isFile, let entry = try await LostRenewal(file: certificate, at: remote) {
+                try await entry.revokeFile(reason: options.reason, at: remote)
+                fingerprint = entry.entryFingerprint
+            }
             try await AccessRemoval(options: options).revoke(
                 Body { $0.certificate = fingerprint }, of: fingerprint, withDescendants: withDescendants)
         }
     }
 
     struct Everything: Verb {
-        static let configuration = CommandConfiguration(abstract: "Revoke every token issued up to a given time, regardless of its issuer or key.")
+        static let configuration = CommandConfiguration(abstract: "Revoke every token and API key issued up to a given time, regardless of its issuer or key.")
         @Option(help: "Revoke tokens issued at or before this time: a timestamp, a date (includes the whole day), or an age such as 12h.") var before: String
+        @Flag(name: .customLong("keep-api-keys"), help: "Revoke only JWTs.") var keepsAPIKeys: Bool = false
+        @Flag(help: "Show how many stored credentials would stop working, and change nothing.") var dryRun: Bool = false
+        @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
-            let time = try await Moment.issuedUntil(before, at: options.connection)
-            try await options.revoke(Body { $0.before = time })
+            let remote = try options.connection.remote()
+            if keepsAPIKeys || dryRun { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
+            let preview = await LossPreview.ofRevokingEverything(
+                before: try await Moment.issuedUntil(before, at: options.connection), keepsAPIKeys: keepsAPIKeys, at: remote)
+            try preview?.confirm(yes: yes || dryRun)
+            guard !dryRun else {
+                guard preview != nil else { throw .refused("the member cannot preview this revocation; it needs the admin scope, a quorum and a time in the past") }
+                return Terminal.error("This was a dry run, so nothing was revoked.")
+            }
+            // Tokens may have been issued during the prompt.
+            var body = Body<RevocationRequestFields>()
+            body.before = try await Moment.issuedUntil(before, at: options.connection)
+            if keepsAPIKeys { body.keepAPIKeys = true }
+            try await options.revoke(body)
         }
     }
 }
@@ -227,7 +246,7 @@ struct RevocationOptions: ParsableArguments {
     func checkEffect(_ effect: Body<RevocationEffectFields>) throws(CommandFailure) {
         guard wait == "everywhere", !effect.effectiveEverywhere else { return }
         throw .refused(
-            "revoked at index \(effect.index), but not every member has confirmed the revocation yet; check `credence cluster status` and run this command again")
+            "revoked at index \(effect.index), but not every member has confirmed the revocation yet; check `credence cluster status` and `credence doctor`, and run this command again")
     }
 }
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import HTTPTypes
 import JOSE
 
 struct RoleCommand: Noun {
@@ -196,6 +197,7 @@ extension RoleCommand {
         @OptionGroup var limits: RoleLimitOptions
         @Flag(help: "Show how many stored credentials the change would invalidate, and change nothing.") var dryRun:
             Bool = false
+        @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
@@ -205,6 +207,8 @@ extension RoleCommand {
                 throw .usage(
                     "nothing to change; pass --allow, --subject, --scope, --audience, --project or --expires-in-max")
             }
+            let change = ChangeRequest(method: .patch, path: RoleCommand.target(name), body: body.object)
+            try await LossPreview.of(change, at: connection.remote())?.confirm(yes: yes || dryRun)
             if dryRun { return try await RoleCommand.preview(Body { $0.change = body }, of: name, connection) }
             try RoleCommand.report(
                 await connection.remote().patch(RoleCommand.target(name), body.object), connection.format)
@@ -218,9 +222,12 @@ extension RoleCommand {
         @Argument(help: "Name of the role.", completion: Completion.names("roles")) var name: String
         @Flag(help: "Show how many stored credentials the removal would invalidate, and change nothing.") var dryRun:
             Bool = false
+        @Flag(help: "Do not prompt for confirmation on a terminal.") var yes: Bool = false
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            let change = ChangeRequest(method: .delete, path: RoleCommand.target(name))
+            try await LossPreview.of(change, at: connection.remote())?.confirm(yes: yes || dryRun)
             if dryRun { return try await RoleCommand.preview(Body { $0.remove = true }, of: name, connection) }
             let result: JSON = try await connection.remote().delete(RoleCommand.target(name))
             if let text: String = connection.format.text(of: result) { return Terminal.out(text) }

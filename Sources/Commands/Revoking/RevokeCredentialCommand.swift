@@ -90,7 +90,9 @@ struct RevokeCredentialCommand: Verb {
                 "this is both a certificate file and a name in the cluster, so nothing was revoked; for the file, pass its fingerprint \(fingerprint)"
             )
         }
-        (body.text, body.kind, body.unseen) = (fingerprint, "certificate", true)
+        let lost: LostRenewal? = try await LostRenewal(file: text, at: remote)
+        if !dryRun { try await lost?.revokeFile(reason: reason, at: remote) }
+        (body.text, body.kind, body.unseen) = (lost?.entryFingerprint ?? fingerprint, "certificate", true)
         return (body, try await send(body, remote))
     }
 
@@ -121,7 +123,7 @@ struct RevokeCredentialCommand: Verb {
         guard result.effectiveEverywhere == true else {
             let names: [String] = (result.members ?? []).filter { $0.reason == "unknown" }.map(\.name)
             return
-                "the revocation is committed, but \(names.isEmpty ? "some members" : Table.cell(.strings(names))) may not enforce it yet; check `credence cluster status`"
+                "the revocation is committed, but \(names.isEmpty ? "some members" : Table.cell(.strings(names))) may not enforce it yet; check `credence cluster status` and `credence doctor`"
         }
         guard withDescendants, !acceptRemaining, result.remainder.stillWorksCount != 0 else { return nil }
         return

@@ -53,6 +53,8 @@ struct RotateSecretsCommand: Verb {
                 "the secrets were replaced, but not every member has confirmed that yet; check `credence cluster status`"
             )
         }
-        Terminal.error("The secrets were replaced on every member.")
+        Terminal.error(
+            "The secrets were replaced on every member. Save a new backup now, because earlier backups cannot restore them."
+        )
     }
 }

@@ -86,6 +86,9 @@ struct RemovedMembers {
     func thatMayAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> [Propagation.Progress] {
         let settingsIndex = state.cluster?.freshnessSince ?? .zero
         return state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }.compactMap { removed in
+            if removed.mayBeRunning {
+                return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
+            }
             guard state.settings.stalenessPolicy == .refuse else {
                 // A member that a recovery left behind is no longer part of this cluster.
                 if removed.isLeftBehind { return nil }

@@ -2,26 +2,26 @@ package import Raft
 package import TrustStore
 
 /// Owns the replicated state, and applies committed entries to it.
-struct StateMachine {
+package struct StateMachine {
     /// The result of applying a run of entries.
-    struct Batch {
+    package struct Batch {
         /// The digest after each applied entry, in order.
         var digests: [AppliedDigest] = []
-        var commands: [AppliedCommand] = []
-        var changes: [StateChange] = []
+        package var commands: [AppliedCommand] = []
+        package var changes: [StateChange] = []
         /// The collections that changed, except those that every command changes.
         var collections: Set<StateCollection> = []
         /// The number of `SetTime` commands that took effect.
         var timeResets = 0
         /// The reason why the next entry could not be applied.
-        var error: CommandError?
+        package var error: CommandError?
     }
 
-    private(set) var state: TrustState
-    private(set) var applied: AppliedPosition
+    package private(set) var state: TrustState
+    package private(set) var applied: AppliedPosition
     private let digests: any DigestFunction
 
-    init(state: TrustState, applied: AppliedPosition, digests: any DigestFunction) {
+    package init(state: TrustState, applied: AppliedPosition, digests: any DigestFunction) {
         self.state = state
         self.applied = applied
         self.digests = digests
@@ -29,7 +29,7 @@ struct StateMachine {
 
     /// Applies entries in order. It stops at a command that this version cannot read, because skipping an entry that
     /// other members applied would make the states diverge.
-    mutating func apply(_ entries: [Entry]) -> Batch {
+    package mutating func apply(_ entries: [Entry]) -> Batch {
         var batch = Batch()
         batch.digests.reserveCapacity(entries.count)
         batch.commands.reserveCapacity(entries.count)

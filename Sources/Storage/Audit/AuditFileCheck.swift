@@ -1,14 +1,18 @@
-import Raft
+package import Raft
 
 /// Checks audit.db, log.db and state.db of one member, or copies of some of them, entry by entry. Believes nothing that
 /// is in them; works on files that no member has open.
 package struct AuditFileCheck {
     private var report = AuditFileReport()
     private var walk: ChainWalk?
+    private var each: (_ entry: Entry, _ previousChain: [UInt8], _ chain: [UInt8]) -> Void = { _, _, _ in }
 
     /// - Parameter paths: in any order; each says itself what it is.
-    package static func check(_ paths: [String]) throws(AuditFileError) -> AuditFileReport {
+    package static func check(
+        _ paths: [String], each: @escaping (_ entry: Entry, _ previousChain: [UInt8], _ chain: [UInt8]) -> Void = { _, _, _ in }
+    ) throws(AuditFileError) -> AuditFileReport {
         var check = AuditFileCheck()
+        check.each = each
         var byKind: [Kind: String] = [:]
         for path in paths { byKind[try kind(of: path)] = path }
         if let path = byKind[.state] { try check.readState(path) }
@@ -76,7 +80,7 @@ package struct AuditFileCheck {
             try next.take(row)
             // The outcome, which the chain does not cover, has a checksum of its own.
             _ = try AuditRows.record(row, at: LogIndex(index), file: file)
-            try advance(to: next)
+            try advance(to: next, row)
         }
         for start in starts { try begin(at: ChainWalk(start)) }
         report.setAsideCount = try db.firstRow("SELECT count(*) FROM set_aside")?.counter(0) ?? 0
@@ -97,7 +101,7 @@ package struct AuditFileCheck {
                 throw ChainFault(index: own.index, what: "it does not match the entry that the Raft log records as its predecessor")
             }
             try own.take(next)
-            if isJoined { try advance(to: own) } else { isJoined = try meets(own) }
+            if isJoined { try advance(to: own, next) } else { isJoined = try meets(own) }
             row = try rows.next()
         }
     }
@@ -152,7 +156,10 @@ package struct AuditFileCheck {
         try compareWithState(at: start)
     }
 
-    private mutating func advance(to next: ChainWalk) throws {
+    private mutating func advance(to next: ChainWalk, _ row: Row) throws {
+        if let walk, let term = row.counter(1), let kind = row.counter(2).flatMap(UInt8.init(exactly:)).flatMap(EntryKind.init), let payload = row.blob(3) {
+            each(Entry(index: LogIndex(next.index), term: Term(term), kind: kind, payload: payload), walk.chain, next.chain)
+        }
         walk = next
         try compareWithState(at: next)
         report.entryCount += 1

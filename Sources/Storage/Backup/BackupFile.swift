@@ -90,7 +90,7 @@ package enum BackupFile {
         .damaged(file: path, what: "the state does not match its SHA-256 checksum")
     }
 
-    private static func readHead(_ path: String) throws(BackupError) -> (BackupManifest, UInt64) {
+    package static func readHead(_ path: String) throws(BackupError) -> (BackupManifest, UInt64) {
         let beginning = try read(path, from: 0, countMax: firstLineBytesMax + BackupManifest.bytesMax)
         let (manifest, headCount) = try head(of: beginning[...], file: path)
         let found: UInt64

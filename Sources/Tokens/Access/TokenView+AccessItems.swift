@@ -112,7 +112,7 @@ extension TokenView {
 
     /// A certificate that is not valid yet counts as working, because it must be revoked before its time comes.
     /// So does an expired one that is renewable, because a setting or a lost renewal can bring it back.
-    private func standing(of record: TrustedCertificateRecord, at now: Int64) -> AccessItem.Standing {
+    func standing(of record: TrustedCertificateRecord, at now: Int64) -> AccessItem.Standing {
         if isRevoked(record) { return .revoked }
         guard !record.isRenewable, let validity = keys.trustedKey(for: record)?.open()?.validity else { return .works }
         return now <= validity.upperBound ? .works : .expired

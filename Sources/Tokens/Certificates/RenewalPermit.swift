@@ -118,6 +118,12 @@ package struct RenewalPermit: Sendable {
             issuer: formerAuthority)
     }
 
+    /// The entry to which a certificate belongs, if the state does not know its fingerprint because a restore lost the renewal.
+    package static func entry(ofLostRenewal certificate: Certificate, in state: TrustState) -> TrustedCertificateRecord?
+    {
+        state.certificateEntry(everNamed: certificate.fingerprint) == nil ? entry(of: certificate, in: state) : nil
+    }
+
     private static func entry(of certificate: Certificate, in state: TrustState) -> TrustedCertificateRecord? {
         if let held = state.certificateEntry(presented: certificate.fingerprint) {
             return held.certificate == certificate.der ? state.certificates[held.successor ?? held.fingerprint] : nil

@@ -78,8 +78,9 @@ package enum StatusList {
         guard !state.broadRevocations.isEmpty else { return true }
         let names = [RevocationTarget.name(ofSubject: record.subject), RevocationTarget.nameOfEverything]
         return !names.contains { name in
-            guard let revocation = state.broadRevocations[name] else { return false }
-            if isImported, name == RevocationTarget.nameOfEverything, TokenRules.isYounger(importedKey: record.keyID, than: revocation, in: view) { return false }
+            let isOfAll = name == RevocationTarget.nameOfEverything
+            guard let revocation = isOfAll ? state.revocationOfEverything(forAPIKey: record.apiKey != nil) : state.broadRevocations[name] else { return false }
+            if isImported, isOfAll, TokenRules.isYounger(importedKey: record.keyID, than: revocation, in: view) { return false }
             return TokenRules.isIssued(isImported ? nil : record.issuedAt, upTo: revocation, at: now)
         }
     }

@@ -28,6 +28,12 @@ package struct Resolver: Sendable {
     package func resolve(
         _ text: String, kind: Match.Kind? = nil, acceptsUnseen: Bool = false, withDescendants: Bool = false
     ) -> [Match] {
+        if kind == .certificate, let certificate = try? Certificate(pem: text) {
+            let entry: TrustedCertificateRecord? = RenewalPermit.entry(ofLostRenewal: certificate, in: view.state)
+            return resolve(
+                entry?.fingerprint ?? certificate.fingerprint, kind: kind, acceptsUnseen: acceptsUnseen,
+                withDescendants: withDescendants)
+        }
         var found: [Match] = matches(of: text, kind: kind)
         if !found.contains(where: \.way.isUnique), let unseen = unseen(Identifier(text), kind: kind) {
             // A name must not hide the ID of a token or certificate that is not stored.

@@ -7,9 +7,10 @@ extension TokenView {
     /// The member that added them could load them, but libraries and their policies differ between machines.
     package var unusableKeys: [String] {
         var names: [String] = []
-        for record in state.signingKeys.values {
+        for record in state.signingKeys.values where record.state != .retired {
             let key: TokenKey? = keys.key(for: record)
-            if keys.hasSecrets ? key?.signing == nil : key == nil && record.publicKey != nil {
+            let mustSign: Bool = keys.hasSecrets && record.state != .retiring
+            if mustSign ? key?.signing == nil : key == nil && (keys.hasSecrets || record.publicKey != nil) {
                 names.append("signing key \(record.kid)")
             }
         }

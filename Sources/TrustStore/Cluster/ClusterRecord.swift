@@ -26,6 +26,8 @@ package struct ClusterRecord: Sendable, Equatable {
     package var dataKeyID: [UInt8] = []
     /// When the current data key was activated. Nil for the first key.
     package var dataKeySince: Int64?
+    /// The index of the last rotation of the data key, until a backup contains it. Recorded from feature level 5.
+    package var backupNeededFrom: LogIndex?
     /// When the current CA was activated. Nil for the first CA.
     package var caSince: Int64?
     package var formerAuthority: FormerAuthorityRecord?
@@ -70,5 +72,6 @@ extension ClusterRecord: Row {
         visit("former_issuers", &formerIssuers, absent: [], max: StateLimits.formerIssuersMax)
         visit("founding_issuer", &foundingIssuer)
         visit("rebuild", &rebuild)
+        visit("backup_needed_from", &backupNeededFrom)
     }
 }

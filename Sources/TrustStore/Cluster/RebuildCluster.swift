@@ -77,9 +77,9 @@ package struct RebuildCluster: AppliedChange {
     private func leaveBehind(_ other: MemberRecord, _ step: inout Step) {
         step.remove(MemberRecord.self, other.id)
         step.forgetRemovedMembers(leavingRoom: true)
-        step.put(
-            RemovedMemberRecord(
-                other, at: step.now, keepUntil: step.now + Self.leftBehindSeconds, index: step.index, isLeftBehind: true
-            ))
+        var record = RemovedMemberRecord(
+            other, at: step.now, keepUntil: step.now + Self.leftBehindSeconds, index: step.index, isLeftBehind: true)
+        record.mayBeRunning = step.state.featureLevel >= SettlePreviousMembers.kind.featureLevel
+        step.put(record)
     }
 }

@@ -1,4 +1,6 @@
-/// Notes in the audit log that a backup was downloaded. It changes no record.
+import Raft
+
+/// Notes in the audit log that a backup was downloaded.
 package struct RecordBackup: AppliedChange {
     static let kind = ChangeKind("record_backup", event: "cluster-backup-downloaded", since: 3)
 
@@ -34,5 +36,12 @@ package struct RecordBackup: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("snapshot") }
 
-    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult { step.done(memberName) }
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        var cluster: ClusterRecord = try step.cluster()
+        if let needed = cluster.backupNeededFrom, backupIndex >= needed.rawValue {
+            cluster.backupNeededFrom = nil
+            step.put(cluster)
+        }
+        return step.done(memberName)
+    }
 }

@@ -143,6 +143,10 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     package var formerCertificates: [FormerCertificateRecord] = []
     /// True if the cluster was rebuilt without this member and without contacting it (`RebuildCluster`).
     package var isLeftBehind = false
+    /// True until a member that was left behind is known to have stopped. It may be part of another quorum.
+    package var mayBeRunning: Bool = false
+    /// The operator has agreed to lose this member's log entries up to this index.
+    package var discardThrough: LogIndex = .zero
 
     init() {}
 
@@ -174,6 +178,8 @@ extension RemovedMemberRecord: TableRow {
         visit("index", &index)
         visit("former_certificates", &formerCertificates, absent: [], max: StateLimits.formerCertificatesMax)
         visit("is_left_behind", &isLeftBehind, absent: false)
+        visit("may_be_running", &mayBeRunning, absent: false)
+        visit("discard_through", &discardThrough, absent: .zero)
     }
 }
 

@@ -13,6 +13,8 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     var isCovered: Bool = false
     /// The role in whose share the revocation counts.
     package var roleID: String?
+    /// The cutoff for API keys, if a revocation of all tokens has an earlier one for them. Zero keeps all API keys.
+    package var apiKeysBefore: Int64?
 
     package var id: String { String(index.rawValue) }
 }
@@ -30,6 +32,17 @@ extension BroadRevocationRecord: TableRow {
         visit("index", &index)
         visit("is_covered", &isCovered, absent: false)
         visit("role_id", &roleID)
+        visit("api_keys_before", &apiKeysBefore)
+    }
+}
+
+extension TrustState {
+    /// The revocation of all tokens, with the cutoff that applies to this kind of token.
+    package func revocationOfEverything(forAPIKey isAPIKey: Bool) -> BroadRevocationRecord? {
+        guard var record = broadRevocations[RevocationTarget.nameOfEverything] else { return nil }
+        guard isAPIKey, let before = record.apiKeysBefore else { return record }
+        record.target = .everything(before: before)
+        return before == 0 ? nil : record
     }
 }
 
@@ -48,6 +61,8 @@ package struct Revoke: AppliedChange {
 
     package var target = Target.everything(before: nil)
     package var reason: String?
+    /// True if a revocation of all tokens applies only to JWTs.
+    package var keepsAPIKeys: Bool = false
 
     /// The maximum lifetime of an external issuer's token that belongs to a session.
     package static let sessionSecondsMax: Int64 = 30 * 86_400
@@ -57,7 +72,8 @@ package struct Revoke: AppliedChange {
 
     init() {}
 
-    package init(_ target: Target, reason: String?) {
+    package init(_ target: Target, reason: String?, keepsAPIKeys: Bool = false) {
+        self.keepsAPIKeys = keepsAPIKeys
         self.target = target
         self.reason = reason
     }
@@ -80,7 +96,7 @@ package struct Revoke: AppliedChange {
     func dated(_ latest: Int64) -> Revoke? {
         switch target {
         case .subject(let subject, nil): Revoke(.subject(subject, before: latest), reason: reason)
-        case .everything(nil): Revoke(.everything(before: latest), reason: reason)
+        case .everything(nil): Revoke(.everything(before: latest), reason: reason, keepsAPIKeys: keepsAPIKeys)
         case .issuer(let name, nil): Revoke(.issuer(name, before: latest), reason: reason)
         case .subject, .everything, .certificate, .key, .issuer, .session: nil
         }
@@ -110,6 +126,7 @@ package struct Revoke: AppliedChange {
         if kind == .session { visit("session", &session, .text, shown: true, since: 2) }
         if kind == .subject || kind == .everything || kind == .issuer { visit("before", &before, .time, shown: true) }
         visit("reason", &reason, .text, shown: true)
+        if kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false, since: 5) }
         target =
             switch kind {
             case .subject: .subject(subject ?? "", before: before)
@@ -123,7 +140,10 @@ package struct Revoke: AppliedChange {
 
     func checkWhole() throws(CommandRefusal) { try target(at: 0).checkFields() }
 
-    func summarize(to writer: inout RecordWriter) { if case .everything = target { writer.put("everything", true) } }
+    func summarize(to writer: inout RecordWriter) {
+        if case .everything = target { writer.put("everything", true) }
+        if keepsAPIKeys { writer.put("keeps_api_keys", true) }
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
@@ -155,18 +175,34 @@ package struct Revoke: AppliedChange {
         {
             _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step)
         }
+        if case .everything(let before) = target { return try revokeEverything(before: before, &step) }
         if let stacked = step.stackRevocation(of: target, reason: reason) { return stacked }
         if let earlier = step.state.broadRevocations[target.name],
             earlier.target.before ?? .max >= target.before ?? .max
         {
             return CommandResult(id: earlier.id, index: earlier.index)
         }
+        try step.putRevocation(of: target, reason: reason)
+        return step.done(String(step.index.rawValue))
+    }
+
+    /// Neither the cutoff for JWTs nor the one for API keys ever moves back.
+    private func revokeEverything(before: Int64, _ step: inout Step) throws(CommandRefusal) -> CommandResult {
+        let earlier: BroadRevocationRecord? = step.state.revocationOfEverything(forAPIKey: false)
+        let earlierForKeys: Int64 = step.state.revocationOfEverything(forAPIKey: true)?.target.before ?? 0
+        let forJWTs: Int64 = max(earlier?.target.before ?? 0, before)
+        let forKeys: Int64 = keepsAPIKeys ? earlierForKeys : max(earlierForKeys, before)
+        if let earlier, earlier.target.before == forJWTs, earlierForKeys == forKeys {
+            return CommandResult(id: earlier.id, index: earlier.index)
+        }
         // Tokens of the cluster's own imported key have no issue time. The key is therefore deleted, and its
         // replacement is newer than the revocation.
-        if case .everything = target, let own = step.state.clusterImportedKey {
-            step.remove(ImportedKeyRecord.self, own.id)
+        if let own = step.state.clusterImportedKey { step.remove(ImportedKeyRecord.self, own.id) }
+        try step.putRevocation(of: .everything(before: forJWTs), reason: reason)
+        if forKeys < forJWTs, var record = step.state.revocationOfEverything(forAPIKey: false) {
+            record.apiKeysBefore = forKeys
+            step.put(record)
         }
-        try step.putRevocation(of: target, reason: reason)
         return step.done(String(step.index.rawValue))
     }
 }

@@ -84,12 +84,23 @@ package struct ImportAPIKeys: AppliedChange {
     package static func outcome(of key: Key, in state: TrustState, at now: Int64) -> Outcome {
         let stored: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.hash.tokenID]
         if state.revokedTokens.contains(stored?.id ?? key.hash.tokenID) { return .revoked }
-        if stored != nil { return .alreadyStored }
+        if let stored {
+            // The outcomes are stored, and earlier versions count such a key as already stored.
+            return state.featureLevel >= 5 && isRevokedBroadly(stored, in: state) ? .revoked : .alreadyStored
+        }
         if key.expiresAt <= now { return .expired }
         guard !state.broadRevocations.isEmpty else { return .imported }
-        let everythingUntil: Int64 = state.broadRevocations[RevocationTarget.nameOfEverything]?.target.before ?? -1
+        let everythingUntil: Int64 = state.revocationOfEverything(forAPIKey: true)?.target.before ?? -1
         let isSubjectRevoked: Bool = state.broadRevocations[RevocationTarget.name(ofSubject: key.subject)] != nil
         return isSubjectRevoked || now <= everythingUntil ? .revoked : .imported
+    }
+
+    private static func isRevokedBroadly(_ key: NamedTokenRecord, in state: TrustState) -> Bool {
+        let ofSubject: BroadRevocationRecord? = state.broadRevocations[RevocationTarget.name(ofSubject: key.subject)]
+        return [ofSubject, state.revocationOfEverything(forAPIKey: true)].contains {
+            key.issuedAt <= $0?.target.before ?? -1
+        }
+            || state.revocation(covering: key.trace) != nil
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("keys", &keys, max: Self.countMax) }

@@ -32,7 +32,7 @@ enum AuditExportFile {
         guard let descriptor = Terminal.openForReading(path) else { throw .unreadable("cannot open \(path); check that it exists and is readable") }
         defer { Terminal.dismiss(descriptor) }
         // Nil for a folder.
-        return Terminal.read(descriptor, countMax: 1)?.first == UInt8(ascii: "{")
+        return Terminal.read(descriptor, countMax: 4).flatMap { content(of: $0[...]).first } == UInt8(ascii: "{")
     }
 
     // MARK: - Reading
@@ -51,12 +51,22 @@ enum AuditExportFile {
             pending += chunk
             var lines = pending.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             let rest = lines.removeLast()
-            for line in lines { try reader.take(Array(line), each) }
+            for line in lines { try reader.take(Self.content(of: line), each) }
             guard rest.count <= lineBytesMax else { throw reader.damaged("its line in the file is too long") }
             pending = Array(rest)
         }
-        guard pending.isEmpty, reader.isAtEnd else { throw reader.damaged("the file is truncated") }
+        // The last line may lack its line end.
+        let wasAtEnd = reader.isAtEnd
+        if !pending.isEmpty { try? reader.take(Self.content(of: pending[...]), each) }
+        guard reader.isAtEnd, pending.isEmpty || !wasAtEnd else { throw reader.damaged("the file is truncated") }
         check = reader.check
+    }
+
+    /// A terminal or an editor may have added carriage returns or a byte order mark.
+    private static func content(of line: ArraySlice<UInt8>) -> [UInt8] {
+        var line = line.starts(with: [0xEF, 0xBB, 0xBF]) ? line.dropFirst(3) : line
+        while line.last == UInt8(ascii: "\r") { line.removeLast() }
+        return Array(line)
     }
 
     private struct Reader {

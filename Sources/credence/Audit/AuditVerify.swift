@@ -52,10 +52,11 @@ extension AuditCommand {
 
         /// Every page up to where the member says that its record ends.
         static func checkRemote(
-            _ remote: Remote, each: (AuditItemText) throws(CommandFailure) -> Void = { _ in }
+            _ remote: Remote, from first: Int64 = 1, each: (AuditItemText) throws(CommandFailure) -> Void = { _ in }
         ) async throws(CommandFailure) -> AuditCheck {
             var pages = AuditPages(remote: remote, query: "&raw=1&limit=1000")
             let head = try await pages.head()
+            pages.after = max(0, min(first, head.index) - 1)
             var check = AuditCheck()
             while check.index < head.index {
                 guard let page = try await pages.next() else { break }
@@ -77,34 +78,6 @@ extension AuditCommand {
         private func show(_ check: AuditCheck) {
             if let text = connection.format.text(of: check.json) { return Terminal.out(text) }
             for line in check.lines { Terminal.out(line) }
-        }
-    }
-
-    struct Export: Verb {
-        static let configuration = CommandConfiguration(
-            abstract: "Verify a member's audit log and export all of it to a file.",
-            discussion: """
-                The file has one JSON object per line, with each entry encoded in base64. Entries contain \
-                encrypted keys and hashes of secrets, but no plaintext secrets. Protect the file as you would a \
-                backup.
-                """)
-        @Argument(help: "Output file. It must not exist yet.", completion: .file()) var file: String
-        @OptionGroup var connection: ConnectionOptions
-
-        func perform() async throws(CommandFailure) {
-            let remote = try connection.remote()
-            guard let descriptor = Terminal.create(file) else {
-                throw .refused("cannot create \(file); the file must not exist yet, and its directory must be writable")
-            }
-            var writer = AuditExportFile.Writer(path: file, descriptor: descriptor)
-            do throws(CommandFailure) {
-                let check = try await Verify.checkRemote(remote) { (text) throws(CommandFailure) in try writer.write(text) }
-                try writer.finish(check)
-                Terminal.error("exported \(check.entryCount) entries, up to index \(check.index)")
-            } catch {
-                writer.abandon()
-                throw error
-            }
         }
     }
 }

@@ -1,26 +1,28 @@
 import Cluster
 import Commands
 
-/// The audit export from which `snapshot restore` repeats the revocations that were made after the backup.
+/// The audit exports from which a restore or a recovery takes later entries.
 enum LaterAuditExport {
-    static func read(_ path: String, after backup: Backup) throws(CommandFailure) -> LaterEntries {
-        var entries = LaterEntries(after: backup)
-        var check = AuditCheck()
-        do throws(AuditFault) {
-            try AuditExportFile.check(path, into: &check) { (text) throws(AuditFault) in
-                try entries.take(
-                    index: UInt64(clamping: text.index), term: UInt64(clamping: text.term),
-                    kind: UInt64(clamping: text.kind), bytes: text.bytes, chain: text.chain)
+    /// - Parameter paths: Oldest first.
+    static func read(_ paths: [String], into entries: inout LaterEntries) throws(StartError) {
+        for path in paths {
+            var check = AuditCheck()
+            do throws(AuditFault) {
+                try AuditExportFile.check(path, into: &check) { (text) throws(AuditFault) in
+                    try entries.take(
+                        index: UInt64(clamping: text.index), term: UInt64(clamping: text.term),
+                        kind: UInt64(clamping: text.kind), bytes: text.bytes, chain: text.chain)
+                }
+            } catch {
+                throw .cannotReplay(
+                    "cannot use the audit export \(path): \(AuditCommand.Verify.failure(error).message)")
             }
-        } catch {
-            throw .refused("cannot use the audit export \(path): \(AuditCommand.Verify.failure(error).message)")
+            guard check.chain == entries.chain else {
+                throw .cannotReplay(
+                    "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue entry "
+                        + "\(entries.lastIndex); use a newer export of the same cluster, or omit it")
+            }
         }
-        guard entries.lastIndex > backup.index || check.chain == backup.chain else {
-            throw .refused(
-                "cannot use the audit export \(path): it ends at entry \(check.index) and does not continue the backup, "
-                    + "which ends at entry \(backup.index); use a newer export of the same cluster")
-        }
-        return entries
     }
 
     static func report(_ repeated: RepeatedRevocations) -> [String] {
@@ -28,7 +30,10 @@ enum LaterAuditExport {
         if !repeated.lostCounts.isEmpty {
             lines.append(
                 "NOT applied again, because they are not revocations or removals: \(list(repeated.lostCounts)). "
-                    + "Repeat any edit that took permissions away.")
+                    + "Use --replay to keep them.")
+        }
+        if repeated.counts["rotate_api_key"] != nil || repeated.counts["change_oauth_client"] != nil {
+            lines.append("The overlaps of rotated secrets end now. Use --replay to keep them.")
         }
         return lines + repeated.failures.map { "WARNING: could not apply \(Table.printable($0))" }
     }

@@ -129,8 +129,8 @@ extension SnapshotCommand {
             abstract: "Restore a backup into an empty data directory as a new single-member cluster.",
             discussion: """
                 The new cluster has the CA, server certificate and keys from the backup, so existing tokens stay \
-                valid. The previous members are not part of it and must join as new members. All changes made \
-                after the backup are lost, including revocations, unless you pass --audit-export.
+                valid. Previous voters and replicas must join as new members. All changes made \
+                after the backup are lost, including revocations, unless you pass --replay.
 
                 Example:
                   credence snapshot restore credence.backup --config /etc/credence/credence.yaml
@@ -144,15 +144,17 @@ extension SnapshotCommand {
         @Option(help: "File with the passphrase for the new keystore.", completion: .file()) var keystorePassphraseFile: String?
         @Option(help: "File with the passphrase of the backup. Default: the passphrase of the new keystore.", completion: .file())
         var snapshotPassphraseFile: String?
-        @Option(help: "Also revoke all tokens issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.") var revokeIssuedBefore: String?
-        @Option(help: "File from `credence audit export` that is newer than the backup. Its later revocations and removals are applied again.", completion: .file())
-        var auditExport: String?
+        @OptionGroup var rebuild: RebuildOptions
+        @Option(help: "With --replay, the last change to apply: its index in the audit log, or a time such as 2026-01-31T12:00:00Z.") var until: String?
+        @Option(help: .hidden, completion: .file()) var auditExport: String?
         @Flag(help: "Do not prompt for confirmation.") var yes = false
-        @Flag(help: "Restore a copy for testing. The original members keep running, even if they reach this member at one of their addresses.")
+        @Flag(help: "Restore a copy for testing, which signs with keys of its own. The original members keep running, even if they reach this member at one of their addresses.")
         var testCopy = false
 
         func perform() async throws(CommandFailure) {
-            let before = try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
+            let before = try rebuild.cutoff()
+            guard until == nil || !rebuild.replay.isEmpty else { throw .usage("--until requires --replay") }
+            guard auditExport == nil || rebuild.replay.isEmpty else { throw .usage("--audit-export cannot be combined with --replay") }
             let (directory, sources) = try member.resolve()
             let settled = try settled(by: sources)
             try Offline.checkOwner(of: directory, "snapshot restore")
@@ -176,24 +178,41 @@ extension SnapshotCommand {
         private func restore(_ file: String, into directory: String, before: Int64?) throws(CommandFailure) {
             let backup: Backup
             do throws(BackupFault) { backup = try Backup.check(file) } catch { throw .refused(error.description) }
-            if let failure = RevokeBefore.slowClock(for: revokeIssuedBefore, behind: backup.madeAt) { throw failure }
+            if let failure = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: backup.madeAt) { throw failure }
             let encrypts = try ServeSettings.flag("encrypt-keystore", encryptKeystore) ?? true
-            let later = try auditExport.map { (path) throws(CommandFailure) in try LaterAuditExport.read(path, after: backup) }
+            let limit = try until.map { (text) throws(CommandFailure) -> ReplayLimit in
+                if let index = UInt64(text) { return .index(index) }
+                return .time(try Moment.passed(text, option: "--until", now: WallClock.nowSeconds()))
+            }
+            var later = LaterEntries(after: backup)
+            try Offline.run { () throws(StartError) in try LaterAuditExport.read(auditExport.map { [$0] } ?? rebuild.replay, into: &later) }
             let name = name ?? String(Terminal.hostName.prefix { $0 != "." })
-            for line in explanation(backup, directory: directory, name: name, before: before, later: later) { Terminal.error(line) }
+            for line in explanation(backup, directory: directory, name: name) { Terminal.error(line) }
             try Terminal.requireConfirmable(yes: yes)
-            guard yes || Terminal.ask("Restore?") else { throw .refused("cancelled; nothing was changed") }
             let passphrase = encrypts ? try Passphrase.find(file: keystorePassphraseFile) : nil
             var restoring = Restoring(
                 path: file, dataDirectory: directory, name: name,
                 advertise: advertise, encryptsKeystore: encrypts, passphrase: passphrase,
                 backupPassphrase: try backupPassphrase(backup, in: file, keystore: passphrase), revokeBefore: before)
             restoring.isTestCopy = testCopy
-            restoring.laterEntries = later
-            let repeated = try Offline.run { () throws(StartError) in try restoring.run() }
-            for line in repeated.map(LaterAuditExport.report) ?? [] { Terminal.error(line) }
-            guard repeated?.failures.isEmpty ?? true else {
-                throw .refused("the backup was restored in \(directory), but some later revocations were not; start the member, and repeat those in the warnings above")
+            (restoring.laterEntries, restoring.until, restoring.onlyRemovesAccess) = (later, limit, auditExport != nil)
+            restoring.keepsAPIKeys = rebuild.keepsAPIKeys
+            var objection: CommandFailure?
+            let plan: RebuildPlan
+            do throws(StartError) {
+                plan = try restoring.run { plan in
+                    objection = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: plan.replayedCount > 0 ? plan.changedAt : 0)
+                    guard objection == nil else { return false }
+                    for line in rebuild.explanation(of: plan, cutoff: before) { Terminal.error(line) }
+                    if !yes, !Terminal.ask("Restore?") { objection = .refused("cancelled; nothing was changed") }
+                    return objection == nil
+                }
+            } catch {
+                throw objection ?? .refused(error.description)
+            }
+            if let step = RebuildOptions.nextStep(after: plan) { Terminal.error(step) }
+            guard plan.repeated?.failures.isEmpty ?? true else {
+                throw .refused("the backup was restored in \(directory), but some later revocations were not; start the member, and repeat those in the warnings above, or restore again with --replay")
             }
             Terminal.error("restore complete; start the member with: \(member.serveCommand(directory))")
         }
@@ -207,18 +226,15 @@ extension SnapshotCommand {
             return Terminal.isInteractive ? Terminal.readSecret(prompt: "Backup passphrase: ") : nil
         }
 
-        private func explanation(_ backup: Backup, directory: String, name: String, before: Int64?, later: LaterEntries?) -> [String] {
+        private func explanation(_ backup: Backup, directory: String, name: String) -> [String] {
             let (now, file) = (WallClock.nowSeconds(), StreamArgument.name(ofInput: file))
-            let revocations = later.map { "Revocations and removals up to entry \($0.lastIndex) will be applied again from the audit export. Credentials that were revoked after that entry will be ACCEPTED AGAIN." }
-                ?? "Tokens, keys, certificates and client secrets that were revoked or removed since then will be ACCEPTED AGAIN. To revoke them again, pass a newer audit export with --audit-export."
             return [
                 "\(file) was created by member \(Table.printable(backup.memberName)) of cluster \(Table.printable(backup.clusterName)) at \(RFC3339.text(backup.madeAt)) (\(BackupText.age(of: backup, now: now)) ago) and contains the entries up to \(backup.index).",
-                "A new cluster with the single member \(Table.printable(name)) will be created in \(directory). It has the same CA, server certificate and keys, so existing tokens stay valid.",
-                "The previous members are not part of the new cluster. Do not run them alongside it, or two independent clusters will share the same keys.",
-                "Changes after entry \(backup.index) will be LOST: certificates, clients and keys that were added since then stop working, and edits of roles, issuers and settings are undone. Unused join and enrollment tokens stop working.",
-                revocations + (before == nil ? " To revoke all existing tokens, pass --revoke-issued-before now." : ""),
-            ] + (before.map { ["Tokens issued up to \(RFC3339.text($0)) will be revoked. Certificates will not, so review the trust store afterwards."] } ?? [])
-                + BackupText.warnings(backup, file: file)
+                "A new cluster with the single member \(Table.printable(name)) will be created in \(directory).",
+                testCopy
+                    ? "This test copy accepts existing credentials, but signs new ones with keys of its own."
+                    : "The previous members are not part of the new cluster. Do not run them alongside it, or two independent clusters will share the same keys.",
+            ] + BackupText.warnings(backup, file: file)
         }
     }
 }

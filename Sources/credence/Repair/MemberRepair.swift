@@ -12,36 +12,42 @@ extension MemberCommand {
             abstract: "Turn a stopped member into a single-member cluster after quorum is permanently lost.",
             discussion: """
                 All entries in the member's log are kept, including entries that may not have been committed. \
-                All other members are removed and are rejected if they return. To add one again, run `credence \
+                Verifiers join again automatically. All other members are removed. To add one again, run `credence \
                 member wipe` on it and join it as a new member.
                 """)
         @OptionGroup var member: StoppedMemberOptions
-        @Option(help: "Also revoke all tokens issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.") var revokeIssuedBefore: String?
+        @OptionGroup var rebuild: RebuildOptions
         @Flag(help: "Do not prompt for confirmation.") var yes = false
 
         func perform() async throws(CommandFailure) {
-            let before = try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
+            let before = try rebuild.cutoff()
             try Terminal.requireConfirmable(yes: yes)
             let directory = try member.resolve().directory
             try Offline.checkOwner(of: directory, "member recover")
+            var recovering = Recovering(dataDirectory: directory, revokeBefore: before)
+            recovering.keepsAPIKeys = rebuild.keepsAPIKeys
+            recovering.readExports = { (entries) throws(StartError) in try LaterAuditExport.read(rebuild.replay, into: &entries) }
+            var nextStep: String?
             var slowClock: CommandFailure?
             do throws(CommandFailure) {
                 try Offline.run { () throws(StartError) in
-                    try Recovering(dataDirectory: directory, revokeBefore: before).run { plan in
-                        slowClock = RevokeBefore.slowClock(for: revokeIssuedBefore, behind: plan.changedAt)
+                    try recovering.run { plan in
+                        slowClock = RevokeBefore.slowClock(for: rebuild.revokeIssuedBefore, behind: plan.changedAt)
                         guard slowClock == nil else { return false }
-                        for line in Self.explanation(plan, before: before) { Terminal.error(line) }
+                        for line in Self.explanation(plan) + rebuild.explanation(of: plan.rebuild, cutoff: before) { Terminal.error(line) }
+                        nextStep = RebuildOptions.nextStep(after: plan.rebuild)
                         return yes || Terminal.ask("Recover?")
                     }
                 }
             } catch {
                 throw slowClock ?? error
             }
+            if let nextStep { Terminal.error(nextStep) }
             Terminal.error("recovery complete; start the member with: \(member.serveCommand(directory))")
         }
 
-        private static func explanation(_ plan: Recovering.Plan, before: Int64?) -> [String] {
-            if plan.others.isEmpty { return Self.explanation(ofOnlyMember: plan, before: before) }
+        private static func explanation(_ plan: Recovering.Plan) -> [String] {
+            if plan.others.isEmpty { return Self.explanation(ofOnlyMember: plan) }
             let others = plan.others.map { "\(Table.printable($0.name)) (\($0.addresses.map(Table.printable).joined(separator: ", ")))" }
             var lines = [
                 "\(Table.printable(plan.name)) will become the only member of cluster \(plan.clusterID), keeping its log up to entry \(plan.lastIndex).",
@@ -55,24 +61,18 @@ extension MemberCommand {
                 lines.append(
                     "WARNING: those entries include the removal of \(Table.printable(plan.name)) itself. If the removal was committed, the cluster continued without this member. Restart or recover one of the other members instead, if you can.")
             }
-            lines.append(
-                "Changes that the other members committed while this member was offline" + (plan.isReplica ? " or lagging (it is a replica)" : "")
-                    + " will be LOST. Credentials revoked by those changes will be ACCEPTED AGAIN" + (before == nil ? ". To revoke all existing tokens, pass --revoke-issued-before now." : "."))
-            if let before { lines.append("Tokens issued up to \(RFC3339.text(before)) will be revoked. Certificates will not, so review the trust store afterwards.") }
+            if plan.isReplica { lines.append("This member is a replica, so it may have been lagging behind the voters.") }
             if plan.hasLostEntries { lines.append("WARNING: this member's disk has lost entries that the member had acknowledged. They cannot be recovered.") }
             if let damage = plan.damage { lines.append("WARNING: \(damage)") }
             return lines
         }
 
         /// It has lost no majority, but the end of its log.
-        private static func explanation(ofOnlyMember plan: Recovering.Plan, before: Int64?) -> [String] {
+        private static func explanation(ofOnlyMember plan: Recovering.Plan) -> [String] {
             var lines = ["\(Table.printable(plan.name)), the only member of cluster \(plan.clusterID), will continue with its log up to entry \(plan.lastIndex)."]
             if plan.hasLostEntries {
-                lines.append(
-                    "Changes that it acknowledged after that entry are LOST, because they are missing from its disk. Credentials revoked by those changes will be ACCEPTED AGAIN"
-                        + (before == nil ? ". To revoke all existing tokens, pass --revoke-issued-before now." : "."))
+                lines.append("Changes that it acknowledged after that entry are LOST, because they are missing from its disk.")
             }
-            if let before { lines.append("Tokens issued up to \(RFC3339.text(before)) will be revoked. Certificates will not, so review the trust store afterwards.") }
             if let damage = plan.damage { lines.append("WARNING: \(damage)") }
             return lines
         }

@@ -82,7 +82,7 @@ struct Serve: Verb {
         let logger = settings.logger(logLevel, to: try ErrorLines.start(settings.logFormat))
         let options = try settings.serverOptions(join: join, saveToken: saveToken)
         let manager = ServiceManager(environment: Terminal.environment)
-        let end: ServiceEnd
+        var end: ServiceEnd
         do throws(ServerError) {
             if exitAfterInit {
                 let started = try await CredenceServer.startMember(options, logger)
@@ -90,12 +90,19 @@ struct Serve: Verb {
                 await started.member.stop()
                 return
             }
-            let server = try await CredenceServer.start(options, logger: logger, watchesSignals: true) { announce($0, options, logger) }
-            logger.notice("serving", metadata: ["address": "\(server.address)"])
-            await Self.keepInformed(manager, of: server)
             let reload = Reload(flags: self, former: settings, logLevel: logLevel, logger: logger, manager: manager)
-            hangUps.reload(with: reload.run)
-            end = await server.waitForEnd()
+            var server: CredenceServer
+            repeat {
+                server = try await CredenceServer.start(options, logger: logger, watchesSignals: true) { announce($0, options, logger) }
+                logger.notice("serving", metadata: ["address": "\(server.address)"])
+                await Self.keepInformed(manager, of: server)
+                hangUps.reload(with: reload.run)
+                end = await server.waitForEnd()
+                guard end == .rejoin else { break }
+                await server.stop()
+                end = await server.waitForEnd()
+                if end == .stopSignal { return logger.notice("stopped") }
+            } while true
             hangUps.ignore()
             // The second signal ends the process at once.
             if case .stopSignal = end { Terminal.endOnSignalsAsFirstProcess() }
@@ -124,7 +131,7 @@ struct Serve: Verb {
 
     private static func farewell(_ end: ServiceEnd) -> String {
         switch end {
-        case .stopSignal: "finishing in-flight requests"
+        case .stopSignal, .rejoin: "finishing in-flight requests"
         case .halted(let reason): reason
         }
     }

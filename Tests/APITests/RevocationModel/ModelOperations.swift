@@ -141,7 +141,9 @@ enum ModelOperations {
         "It needs a second member, or time to pass. TrustChangeTests and ClusterRenewalTests cover its change.": [
             "POST /1.0/cluster/join", "POST /1.0/cluster/bootstrap", "POST /1.0/certificates/renew",
         ],
-        "It changes nothing, and only members call it.": ["POST /1.0/cluster/successor"],
+        "It concerns only the members from before a restore.": [
+            "POST /1.0/cluster/successor", "POST /1.0/cluster/declare-gone",
+        ],
         "It gives the caller no new secret. TrustChangeTests checks that it is recorded for review.": [
             "PUT /1.0/cluster/certificate", "PATCH /1.0/authorities/{fingerprint}", "DELETE /1.0/revocations/{id}",
         ],

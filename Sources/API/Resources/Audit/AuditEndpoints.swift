@@ -15,7 +15,7 @@ enum AuditEndpoints {
             return try await AuditPage(query, exchange).answer()
         },
         .getWaiting("/1.0/audit/head", EndpointDocument(
-            id: "getAuditHead", tag: .audit, access: .admin, role: .audit, result: AuditHeadFields.schema,
+            id: "getAuditHead", tag: .audit, access: .admin, role: .audit, availability: .onVerifierSocket, result: AuditHeadFields.schema,
             summary: "Get the first and last positions of this member's audit log")) {
             (exchange) async throws(Problem) in
             let head: AuditHead
@@ -33,7 +33,7 @@ enum AuditEndpoints {
     ]
 
     private static let listing = EndpointDocument(
-        id: "listAuditEntries", tag: .audit, access: .admin, role: .audit, result: AuditPageFields.schema,
+        id: "listAuditEntries", tag: .audit, access: .admin, role: .audit, availability: .onVerifierSocket, result: AuditPageFields.schema,
         summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). "
             + "through is the last entry scanned, and base is the position that precedes the first entry scanned",
         query: EndpointDocument.Parameter.audit)

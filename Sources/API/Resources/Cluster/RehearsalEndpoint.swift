@@ -12,7 +12,7 @@ enum RehearsalEndpoint {
     static let all: [Endpoint] = [
         Endpoint.post("/1.0/rehearsals", document, reading: RehearsalRequestFields.self) {
             (exchange, request) async throws(Problem) in
-            .sync(try await rehearse(try steps(of: request), exchange).json)
+            .sync(try await rehearse(request, exchange).json)
         }.acceptingLongBodies(RehearsalRequestFields.bytesMax)
     ]
 
@@ -37,9 +37,10 @@ enum RehearsalEndpoint {
         }
     }
 
-    private static func rehearse(_ steps: [Body<RehearsalStepFields>], _ exchange: Exchange) async throws(Problem)
+    private static func rehearse(_ request: Body<RehearsalRequestFields>, _ exchange: Exchange) async throws(Problem)
         -> Body<RehearsalFields>
     {
+        let steps: [Body<RehearsalStepFields>] = try steps(of: request)
         let routes: [EndpointTable.Route] = try steps.map(route)
         do throws(ProposeError) {
             try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
@@ -47,6 +48,7 @@ enum RehearsalEndpoint {
             throw Problem(error)
         }
         let rehearsal = Rehearsal(startingFrom: exchange.member.view)
+        let before: TokenView = rehearsal.view.tokens
         var result = Body<RehearsalFields>()
         var failures: [Body<RehearsalFailureFields>] = []
         for (position, step) in steps.enumerated() {
@@ -68,6 +70,18 @@ enum RehearsalEndpoint {
             await Task.yield()
         }
         result.failures = failures
+        let now: Int64 = exchange.member.time.roughSeconds
+        if request.revokeEverything {
+            let revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
+            do throws(ProposeError) { _ = try rehearsal.apply(revocation, by: exchange.actor, at: now) } catch {
+                throw Problem(error)
+            }
+        }
+        // Counting reads every stored token, and a creation ends none.
+        if request.revokeEverything || steps.contains(where: { $0.method != "POST" }) {
+            result.ends = Body(
+                try await exchange.offLoop { CredentialLoss(from: before, to: rehearsal.view.tokens, at: now) })
+        }
         return result
     }
 

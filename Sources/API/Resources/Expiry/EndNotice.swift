@@ -7,6 +7,8 @@ package enum ServiceEnd: Equatable, Sendable {
     /// The member left the log for good; the reason is one line for the operator. Only a restart,
     /// with whatever repair the reason asks for, brings it back.
     case halted(String)
+    /// A verifier has found its cluster's successor, and joins it at its next start.
+    case rejoin
 }
 
 /// Carries the first reason to end from the thread that has it to the task that waits for it.
@@ -25,7 +27,8 @@ final class EndNotice: Sendable {
     func end(_ reason: ServiceEnd) {
         let waiter: CheckedContinuation<ServiceEnd, Never>? = state.withLock { state in
             switch state {
-            case .open:
+            // A signal during the stop must prevent the restart.
+            case .open, .ended(.rejoin):
                 state = .ended(reason)
                 return nil
             case .awaited(let waiter):

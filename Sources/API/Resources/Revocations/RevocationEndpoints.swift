@@ -29,7 +29,10 @@ enum RevocationEndpoints {
             (received) async throws(Problem) in
             let request = try await Revoker(exchange: received).revocationRequest()
             let change = try request.command(received)
-            let exchange = try await RoleAccess(exchange: received).acting(.revoke, making: [change])
+            let entry = request.certificate.flatMap { RenewalPermit.entry(ofLostRenewal: $0, in: received.state) }
+            let related: [any Change] = entry.map { [Revoke(.certificate(fingerprint: $0.fingerprint), reason: request.reason)] } ?? []
+            let exchange = try await RoleAccess(exchange: received).acting(.revoke, making: related + [change])
+            for part in related { _ = try await exchange.propose(part: part) }
             if case .many(let ids) = request.subject { return try await Revoker(exchange: exchange).revoke(ids, request) }
             let committed = try await exchange.propose(change)
             let answer = await RevocationConfirmation.adding(
@@ -110,7 +113,7 @@ enum RevocationDescription: Sendable {
             case .subject(let subject, _): body.subject = subject
             case .certificate(let fingerprint): body.certificate = fingerprint
             case .key(let kid): body.keyID = kid
-            case .everything: break
+            case .everything: if record.apiKeysBefore != nil { body.keepsAPIKeys = true }
             case .issuer(let name, _), .formerAuthority(let name): body.issuer = name
             case .session(let id, let issuer, let until): (body.issuer, body.session, body.expiresAt) = (issuer, id, until)
             case .formerCertificate(let fingerprint, let until): (body.certificate, body.expiresAt) = (fingerprint, until)
@@ -142,6 +145,9 @@ struct RevocationRequest: Sendable {
     var waitsEverywhere: Bool
     /// When what is revoked by id is over anyway: the revocation is forgotten then, and stays for good where nobody says it.
     var expiresAt: Int64?
+    let keepsAPIKeys: Bool
+    /// Set if the request has a whole certificate.
+    let certificate: Certificate?
 
     init(_ body: Body<RevocationRequestFields>) throws(Problem) {
         let (token, tokenID, tokenIDs, name, issuer) = (body.token, body.tokenID, body.tokenIDs, body.subject, body.issuer)
@@ -182,6 +188,8 @@ struct RevocationRequest: Sendable {
         if before != nil, name == nil, issuer == nil, case .broad(.everything) = given[0] {} else if before != nil, name == nil, issuer == nil {
             throw .field("before", "must be given alone, or with subject or issuer")
         }
+        if case .broad(.everything) = given[0] {} else if body.keepAPIKeys { throw .field("keep_api_keys", "is allowed only when before is given alone") }
+        (keepsAPIKeys, self.certificate) = (body.keepAPIKeys, certificate.flatMap { try? CertificateFile(sent: $0).client() })
         subject = given[0]
     }
 
@@ -220,7 +228,7 @@ struct RevocationRequest: Sendable {
             let certificate = exchange.state.signingKeys[id] == nil ? FingerprintText.whole(id) : nil
             return Revoke(certificate.map { Self.target(ofCertificate: $0, in: exchange.state) } ?? .key(kid: id), reason: reason)
         case .broad(.certificate(let fingerprint)): return Revoke(Self.target(ofCertificate: fingerprint, in: exchange.state), reason: reason)
-        case .broad(let target): return Revoke(target, reason: reason)
+        case .broad(let target): return Revoke(target, reason: reason, keepsAPIKeys: keepsAPIKeys)
         }
     }
 

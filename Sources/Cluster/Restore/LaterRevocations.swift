@@ -9,28 +9,31 @@ import TrustStore
 struct LaterRevocations {
     private let backup: TrustState
     /// The state at the end of the export.
-    private var latest: TrustState
+    private(set) var latest: TrustState
     /// In the order in which they must be applied.
     private(set) var changes: [any Change] = []
     /// How many changes of each kind users made that are not repeated.
     private(set) var lostCounts: [String: Int] = [:]
+    /// The commands that are not repeated in full.
+    private var omitted: [(index: LogIndex, command: Command)] = []
     /// The callers that rotated API keys, by the new secret. A revocation of their descendants must still reach the key.
     private(set) var rotationTraces: [APIKeyHash: IssuanceTrace] = [:]
     /// The current fingerprint of each entry that has only been renewed without force, with its fingerprint in the backup.
     private var renewed: [String: String] = [:]
 
-    init(_ entries: LaterEntries, after backup: TrustState, now: Int64) {
+    init(_ entries: LaterEntries, after backup: TrustState, now: Int64) throws(CommandError) {
         self.backup = backup
         latest = backup
-        for (index, command) in entries.commands { follow(command, at: index) }
-        changes += removals(now: now) + retirements(now: now) + broadRevocations.compactMap(Self.revocation)
+        for entry in entries.entries where entry.kind == .command {
+            follow(try Command(decoding: entry.payload), at: entry.index)
+        }
+        changes += removals(now: now) + retirements(now: now) + broadRevocations.flatMap(Self.revocations)
     }
 
-    /// The algorithms with which the old cluster signed in the end.
-    var signingAlgorithms: [SigningKeyAlgorithm] {
-        SigningKeyAlgorithm.allCases.filter { algorithm in
-            latest.signingKeys.values.contains { $0.algorithm == algorithm && $0.state == .active }
-        }
+    /// The changes that took away access which the backup grants, and which are not repeated.
+    var omittedRestrictions: [LoggedChange] {
+        omitted.filter { AccessEffect.removesAccess($0.command, from: backup, to: latest) }
+            .map { LoggedChange($0.command, at: $0.index) }
     }
 
     private mutating func follow(_ command: Command, at index: LogIndex) {
@@ -50,7 +53,9 @@ struct LaterRevocations {
             let secret = client.secret.map { ChangeOAuthClient.NewSecret(hash: $0.hash, formerSeconds: 0) }
             changes.append(ChangeOAuthClient(id: client.id, secret: secret))
             if client.name != nil || client.scopes != nil || client.audiences != nil || client.exchangeFrom != nil {
-                lostCounts[change.kind.name, default: 0] += 1
+                var edit: ChangeOAuthClient = client
+                edit.secret = nil
+                omit(edit, of: command, at: index)
             }
         case let rotation as RotateAPIKey:
             rotationTraces[rotation.hash] = command.actor.trace
@@ -64,10 +69,20 @@ struct LaterRevocations {
             changes.append(RemoveAuthority(fingerprint: authority.fingerprint, name: authority.name))
         // These follow from the difference between the two states.
         case is Revoke, is RemoveCertificate, is RemoveRole, is RemoveImportedKey, is RetireSigningKey: break
-        case is RecordBackup: break
-        default:
-            if command.actor.method != "member" { lostCounts[change.kind.name, default: 0] += 1 }
+        // A restore removes all members, join tokens and enrollment tokens.
+        case is RecordBackup, is ChangeMember, is RemoveJoinToken, is RemoveAddToken: break
+        case var edit as ChangeCertificate:
+            edit.replacement = nil
+            omit(edit, of: command, at: index)
+        default: if command.actor.method != "member" { omit(change, of: command, at: index) }
         }
+    }
+
+    private mutating func omit(_ part: any Change, of command: Command, at index: LogIndex) {
+        lostCounts[part.kind.name, default: 0] += 1
+        let proposal = TrustStore.Proposal(
+            requestID: command.requestID, proposedAfter: command.proposedAfter, actor: command.actor, change: part)
+        omitted.append((index, Command(proposal, stampedAtMilliseconds: command.stampedAtMilliseconds)))
     }
 
     /// The entries of the backup whose holders have renewed, and could still renew in the end. They get back in by themselves.
@@ -126,7 +141,7 @@ struct LaterRevocations {
         return records.sorted { ($0.index, $0.target.name) < ($1.index, $1.target.name) }
     }
 
-    private static func revocation(_ record: BroadRevocationRecord) -> (any Change)? {
+    private static func revocations(_ record: BroadRevocationRecord) -> [any Change] {
         let target: Revoke.Target
         switch record.target {
         case .subject(let subject, let before): target = .subject(subject, before: before)
@@ -137,8 +152,11 @@ struct LaterRevocations {
         case .issuer(let name, let before): target = .issuer(name, before: before)
         case .session(let id, let issuer, _): target = .session(id, issuer: issuer)
         // Only the removal of a CA creates it.
-        case .formerAuthority: return nil
+        case .formerAuthority: return []
         }
-        return Revoke(target, reason: record.reason)
+        var revocation = Revoke(target, reason: record.reason)
+        guard let keysBefore = record.apiKeysBefore else { return [revocation] }
+        revocation.keepsAPIKeys = true
+        return [Revoke(.everything(before: keysBefore), reason: record.reason), revocation]
     }
 }

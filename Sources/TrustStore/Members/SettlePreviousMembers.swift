@@ -1,0 +1,52 @@
+import HashTreeCollections
+package import Raft
+
+/// Records what is known about members that a restore or a recovery has left behind.
+package struct SettlePreviousMembers: AppliedChange {
+    static let kind = ChangeKind("settle_previous_members", event: "cluster-previous-members-updated", since: 5)
+
+    /// Member IDs. Those that are not previous members are ignored.
+    package private(set) var members: [String] = []
+    /// True if they have reported that they stopped verifying tokens, or if an operator has declared it.
+    var haveStopped: Bool = false
+    /// See `RemovedMemberRecord.discardThrough`.
+    var discardThrough: LogIndex = .zero
+
+    /// An index that no log reaches.
+    package static let allEntries = LogIndex(1 << 52)
+
+    init() {}
+
+    package init(_ members: [MemberID], haveStopped: Bool = false, discardThrough: LogIndex = .zero) {
+        self.members = members.map(\.description)
+        self.haveStopped = haveStopped
+        self.discardThrough = discardThrough
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit(
+            "members", &members, .keys(1...StateLimits.removedMembersMax), shown: true,
+            max: StateLimits.removedMembersMax)
+        visit("have_stopped", &haveStopped, shown: true)
+        visit("discard_through", &discardThrough, shown: true)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        for id in members.compactMap({ MemberID($0) }) {
+            guard var record = step.state.removedMembers[id], record.isLeftBehind else { continue }
+            if haveStopped { record.mayBeRunning = false }
+            record.discardThrough = max(record.discardThrough, discardThrough)
+            step.put(record)
+        }
+        return step.done("")
+    }
+}
+
+extension TrustState {
+    /// The members that a restore or a recovery has left behind, by name.
+    package var previousMembers: [RemovedMemberRecord] {
+        removedMembers.values.filter(\.isLeftBehind).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+    }
+}

@@ -1,0 +1,97 @@
+import ArgumentParser
+import Cluster
+import Commands
+import EventLoop
+
+extension AuditCommand {
+    struct Export: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Verify a member's audit log and export it to a file.",
+            discussion: """
+                The file has one JSON object per line, with each entry encoded in base64. Entries contain \
+                encrypted keys and hashes of secrets, but no plaintext secrets. Protect the file as you would a \
+                backup. The command needs no quorum, and also works on a verifier.
+                """)
+
+        @Argument(help: "Output file. It must not exist yet.", completion: .file()) var file: String
+        @Option(help: "Backup file. Export only the entries that a restore of this backup needs.", completion: .file())
+        var sinceBackup: String?
+        @Option(
+            help: "Data directory of a stopped member to export from. Its last entries may not have been committed.",
+            completion: .directory)
+        var fromDirectory: String?
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            let backup: Backup?
+            do throws(BackupFault) { backup = try sinceBackup.map(Backup.describe) } catch {
+                throw .refused(error.description)
+            }
+            let remote: Remote? = fromDirectory == nil ? try connection.remote() : nil
+            guard let descriptor = Terminal.create(file) else {
+                throw .refused("cannot create \(file); the file must not exist yet, and its directory must be writable")
+            }
+            let output = Output(writer: AuditExportFile.Writer(path: file, descriptor: descriptor), backup: backup)
+            do throws(CommandFailure) {
+                if let remote { _ = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write) }
+                if let fromDirectory { try Self.read(fromDirectory, into: output) }
+                try output.finish()
+            } catch {
+                output.writer.abandon()
+                try? PrivateFile.remove(file)
+                throw error
+            }
+        }
+
+        private static func read(_ directory: String, into output: Output) throws(CommandFailure) {
+            try Offline.checkOwner(of: directory, "audit export")
+            try Offline.run { () throws(StartError) in try AuditFiles.settle(directory: directory) }
+            var failure: CommandFailure?
+            do throws(AuditFault) {
+                _ = try AuditFiles.check(directory) { index, term, kind, bytes, previousChain, chain in
+                    guard failure == nil else { return }
+                    let text = AuditItemText(
+                        index: Int64(clamping: index), term: Int64(clamping: term), kind: Int64(kind), bytes: bytes,
+                        chain: chain,
+                        base: AuditItemText.Base(index: Int64(clamping: index) - 1, chain: previousChain))
+                    do throws(CommandFailure) { try output.write(text) } catch { failure = error }
+                }
+            } catch {
+                throw Verify.failure(error)
+            }
+            if let failure { throw failure }
+        }
+    }
+
+    /// Writes the entries of an export, and checks that they continue the backup.
+    private final class Output {
+        var writer: AuditExportFile.Writer
+        private let backup: Backup?
+        private var check = AuditCheck()
+        private var continuesBackup: Bool = false
+
+        init(writer: AuditExportFile.Writer, backup: Backup?) { (self.writer, self.backup) = (writer, backup) }
+
+        /// The backup's own last entry is included, so that the export is never empty.
+        var firstIndex: Int64 { Int64(clamping: backup?.index ?? 1) }
+
+        func write(_ text: AuditItemText) throws(CommandFailure) {
+            guard text.index >= firstIndex else { return }
+            if let backup, text.chain == backup.chain || text.base?.chain == backup.chain { continuesBackup = true }
+            do throws(AuditFault) { try text.take(into: &check) } catch { throw Verify.failure(error) }
+            try writer.write(text)
+        }
+
+        func finish() throws(CommandFailure) {
+            guard backup == nil || continuesBackup && check.stretches.count == 1 else {
+                throw .refused(
+                    "this member's audit log does not continue the backup; use another member, or save a new backup")
+            }
+            guard check.entryCount > 0 else {
+                throw .refused("this member's audit log has no entries; use another member")
+            }
+            try writer.finish(check)
+            Terminal.error("exported \(check.entryCount) entries, up to index \(check.index)")
+        }
+    }
+}

@@ -1,0 +1,83 @@
+import ArgumentParser
+import Bodies
+import Cluster
+import Commands
+import EventLoop
+import JOSE
+import Notation
+import TrustStore
+
+/// The options and the explanation that `snapshot restore` and `member recover` share.
+struct RebuildOptions: ParsableArguments {
+    @Option(
+        help: "File from `credence audit export`, whose later changes are applied. Can be repeated, oldest first.",
+        completion: .file())
+    var replay: [String] = []
+    @Option(
+        help: "Also revoke all tokens and API keys issued up to this time: now, 2026-01-31T12:00:00Z or Unix seconds.")
+    var revokeIssuedBefore: String?
+    @Flag(name: .customLong("keep-api-keys"), help: "With --revoke-issued-before, revoke only JWTs.") var keepsAPIKeys:
+        Bool = false
+
+    /// The time of `--revoke-issued-before` in Unix seconds.
+    func cutoff() throws(CommandFailure) -> Int64? {
+        guard revokeIssuedBefore != nil || !keepsAPIKeys else {
+            throw .usage("--keep-api-keys requires --revoke-issued-before")
+        }
+        return try RevokeBefore.seconds(revokeIssuedBefore, now: WallClock.nowSeconds())
+    }
+
+    func explanation(of plan: RebuildPlan, cutoff: Int64?) -> [String] {
+        var lines: [String] =
+            replay.isEmpty ? [] : ["\(plan.replayedCount) entries will be replayed, up to entry \(plan.lastIndex)."]
+        lines += Self.list(
+            plan.grants,
+            "These replayed changes add an administrator or a source of trust. Check that they are genuine:")
+        lines += Self.list(
+            plan.undone, "These later changes took access away, and will be UNDONE. Repeat those that you still need:")
+        lines += plan.repeated.map(LaterAuditExport.report) ?? []
+        lines.append(
+            "Any \(plan.repeated == nil ? "" : "other ")changes after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "
+                + "Credentials that they created stop working, and credentials that they revoked will be ACCEPTED AGAIN. "
+                + "Unused join and enrollment tokens stop working."
+                + (replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""))
+        lines += plan.replacedSecrets.compactMap(Self.consequence)
+        if let cutoff {
+            lines.append(
+                "\(keepsAPIKeys ? "JWTs" : "Tokens and API keys") issued up to \(RFC3339.text(cutoff)) will be revoked. "
+                    + "Certificates will not, so review the trust store afterwards."
+                    + (keepsAPIKeys ? "" : " To revoke only JWTs, add --keep-api-keys."))
+        }
+        return lines + [LossPreview(Body(plan.loss)).text].compactMap(\.self)
+    }
+
+    /// Nil if no previous member may be running.
+    static func nextStep(after plan: RebuildPlan) -> String? {
+        guard !plan.unconfirmedMembers.isEmpty else { return nil }
+        return
+            "After the start, make sure that the previous voters and replicas have stopped, and run `credence cluster declare-gone --all`. "
+            + "Until then, no revocation is confirmed everywhere."
+    }
+
+    /// The list is never shortened, because a forged change could hide behind many others.
+    private static func list(_ changes: [LoggedChange], _ heading: String) -> [String] {
+        guard !changes.isEmpty else { return [] }
+        return [heading]
+            + changes.map { Table.printable("  \($0.index)  \(RFC3339.text($0.time))  \($0.actor)  \($0.summary)") }
+    }
+
+    private static func consequence(ofReplacing secret: EncryptedSecret) -> String? {
+        let id: String = Table.printable(secret.id)
+        return switch secret.kind {
+        case .encryptionKey: "The cluster gets a new encryption key. Save a new backup afterwards."
+        case .signingKey: "The signing key \(id) is replaced. Tokens that it signed stop working."
+        case .nodeSecret: "The secret of `credence auth create-token` is replaced. Its tokens stop working."
+        case .importedKey: "The imported key \(id) is removed. Its tokens stop working."
+        case .clusterAuthority:
+            "A cluster CA is replaced. Give your clients the current one (credence cluster certificate --authority). Verifiers may have to join again."
+        case .serverCertificate:
+            "The server certificate is replaced with one from the cluster CA. If you use your own, install it again."
+        case .joinToken, .addToken: nil
+        }
+    }
+}
