@@ -72,23 +72,17 @@ extension ClusterTests {
 
         @Test("the backup service deletes old backups only after it has saved a new one")
         func backupService() async throws {
-            let unit = Files.text(
-                #filePath.replacing(
-                    "Tests/ClusterTests/PipelineTests.swift", with: "cluster/systemd/credence-backup.service"))
-            let commands = unit.split(separator: "\n").filter { $0.hasPrefix("ExecStart") }.map { line in
-                String(line.drop { $0 != "=" }.dropFirst()).replacing("%%", with: "%").replacing("$$", with: "$")
-                    .replacing("/usr/bin/credence", with: Binary.path)
-            }
-            try #require(commands.count == 2)
             try await check(
                 """
-                export BACKUP_DIRECTORY=backups KEEP_DAYS=7 CREDENTIALS_DIRECTORY=.
-                service() { \(commands.joined(separator: " && ")); }
+                export BACKUP_DIRECTORY=backups KEEP_DAYS=7 CREDENTIALS_DIRECTORY=. CREDENCE_BINARY="$binary"
+                service() { \(PythonTool.repository)/cluster/systemd/backup "${1-save}"; }
                 mkdir backups; touch -d '8 days ago' backups/credence-old.snapshot backups/notes; touch -d '6 days ago' backups/credence-new.snapshot
                 fails 2 service; [ -e backups/credence-old.snapshot ]
                 echo a-long-passphrase > backup.passphrase; service
                 [ ! -e backups/credence-old.snapshot ]; [ -e backups/credence-new.snapshot ]; [ -e backups/notes ]
                 credence snapshot inspect backups/credence-2*.snapshot --passphrase-file backup.passphrase
+                before=$(wc -l < backups/credence-2*.audit); credence revoke subject bob; service export
+                [ "$(wc -l < backups/credence-2*.audit)" -gt "$before" ]
                 """)
         }
 

@@ -119,7 +119,7 @@ backup:
   # After a successful backup, the job deletes its backups that are older than this.
   # If the volume is nearly full, it also deletes newer ones, but keeps the last backup of each day.
   keepDays: 7
-  # Whether to also export the audit log. A restore of an older backup can apply the later revocations from it.
+  # Whether to also export the audit log. A restore of an older backup can replay the later changes from it.
   # With auto, the job exports it if its role allows `audit`. With true, the job fails without that permission.
   auditExport: auto
   # The PersistentVolumeClaim to write to.
