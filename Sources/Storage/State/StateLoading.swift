@@ -120,6 +120,7 @@ struct StateLoading: ~Copyable {
         guard batch.bytes.count >= Self.batchBytes || batch.rows.count >= Self.batchRows else { return }
         if let thread { batch.check { thread.isAtWork } }
         try awaitReader()
+        let reader = reader
         swap(&batch, &reader.batch)
         if let current = reader.batch.collections.last?.collection { begin(current) }
         thread = SideThread { [reader, file] in reader.read(file: file) }
@@ -127,6 +128,7 @@ struct StateLoading: ~Copyable {
 
     mutating func finish() throws(StorageError) -> TrustState {
         try awaitReader()
+        let reader = reader
         swap(&batch, &reader.batch)
         if thread == nil {
             reader.finish(file: file)
