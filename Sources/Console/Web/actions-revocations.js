@@ -11,7 +11,7 @@ import { now, shortId } from './text.js';
 
 export const revokeEverything = () => openDialog({
   title: 'Revoke all tokens?',
-  description: 'Every member will reject all tokens that were issued so far, including yours. This cannot be undone.',
+  description: 'Every member will reject all tokens and API keys that were issued so far, including yours. This cannot be undone.',
   fields: [reasonField],
   confirmation: () => 'everything',
   command: ({ reason }) => cli('revoke everything', { before: 'now', reason }),

@@ -8,6 +8,7 @@ import { storedToken } from './widgets.js';
 const sentences = {
   found_cluster: 'The cluster was bootstrapped',
   rebuild_cluster: 'restored the cluster from a backup',
+  settle_previous_members: 'updated the status of members from before a restore',
   record_backup: 'downloaded a backup',
   leader_began: 'A new leader was elected',
   voters_changed: 'The voters are now {voters}',
@@ -86,6 +87,7 @@ const sentences = {
 
 /** For the kind `revoke`, the first of these fields in the summary selects the sentence. */
 const revocationSentences = {
+  keeps_api_keys: 'revoked all JWTs',
   everything: 'revoked all tokens',
   subject: 'revoked all tokens of {subject}',
   fingerprint: 'revoked certificate {fingerprint}',

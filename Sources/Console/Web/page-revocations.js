@@ -18,7 +18,7 @@ const kindLabels = { everything: 'All tokens', key: 'Signing key', descendants: 
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
-const kind = item => kindLabels[item.kind] ?? capitalize(humanize(item.kind));
+const kind = item => item.keeps_api_keys ? 'All JWTs' : kindLabels[item.kind] ?? capitalize(humanize(item.kind));
 const actor = item => principal(item.created_by, item.created_by_name);
 const keptUntil = item => timestamp(item.expires_at) || none('Indefinitely');
 
