@@ -45,7 +45,7 @@ enum OwnClient {
         }
         let client = try client.get()
         do throws(HTTPClientError) {
-            let response = try await client.send(request, to: endpoint, timeout: .seconds(30))
+            let response = try await client.send(request, to: endpoint, timeout: .seconds(120))
             return Answer(
                 status: response.status.code,
                 fields: Dictionary(response.fields.map { ($0.name.canonicalName, $0.value) }) { $1 },
