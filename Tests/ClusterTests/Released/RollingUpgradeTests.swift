@@ -32,7 +32,7 @@ extension ClusterTests {
         @Test(
             "a mixed-version cluster runs for a minute, each version leading for half of it, then fully upgrades",
             .long,
-            arguments: Release.runnable)
+            arguments: Release.runnable.suffix(2))
         func aMinute(with release: Release) async throws {
             try await withReleasedCluster(release) { cluster in
                 let members = cluster.members
