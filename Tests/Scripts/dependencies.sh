@@ -62,6 +62,7 @@ prepare_machine() {
 }
 
 prepare_programs() {
+    export DEBCONF_NOWARNINGS=yes
     install_missing shellcheck || true
     install_missing chromium python3 zbar-tools fonts-inter || true
     prepare_libraries
