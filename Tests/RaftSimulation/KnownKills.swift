@@ -8,16 +8,15 @@ enum KnownKills {
     static let seedsWorthKeeping: Int = 50
 
     static let seeds: [Mutant: [UInt64]] = [
-        .forgetsVoteInPreVote: [17, 45, 54],
-        .campaignsUnsynced: [9, 14, 94],
-        .comparesLogsByIndexOnly: [4, 43, 64],
-        .wantsTermAndIndex: [64, 107, 415],
-        .countsLateVotes: [1466, 1782, 3028],
+        .campaignsUnsynced: [9, 143, 160],
+        .comparesLogsByIndexOnly: [43, 45, 64],
+        .wantsTermAndIndex: [64, 79, 107],
         .onlyMembersVote: [69, 78, 162],
-        .conflictSurvivesInstall: [35, 141, 322],
-        .neverOffersAgain: [185, 220, 239],
+        .conflictSurvivesInstall: [322, 355, 379],
+        .neverOffersAgain: [128, 143, 220],
         .installRacesApplying: [99, 333, 524],
-        .ignoresOutdatedLeaders: [87, 201, 274],
-        .copiesKeepIdentity: [23, 57, 252],
+        .ignoresOutdatedLeaders: [42, 284, 525],
+        .copiesKeepIdentity: [23, 252, 271],
+        .votesTwiceForTransfer: [18, 43, 97],
     ]
 }

@@ -6,6 +6,8 @@ enum ScriptedCases {
     /// Whether the rule that the mutant breaks is kept. With no mutant switched on it must be.
     static func isKept(_ rule: Mutant, with mutant: Mutant?) throws(RestoreError) -> Bool {
         switch rule {
+        case .forgetsVoteInPreVote: try voteSurvivesPreVote(mutant)
+        case .countsLateVotes: try voteOfAnEarlierTermElectsNobody(mutant)
         case .commitIsUncapped: try commitEndsWithTheRequest(mutant)
         case .acknowledgesWholeLog: try acknowledgementEndsWithTheRequest(mutant)
         case .countsOverwrittenWrites: try overwrittenWriteMakesNothingDurable(mutant)
@@ -20,6 +22,28 @@ enum ScriptedCases {
         case .promisesWithStuckDisk: try stuckDiskPromisesNothing(mutant)
         default: true
         }
+    }
+
+    /// The member votes, times out, and then receives another candidate's request in the same term.
+    private static func voteSurvivesPreVote(_ mutant: Mutant?) throws(RestoreError) -> Bool {
+        var script = try ScriptedCore(mutant)
+        for candidate in 1...2 {
+            script.receive(.vote(VoteRequest(round: 7, last: ScriptedCore.position(1, 1), isTransfer: true)), term: 2, from: candidate)
+            script.sync()
+            for _ in 0..<1000 where script.core.role != .preCandidate { script.step(.tick) }
+            script.sync()
+        }
+        return script.sent.count { $0.body == .voteReply(VoteReply(round: 7, isGranted: true)) } == 1
+    }
+
+    /// The response to the campaign of term 2 arrives during that of term 3.
+    private static func voteOfAnEarlierTermElectsNobody(_ mutant: Mutant?) throws(RestoreError) -> Bool {
+        var script = try ScriptedCore(mutant)
+        script.campaign()
+        guard case .vote(let first)? = script.sent.last?.body else { return false }
+        script.campaign()
+        script.receive(.voteReply(VoteReply(round: first.round, isGranted: true)), term: 2)
+        return script.core.role == .candidate && script.core.term == Term(3)
     }
 
     /// Its tail of term 1 may be about to go: the leader has shown entry 1 only.

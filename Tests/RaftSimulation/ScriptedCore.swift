@@ -44,13 +44,18 @@ struct ScriptedCore {
 
     mutating func sync() { step(.persisted(upTo: lastOperation)) }
 
-    /// Elected with the vote of member 1.
-    mutating func lead() {
+    /// Times out, and wins the pre-vote.
+    mutating func campaign() {
         for _ in 0..<1000 where core.role != .preCandidate { step(.tick) }
         for case .preVote(let request) in sent.map(\.body) {
             receive(.preVoteReply(VoteReply(round: request.round, isGranted: true)), term: core.term.next.rawValue)
         }
         sync()
+    }
+
+    /// Elected with the vote of member 1.
+    mutating func lead() {
+        campaign()
         for case .vote(let request) in sent.map(\.body) where !core.isLeader {
             receive(.voteReply(VoteReply(round: request.round, isGranted: true)), term: core.term.rawValue)
         }
