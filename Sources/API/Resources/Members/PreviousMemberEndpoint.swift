@@ -4,7 +4,7 @@ import JOSE
 import Raft
 import TrustStore
 
-/// Lets an operator vouch for what the cluster cannot observe about the members from before a restore or a recovery.
+/// Lets an operator declare that the members from before a restore or a recovery have stopped.
 enum PreviousMemberEndpoint {
     static let all: [Endpoint] = [
         .post("/1.0/cluster/declare-gone", document, reading: PreviousMembersRequestFields.self) {
