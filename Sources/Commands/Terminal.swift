@@ -1,6 +1,7 @@
 package import Crypto
 import FoundationEssentials
 internal import Glibc
+import Health
 import Synchronization
 
 /// What a command learns from the process around it and how it speaks to it: the main file here that
@@ -153,8 +154,7 @@ package enum Terminal {
 
     /// The number of CPUs that this process can use.
     package static var coreCount: Int {
-        CPULimit { path in (try? FileArgument.read(path)).map { String(decoding: $0, as: UTF8.self) } }
-            .count(online: sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+        ProcessLimits.current.cpuCount(online: sysconf(Int32(_SC_NPROCESSORS_ONLN)))
     }
 
     static var outputStyle: TextStyle { TextStyle(isTerminal: isatty(STDOUT_FILENO) == 1, environment: environment) }

@@ -65,7 +65,9 @@ package enum StateCheck {
     package static let serviceNames: String = "service names"
     package static let libraries: String = "libraries"
     package static let backup: String = "backup"
+    package static let memory: String = "memory"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
+        memory,
     ]
 }

@@ -14,25 +14,47 @@ package struct DelimitedRows: Sendable {
     private static let quote = UInt8(ascii: "\"")
     private static let separators = [UInt8](",;\t|".utf8)
 
-    private let bytes: [UInt8]
-    private var separator: UInt8?
+    private var bytes: [UInt8]
+    private var isComplete: Bool
+    package private(set) var separator: UInt8?
     private var position: Int = 0
     private var nextLine: Int = 1
     /// The line on which the latest row begins, counted from 1.
     package private(set) var line: Int = 1
 
     /// - Parameter bytes: UTF-8, without a byte order mark.
-    package init(_ bytes: [UInt8]) {
-        self.bytes = bytes
+    package init(_ bytes: [UInt8], isComplete: Bool = true) {
+        (self.bytes, self.isComplete) = (bytes, isComplete)
         // Excel reads and writes this hint.
         if bytes.starts(with: "sep=".utf8), bytes.count > 5, Self.isLineEnd(bytes[5]) {
             (separator, position) = (bytes[4], 5)
         }
     }
 
-    /// Returns nil at the end of the file.
+    /// Adds the next part of the file, and discards the rows that have been read.
+    package mutating func append(_ more: [UInt8], isComplete: Bool) {
+        (bytes, position, self.isComplete) = (Array(bytes[position...]) + more, 0, isComplete)
+    }
+
+    /// Until the file is complete, a row is read only if the longest possible one would end within the buffer.
+    private var hasRow: Bool { position < bytes.count - (isComplete ? 0 : Self.rowBytesMax + 4) }
+
+    /// The next line that is not blank, without dividing it into cells.
+    package mutating func nextWholeLine() throws(Flaw) -> ArraySlice<UInt8>? {
+        while hasRow {
+            line = nextLine
+            let text: ArraySlice<UInt8> = bytes[position...].prefix { !Self.isLineEnd($0) }
+            guard text.count <= Self.rowBytesMax else { throw .rowTooLong }
+            position = text.endIndex
+            if position < bytes.count { skipLineEnd() }
+            if text.contains(where: { $0 > UInt8(ascii: " ") }) { return text }
+        }
+        return nil
+    }
+
+    /// Returns nil at the end of the file, or if more of it is needed.
     package mutating func next() throws(Flaw) -> [String]? {
-        while position < bytes.count {
+        while hasRow {
             line = nextLine
             let start: Int = position
             var cells: [String] = [try cell(ofRowAt: start)]
@@ -81,6 +103,7 @@ package struct DelimitedRows: Sendable {
             text.append(bytes[start])
         }
         while position < bytes.count, bytes[position] == UInt8(ascii: " ") { position += 1 }
+        guard position <= limit else { throw .rowTooLong }
         guard position == bytes.count || isCellEnd(bytes[position]) else { throw .textAfterQuote }
         return String(decoding: text, as: UTF8.self)
     }

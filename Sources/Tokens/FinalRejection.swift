@@ -13,8 +13,10 @@ package enum FinalRejection {
         expecting expectation: Expectation
     ) -> Bool {
         switch reason {
+        // An edit can extend an API key.
+        case .expired: verified?.isAPIKey != true
         // The revocation of a token, an issuer, a session or an ancestor cannot be undone.
-        case .unsupportedAlgorithm, .expired, .tokenRevoked, .certificateBindingMismatch: true
+        case .unsupportedAlgorithm, .tokenRevoked, .certificateBindingMismatch: true
         // The cluster may have imported its first API keys, which have no format of their own.
         case .malformed where APIKeyLookup.mayBeImported(token): false
         // An external issuer's settings and keys decide how its tokens are read.
@@ -52,11 +54,11 @@ package enum FinalRejection {
 }
 
 extension VerifiedToken {
-    /// Whether the scopes come from the token alone. Otherwise, a certificate's entry or an issuer's rules decide them.
-    package var hasFixedScopes: Bool { method == .cluster || method == .imported }
+    /// Whether the scopes come from the token alone. Otherwise, they come from a record that can change.
+    package var hasFixedScopes: Bool { method == .cluster && !isAPIKey || method == .imported }
 
-    /// Whether the audiences come from the token alone. Otherwise, the settings of its issuer decide them.
-    package var hasFixedAudiences: Bool { method != .issuer }
+    /// Whether the audiences come from the token alone. Otherwise, they come from a record that can change.
+    package var hasFixedAudiences: Bool { method != .issuer && !isAPIKey }
 
     fileprivate func ownClaimsFail(_ expectation: Expectation) -> Bool {
         if hasFixedScopes, let scope: String = expectation.scope, !scopes.permitsAll(of: scope) { return true }

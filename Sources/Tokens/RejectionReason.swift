@@ -18,6 +18,8 @@ package enum RejectionReason: String, Error, Sendable, CaseIterable {
     case crlOverdue = "crl_overdue"
     case tokenRevoked = "token_revoked"
     case subjectRevoked = "subject_revoked"
+    case subjectSuspended = "subject_suspended"
+    case keyDisabled = "key_disabled"
     /// It was issued through a role that has been removed, or that no longer allows it.
     case roleChanged = "role_changed"
     case issuerMismatch = "issuer_mismatch"
@@ -39,6 +41,8 @@ extension RejectionReason {
     package var isDisclosable: Bool {
         switch self {
         case .malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure, .secretRequired: true
+        // Only the holder of an otherwise valid credential learns these, and should keep the credential.
+        case .subjectSuspended, .keyDisabled: true
         case .unknownKey, .keyRetired, .algorithmMismatch, .badSignature, .missingClaim, .unknownCertificate, .unknownClient,
             .certificateExpired, .certificateRevoked, .crlOverdue, .tokenRevoked, .subjectRevoked, .issuerMismatch,
             .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .roleChanged:
@@ -53,6 +57,7 @@ extension RejectionReason {
     package var dependsOnTime: Bool {
         switch self {
         case .malformed, .unsupportedAlgorithm, .algorithmMismatch, .badSignature, .missingClaim, .issuerMismatch, .tokenRevoked, .secretRequired, .roleChanged: false
+        case .subjectSuspended, .keyDisabled: true
         case .unknownKey, .keyRetired, .expired, .notYetValid, .unknownCertificate, .unknownClient, .certificateExpired, .certificateRevoked, .crlOverdue,
             .subjectRevoked, .audienceMismatch, .insufficientScope, .noRuleMet, .certificateBindingMismatch, .memberStale, .clockUnsure:
             true

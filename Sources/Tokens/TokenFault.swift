@@ -27,6 +27,8 @@ enum TokenFault: Equatable {
     case tokenRevoked, certificateRevoked, subjectRevoked, issuerRevoked, sessionEnded, everythingRevoked
     /// A principal in its trace is revoked with its descendants.
     case ancestorRevoked
+    /// Unlike a revocation, these can be lifted.
+    case subjectSuspended, keyDisabled
     case refusedByList(certificate: String, RejectionReason)
     /// The role through which the token was issued has been removed or narrowed.
     case roleChanged
@@ -58,6 +60,8 @@ extension TokenFault {
         case .tokenRevoked, .issuerRevoked, .sessionEnded, .everythingRevoked: .tokenRevoked
         case .certificateRevoked: .certificateRevoked
         case .subjectRevoked: .subjectRevoked
+        case .subjectSuspended: .subjectSuspended
+        case .keyDisabled: .keyDisabled
         case .roleChanged: .roleChanged
         case .bindingNotMet: .certificateBindingMismatch
         case .audienceNotMeant: .audienceMismatch

@@ -12,9 +12,11 @@ protocol CheckListener {
 /// For a verdict: the first fault decides.
 struct FirstFault: CheckListener {
     private(set) var reason: RejectionReason?
+    /// Set to ask whether the token would be valid after its subject is resumed.
+    var ignoresSuspension: Bool = false
 
     mutating func hear(_ check: Explanation.Check, _ fault: TokenFault?) -> Bool {
-        guard let fault else { return true }
+        guard let fault, !ignoresSuspension || fault != .subjectSuspended else { return true }
         reason = fault.reason
         return false
     }
@@ -29,7 +31,7 @@ enum TokenRules {
         let mayBeRevoked = view.state.revokedTokens.mayContain(token.revocationKey)
         guard listener.hear(.issuer, origin(token, in: view, at: now)),
             listener.hear(.times, times(token, in: view, at: now)),
-            listener.hear(.revocation, revocation(token, mayBeRevoked: mayBeRevoked, in: view, at: now)),
+            listener.hear(.revocation, revocation(token, mayBeRevoked: mayBeRevoked, in: view, at: now) ?? hold(on: token, in: view)),
             listener.hear(.role, role(token, in: view)),
             listener.hear(.binding, isBindingMet(token.binding, by: expectation) ? nil : .bindingNotMet),
             listener.hear(.audience, isMeant(token, for: expectation.audience, in: view) ? nil : .audienceNotMeant),
@@ -96,6 +98,11 @@ enum TokenRules {
             if IssuerTimes.isWithinAllowance(token, of: record, in: view) { return .everythingRevoked }
         }
         return nil
+    }
+
+    private static func hold(on token: VerifiedToken, in view: TokenView) -> TokenFault? {
+        if token.apiKey?.isDisabled == true { return .keyDisabled }
+        return !view.state.suspensions.isEmpty && view.state.suspensions.keys.contains(token.subjectRevocationName) ? .subjectSuspended : nil
     }
 
     private static func role(_ token: VerifiedToken, in view: TokenView) -> TokenFault? {

@@ -35,7 +35,9 @@ package final class VerifiedToken: Sendable {
     package let notBeforeAt: Int64?
     package let issuedAt: Int64?
     /// All claims, as signed.
-    package let claims: JSONObject
+    package var claims: JSONObject { signedClaims ?? apiKeyClaims }
+    /// Nil for an API key. Keys are not cached, so their claims are built only on request.
+    private let signedClaims: JSONObject?
     let binding: Binding
     package let lineage: TokenLineage
     /// Empty for a token that the cluster did not sign, and for one from a version before 0.3.0.
@@ -51,7 +53,8 @@ package final class VerifiedToken: Sendable {
     /// The certificate of a client without an entry.
     let authorityClient: AuthorityClient?
     /// Under which a revocation of its subject is looked up.
-    let subjectRevocationName: String
+    var subjectRevocationName: String { cachedRevocationName ?? RevocationTarget.name(ofSubject: subject) }
+    private let cachedRevocationName: String?
     /// Under which revocations of a trusted issuer's tokens are looked up, and of a session there: for those, and for what was made from them.
     let issuerRevocationName, sessionRevocationName: String?
     /// The certificates that it speaks for or comes from: what is said of one of them is said of the token.
@@ -63,8 +66,7 @@ package final class VerifiedToken: Sendable {
     let strangeKeyID: String?
     /// Unix seconds in which the certificate that signed is valid, both ends included; nil for other methods.
     let certificateValidity: ClosedRange<Int64>?
-    /// Nil unless the token is an API key. This is the key's own expiry, and `expiresAt` is that of the presented secret.
-    let apiKeyExpiresAt: Int64?
+    let apiKey: PresentedAPIKey?
     /// The day on which `UseRecorder` last handled this object, in days since 1970. It never affects a verdict.
     let recordedDay: Atomic<Int64> = Atomic(-1)
 
@@ -74,7 +76,7 @@ package final class VerifiedToken: Sendable {
         if case .certificate(let thumbprint) = binding { thumbprint } else { nil }
     }
 
-    package var isAPIKey: Bool { apiKeyExpiresAt != nil }
+    package var isAPIKey: Bool { apiKey != nil }
 
     /// Those that it speaks for or comes from, and the one that it is bound to.
     var allCertificates: [String] { certificates + [boundThumbprint].compactMap(\.self) }
@@ -100,7 +102,7 @@ package final class VerifiedToken: Sendable {
         expiresAt = claims.expiresAt
         notBeforeAt = claims.notBeforeAt
         issuedAt = claims.issuedAt
-        self.claims = claims.object
+        signedClaims = claims.object
         let confirmation = claims.confirmation
         binding =
             switch confirmation {
@@ -110,7 +112,7 @@ package final class VerifiedToken: Sendable {
             }
         secretClients = (identity.client.map { identity.lineage.clients + [$0] } ?? identity.lineage.clients).filter(
             OAuthClientID.isValid)
-        subjectRevocationName = RevocationTarget.name(ofSubject: subject)
+        cachedRevocationName = RevocationTarget.name(ofSubject: subject)
         let issuerName = identity.foreign?.issuer ?? identity.lineage.issuer
         issuerRevocationName = issuerName.map(RevocationTarget.name(ofIssuer:))
         if let issuerName, let session = claims.object["sid"]?.stringValue {
@@ -119,23 +121,28 @@ package final class VerifiedToken: Sendable {
             sessionRevocationName = nil
         }
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
-        apiKeyExpiresAt = nil
+        apiKey = nil
     }
 
     /// An API key counts as a token of the cluster whose claims are in its record.
-    init(apiKey record: borrowing NamedTokenRecord, validUntil end: Int64?, issuer: String?) {
+    init(apiKey record: borrowing NamedTokenRecord, previous: StoredAPIKey.PreviousSecret? = nil, issuer: String?) {
         (method, keyID, keyVersion) = (.cluster, "", .zero)
         (self.issuer, subject, scopes, audiences) = (issuer, record.subject, ScopeSet(record.scopes), record.audiences)
-        (issuedAt, notBeforeAt, expiresAt, apiKeyExpiresAt) = (record.issuedAt, nil, end, record.expiresAt)
+        let end: Int64? = record.neverExpires ? nil : record.expiresAt
+        (issuedAt, notBeforeAt, expiresAt) = (record.issuedAt, nil, previous?.expiresAt ?? end)
+        apiKey = PresentedAPIKey(
+            expiresAt: record.expiresAt, isDisabled: record.apiKey?.disabled != nil, metadata: record.apiKey?.metadata,
+            previousSecret: previous?.hash)
         (revocationKey, trace) = (RevocationKey(record.id), record.trace)
         roles = record.roleID.map(TokenRoles.init(issuedThrough:))
-        claims = record.claims(issuer: issuer, expiresAt: end)
+        (signedClaims, cachedRevocationName) = (nil, nil)
         (binding, lineage, foreign, client, authorityClient, secretClients) = (.none, TokenLineage(), nil, nil, nil, [])
         (issuerRevocationName, sessionRevocationName, strangeKeyID, certificateValidity) = (nil, nil, nil, nil)
-        subjectRevocationName = RevocationTarget.name(ofSubject: subject)
         certificates = Fingerprint.isValid(subject) ? [subject] : []
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
-        if let day: UTCDay = record.lastUsedOn { recordedDay.store(day.daysSince1970, ordering: .relaxed) }
+        if let day: UTCDay = previous == nil ? record.lastUsedOn : previous?.lastUsedOn {
+            recordedDay.store(day.daysSince1970, ordering: .relaxed)
+        }
     }
 
     /// Who speaks by such a token: whoever holds the node's secret or got a token from him.

@@ -35,6 +35,9 @@ package struct TableUsage: Sendable, Equatable {
                     "Withdraw revocations that you no longer need. Back-channel logouts are rejected while the table is full."
             ),
             TableUsage(
+                "suspended subjects", state.suspensions.count, of: SuspensionRecord.countMax,
+                remedy: "Revoke the subjects that will not return, and then resume them."),
+            TableUsage(
                 "revocations with descendants", state.descendantRevocations.count,
                 of: DescendantRevocationRecord.countMax,
                 remedy: "Use --with-descendants only for credentials that may be compromised."),
@@ -52,7 +55,7 @@ package struct TableUsage: Sendable, Equatable {
         [
             TableUsage(
                 "named tokens", state.namedTokens.count, of: state.namedTokensMax,
-                remedy: "Revoke named tokens that you no longer use."),
+                remedy: "Delete the records of tokens that you no longer use, with DELETE /1.0/tokens/ID."),
             TableUsage(
                 "trusted certificates", state.certificates.count, of: StateLimits.certificatesMax,
                 remedy: "Remove certificates that you no longer use."),

@@ -34,7 +34,9 @@ package struct TrustState: Sendable, Equatable {
     /// By the digest of the principal.
     package internal(set) var descendantRevocations: TreeDictionary<String, DescendantRevocationRecord> = .init()
     /// By `jti`.
-    package internal(set) var namedTokens: TreeDictionary<String, NamedTokenRecord> = .init()
+    package internal(set) var namedTokens = TokenTable()
+    /// By `RevocationTarget.name(ofSubject:)`.
+    package internal(set) var suspensions: TreeDictionary<String, SuspensionRecord> = .init()
     /// By fingerprint.
     package internal(set) var certificates: TreeDictionary<String, TrustedCertificateRecord> = .init()
     /// By id.

@@ -27,9 +27,7 @@ extension StateLoadError: CustomStringConvertible {
 package struct TrustStateLoader {
     private var state = TrustState()
     private var revokedTokens = RevocationTableLoader()
-    private var sharing = TokenValueSharing()
-    /// The entries of each index of stored tokens. They are collected while a record is in the processor's cache.
-    private var tokenEntries = [[IndexEntry]](repeating: [], count: NamedTokenRecord.indexes.count)
+    private var tokens = TokenTableLoader()
     private var rowsCount = 0
     private var hasMeta = false
 
@@ -44,13 +42,15 @@ package struct TrustStateLoader {
     package mutating func add(_ collection: StateCollection, key: Span<UInt8>, value: Span<UInt8>) throws(StateLoadError) {
         rowsCount += 1
         if collection == .revokedTokens, revokedTokens.insert(key: key, value: value) { return }
+        let row: APIKeyRow? = collection == .namedTokens ? APIKeyRow(value, key: key) : nil
+        if let row, tokens.insert(row) { return }
         let key = String(decoding: key.indices.map { key[$0] }, as: UTF8.self)
         let json: JSON
         do throws(JSONError) { json = try JSON(trusting: value) } catch {
             throw .notJSON(collection: collection, key: key, error)
         }
         let keyFound: String
-        do throws(JSONFieldError) { keyFound = try insert(json, into: collection) } catch {
+        do throws(JSONFieldError) { keyFound = try insert(json, row, into: collection) } catch {
             throw .malformed(collection: collection, key: key, error)
         }
         guard keyFound == key else { throw .misplaced(collection: collection, key: key) }
@@ -60,27 +60,20 @@ package struct TrustStateLoader {
     package consuming func finish() throws(StateLoadError) -> TrustState {
         guard hasMeta || rowsCount == 0 else { throw .missingMeta }
         state.revokedTokens = revokedTokens.finish()
-        for (position, index) in NamedTokenRecord.indexes.enumerated() {
-            state.indexes.build(index.name, from: exchange(&tokenEntries[position], with: []))
-        }
+        state.namedTokens = try tokens.finish()
         return state
     }
 
     /// - Returns: the key that the record belongs under.
-    private mutating func insert(_ json: JSON, into collection: StateCollection) throws(JSONFieldError) -> String {
+    private mutating func insert(_ json: JSON, _ row: APIKeyRow?, into collection: StateCollection) throws(JSONFieldError) -> String {
         if collection == .revokedTokens {
             let record = try RevocationRecord(json: json)
             revokedTokens.insert(record)
             return record.rowKey
         }
         if collection == .namedTokens {
-            let record: NamedTokenRecord = sharing.shared(try NamedTokenRecord(json: json))
-            guard state.namedTokens.updateValue(record, forKey: record.id) == nil else {
-                throw JSONFieldError(field: "id", "must not appear in two rows")
-            }
-            for (position, index) in NamedTokenRecord.indexes.enumerated() {
-                if let entry: IndexEntry = index.entry(of: record) { tokenEntries[position].append(entry) }
-            }
+            let record = try NamedTokenRecord(json: json)
+            tokens.insert(record, from: row)
             return record.id
         }
         guard let type = Registry.rows[collection.rawValue] else { return "" }

@@ -17,7 +17,7 @@ struct Credence: Noun {
         subcommands: [CommandList.names, ManualCommand.self],
         groupedSubcommands: [
             CommandGroup(name: "Get started", subcommands: [Init.self, Serve.self, CommandList.doctor]),
-            CommandGroup(name: "Credentials", subcommands: [CommandList.token, CommandList.trust, CommandList.client, CommandList.revoke]),
+            CommandGroup(name: "Credentials", subcommands: [CommandList.token, CommandList.subject, CommandList.trust, CommandList.client, CommandList.revoke]),
             CommandGroup(name: "Sources of trust", subcommands: [CommandList.issuer, CommandList.authority, CommandList.role, CommandList.key]),
             CommandGroup(
                 name: "Operate",

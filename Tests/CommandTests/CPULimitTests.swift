@@ -1,12 +1,12 @@
+import Health
 import Notation
 import Testing
 
-@testable import Commands
 @testable import credence
 
 @Suite("The number of CPUs that a member may use")
 struct CPULimitTests {
-    private func count(_ files: [String: String]) -> Int { CPULimit { files[$0] }.count(online: 64) }
+    private func count(_ files: [String: String]) -> Int { ProcessLimits { files[$0] }.cpuCount(online: 64) }
 
     @Test("follows the CPU affinity", arguments: [("5", 1), ("0-3,8,10-11", 7), ("0-255", 64), ("3-1", 64), ("x", 64)])
     func affinity(list: String, expected: Int) {
@@ -44,12 +44,12 @@ struct CPULimitTests {
         ]
         var generator = SplitMix64(seed: 45)
         for _ in 0..<2_000 {
-            let limit = CPULimit { _ in
+            let limit = ProcessLimits { _ in
                 (0..<6).map { (_: Int) -> String in
                     parts[Int(generator.next() >> 33) % parts.count]
                 }.joined()
             }
-            #expect((1...64).contains(limit.count(online: 64)))
+            #expect((1...64).contains(limit.cpuCount(online: 64)))
         }
     }
 }

@@ -19,7 +19,7 @@ enum DoctorEndpoint {
             (exchange) async throws(Problem) in
             let all: [Finding] =
                 findings(await exchange.member.status(), exchange) + UnusableValues(exchange).findings
-                + (await certificateFindings(exchange))
+                + (await certificateFindings(exchange)) + StateFindings.memory(.current)
             return exchange.markingAge(.sync(.array(all.map(\.json))))
         }
     ]

@@ -29,6 +29,18 @@ enum StateFindings {
         }
     }
 
+    /// Installing a snapshot needs memory for a second copy of the state, so the warning comes at half of the limit.
+    static func memory(_ limits: ProcessLimits) -> [Finding] {
+        guard let used: Int = limits.residentBytes, let limit: Int = limits.memoryBytes else { return [] }
+        let detail: String = "this member uses \(used >> 20) of \(limit >> 20) MiB"
+        guard used > limit / 2 else { return [Finding(check: StateCheck.memory, outcome: .good, detail: detail)] }
+        return [
+            Finding(
+                check: StateCheck.memory, outcome: .warning, detail: detail,
+                advice: "Raise the memory limit of every member and verifier.", alarm: "a-member-is-short-of-memory")
+        ]
+    }
+
     private static func backup(of state: TrustState) -> Finding? {
         guard state.cluster?.backupNeededFrom != nil else { return nil }
         return Finding(

@@ -39,6 +39,7 @@ extension APIHandler {
             if field.name == .setCookie { fields.append(HTTPField(name: field.name, value: field.value)) } else { fields[field.name] = field.value }
         }
         if SharedDocument.isMeant(by: call.request.head) { for field in SharedDocument.fields { fields[field.name] = field.value } }
+        if let warning: String = call.unknown.warning { fields.append(HTTPField(name: .warning, value: warning)) }
         var response = OutgoingResponse(
             status: answer.status, fields: fields, preencodedFields: commonFields(view, label: call.label), body: body)
         response.content = content
@@ -54,7 +55,7 @@ extension APIHandler {
         var response = response(problem, in: RefusalForm(request.head), label: label, view: view)
         if SharedDocument.isMeant(by: request.head) { for field in SharedDocument.fields { response.fields[field.name] = field.value } }
         settings.counters.answered(status: response.status.code, since: request.requestStart)
-        log(request, label, response.status, caller, detail: problem.detail ?? problem.message, hasOwnDetail: problem.detail != nil)
+        log(request, label, response.status, caller, detail: problem.detail ?? problem.message, hasOwnDetail: problem.detail != nil, problem.credential)
         return response
     }
 
@@ -127,22 +128,23 @@ extension APIHandler {
 
     private func log(
         _ request: IncomingRequest, _ label: RequestLabel, _ status: HTTPResponse.Status, _ caller: Caller?, detail: String?,
-        hasOwnDetail: Bool
+        hasOwnDetail: Bool, _ credential: RejectedCredential? = nil
     ) {
         let isRefused = status.code == 401 || status.code == 403 || status.code == 400 && hasOwnDetail
         let level: Logger.Level = status.code >= 500 ? .warning : isRefused || status.code == 201 ? .info : .debug
         logger.log(
             level: level, "\(request.head.method.rawValue) \(loggedTarget(request.head)) \(status.code)",
-            metadata: metadata(request, label, caller, detail))
+            metadata: metadata(request, label, caller, detail, credential))
     }
 
-    func metadata(_ request: IncomingRequest, _ label: RequestLabel, _ caller: Caller?, _ detail: String?) -> Logger.Metadata {
+    func metadata(_ request: IncomingRequest, _ label: RequestLabel, _ caller: Caller?, _ detail: String?, _ credential: RejectedCredential? = nil) -> Logger.Metadata {
         var metadata = Logger.Metadata(minimumCapacity: 5)
         metadata["request"] = .string("\(label)")
         if let caller { metadata["caller"] = .string(caller.id) }
         if let peer = request.connection.peerText { metadata["peer"] = .string(peer) }
         if case .untrusted(let reason?) = caller { metadata["refused"] = .string(reason.rawValue) }
         if let detail { metadata["detail"] = .string(detail) }
+        if let credential { (metadata["token_id"], metadata["subject"]) = (.string(credential.id), .string(credential.subject)) }
         return metadata
     }
 

@@ -86,6 +86,7 @@ final class Call: Sendable {
     let conditions: Conditions
     /// `X-Request-Id`.
     let label: RequestLabel
+    let unknown: UnknownParameters
 
     init(request: IncomingRequest, route: EndpointTable.Route, query: QueryParameters, conditions: Conditions, label: RequestLabel) {
         self.request = request
@@ -93,6 +94,7 @@ final class Call: Sendable {
         self.query = query
         self.conditions = conditions
         self.label = label
+        unknown = UnknownParameters(query.names, of: route.endpoint.document)
     }
 }
 
@@ -124,6 +126,7 @@ extension APIHandler {
         let exchange = exchange(call, member.view)
         do throws(Problem) {
             try authorise(exchange, call.route.endpoint)
+            try call.unknown.requireNoMisspelledFilter()
             return encode(try work(exchange), for: call, caller: exchange.caller, view: exchange.view)
         } catch {
             if mayBeBehind(error, exchange) { return nil }
@@ -160,6 +163,7 @@ extension APIHandler {
                 if lacksState(call, exchange.view) { throw .stillJoining }
                 try authorise(exchange, call.route.endpoint)
             }
+            try call.unknown.requireNoMisspelledFilter()
             let answer: Answer
             do throws(Problem) {
                 answer = try await run(call, exchange)

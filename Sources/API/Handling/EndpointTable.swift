@@ -18,6 +18,8 @@ struct EndpointTable: Sendable {
             ServerEndpoints.all,
             TokenEndpoints.all,
             APIKeyEndpoints.all,
+            APIKeyImportEndpoint.all,
+            SuspensionEndpoints.all,
             RevokeEndpoint.all,
             RevocationEndpoints.all,
             AccessEndpoints.all,

@@ -177,7 +177,7 @@ extension RefusalCode {
         case .roleShareFull, .roleReserveReached: .conflict
         case .certificateSuperseded: .conflict
         case .apiKeyUnknown: .notFound
-        case .apiKeyEnded, .apiKeyTraceFull: .conflict
+        case .apiKeyEnded, .apiKeyTraceFull, .apiKeyRevoked, .apiKeySubjectRevoked, .apiKeyLifetime, .overlapsFull: .conflict
         case .memberTooOld, .memberRole, .memberRemoved, .dataKeyChanged, .authorityOverlaps, .issuerChanged: .conflict
         case .memberUnknown, .signingKeyUnknown, .namedTokenUnknown, .certificateUnknown, .revocationUnknown, .importedKeyUnknown,
             .authorityUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .roleUnknown: .notFound

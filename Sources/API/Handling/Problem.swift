@@ -18,6 +18,7 @@ package struct Problem: Error, Equatable, Sendable {
     var fields: HTTPFields = [:]
     /// What the log learns and the caller does not. Never holds a token.
     package var detail: String?
+    var credential: RejectedCredential?
     /// The log said so, of its newest state: this member need not catch up to be sure.
     var isNewest = false
 
@@ -111,4 +112,10 @@ package enum BearerChallenge: Equatable, Sendable {
     private static func quotable(_ scope: String) -> String {
         String(decoding: scope.utf8.filter { $0 > 0x20 && $0 < 0x7F && $0 != 0x22 && $0 != 0x5C }, as: UTF8.self)
     }
+}
+
+/// Identifies an authentic token or key in the log line of its rejection.
+struct RejectedCredential: Equatable, Sendable {
+    let id: String
+    let subject: String
 }

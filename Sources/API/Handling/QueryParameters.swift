@@ -19,6 +19,8 @@ struct QueryParameters: Sendable {
         }
     }
 
+    var names: [String] { items?.items.map(\.name) ?? [] }
+
     /// Whether it stands there, also without a value.
     func isGiven(_ name: String) -> Bool { !(items?.values(name) ?? []).isEmpty }
 

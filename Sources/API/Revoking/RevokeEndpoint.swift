@@ -52,7 +52,7 @@ enum RevokeEndpoint {
             let effect: Body<RevocationEffectFields> = await RevocationEffect.report(
                 id: "", index: exchange.member.view.index, waitsEverywhere: request.wait == "everywhere",
                 at: exchange.member)
-            (response.index, response.effectiveEverywhere, response.members) = (
+            (response.index, response.effect.effectiveEverywhere, response.effect.members) = (
                 effect.index, effect.effectiveEverywhere, effect.members
             )
             plan = try await run.plan(isApplied: true)

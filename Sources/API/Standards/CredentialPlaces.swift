@@ -10,6 +10,8 @@ struct CredentialPlaces: Sendable {
 
     private var readsBasic: Bool = false
     private var readsKeyHeader: Bool = false
+    /// Schemes of the Authorization header that are read like `Bearer`, in lower case.
+    private var schemes: [String] = []
 
     init() {}
 
@@ -19,29 +21,30 @@ struct CredentialPlaces: Sendable {
             switch name.lowercased() {
             case "basic": readsBasic = true
             case "x-api-key": readsKeyHeader = true
-            default: throw .badRequest("query parameter from must be basic, x-api-key, or both separated by a comma")
+            case "token", "api-key": schemes.append(name.lowercased())
+            default:
+                throw .badRequest(
+                    "query parameter from must list basic, x-api-key, token or api-key, separated by commas")
             }
         }
     }
 
     /// The bytes that contain the request's only credential, and its place in them.
     func credential(in head: HTTPHead) throws(Problem) -> (bytes: [UInt8], range: Range<Int>) {
+        let authorized: (bytes: [UInt8], range: Range<Int>)? = head.authorizationRange.flatMap {
+            credential(at: $0, in: head)
+        }
         if readsKeyHeader, let range: Range<Int> = head.range(of: Self.keyHeader) {
             // The application might read the other one, and act for a caller that was never verified.
-            guard head.authorizationRange == nil, head.count(of: Self.keyHeader) == 1 else {
+            guard head.count(of: Self.keyHeader) == 1,
+                head.authorizationRange == nil || authorized.map({ $0.bytes[$0.range] }) == head.bytes[range]
+            else {
                 throw challenging(.notAuthorized(.invalidToken(hint: nil), message: "the request has two credentials"))
             }
             return (head.bytes, range)
         }
-        if let authorization: Range<Int> = head.authorizationRange {
-            if let range: Range<Int> = BearerToken.range(in: authorization, of: head.bytes.span) {
-                return (head.bytes, range)
-            }
-            if readsBasic, let password: [UInt8] = Self.password(in: head.text(authorization)) {
-                return (password, password.indices)
-            }
-        }
-        guard readsBasic || readsKeyHeader else { throw ForwardAuth.noToken }
+        if let authorized { return authorized }
+        guard readsBasic || readsKeyHeader || !schemes.isEmpty else { throw ForwardAuth.noToken }
         throw challenging(.notAuthorized(.missing, message: "the request has no token or API key"))
     }
 
@@ -53,12 +56,18 @@ struct CredentialPlaces: Sendable {
         return problem
     }
 
-    /// The user name is ignored (RFC 7617).
-    private static func password(in authorization: String) -> [UInt8]? {
-        let words: [Substring] = authorization.split(separator: " ")
-        guard words.count == 2, words[0].lowercased() == "basic", let pair: [UInt8] = Base64.decode(String(words[1])),
+    /// The user name of a Basic credential is ignored (RFC 7617).
+    private func credential(at authorization: Range<Int>, in head: HTTPHead) -> (bytes: [UInt8], range: Range<Int>)? {
+        if let range: Range<Int> = BearerToken.range(in: authorization, of: head.bytes.span) {
+            return (head.bytes, range)
+        }
+        let words: [ArraySlice<UInt8>] = head.bytes[authorization].split(separator: UInt8(ascii: " "))
+        guard words.count == 2 else { return nil }
+        let scheme: String = head.text(words[0].indices).lowercased()
+        if schemes.contains(scheme) { return (head.bytes, words[1].indices) }
+        guard readsBasic, scheme == "basic", let pair: [UInt8] = Base64.decode(head.text(words[1].indices)),
             let colon: Int = pair.firstIndex(of: UInt8(ascii: ":")), colon + 1 < pair.count
         else { return nil }
-        return Array(pair[(colon + 1)...])
+        return (pair, colon + 1..<pair.count)
     }
 }

@@ -128,9 +128,10 @@ extension APIHandler {
             Validity(of: accepted, freshness, in: view, time: member.time, judgedAt: judgedAt).appendField(to: &fields)
             if let warning = StalenessWarning(freshness) { fields += warning.line }
             return OutgoingResponse(status: .ok, preencodedFields: fields)
-        case .rejected(let reason, _):
+        case .rejected(let reason, let known):
             settings.counters.refused(reason, since: request.requestStart)
             var problem = Self.problem(reason, question.expectation)
+            problem.credential = known.map { RejectedCredential(id: $0.tokenID, subject: $0.subject) }
             // The client libraries of 0.3.0 try another member after a rejection with this header.
             if !freshness.vouches { problem.fields[.credenceStale] = "true" }
             throw question.places.challenging(problem)

@@ -1,4 +1,5 @@
 package import JOSE
+import TrustStore
 
 /// The fields that only the record of an API key has.
 package struct StoredAPIKeyFields: Fields {
@@ -8,7 +9,56 @@ package struct StoredAPIKeyFields: Fields {
         "last_four", .string, "The last four characters of the key, if they are known.")
     package let metadata = OptionalField("metadata", .anyObject)
     package let previousExpiresAt = OptionalField(
-        "previous_expires_at", .time, "The end of the overlap, while the key's previous secret is still valid.")
+        "previous_expires_at", .time, "The end of the last overlap, while a previous secret is still valid.")
+    package let previousSecrets = OptionalField("previous_secrets", .objects(PreviousSecretFields.self))
+    package let disabled = OptionalField("disabled", .boolean)
+
+    package init() {}
+}
+
+package struct PreviousSecretFields: Fields {
+    package static let summary: String = "A secret that a rotation replaced, and that is still valid."
+
+    package let lastFour = OptionalField("last_four", .string)
+    package let expiresAt = Field("expires_at", .time)
+    package let lastUsedOn = NullableField(
+        "last_used_on", .string,
+        "The UTC day of its last reported use. For an API key, only uses after the rotation count.")
+
+    package init() {}
+}
+
+/// What the response to a rotation has in addition to the new secret.
+package struct RotationResultFields: Fields {
+    package let previousSecrets = OptionalField("previous_secrets", .objects(PreviousSecretFields.self))
+    package let effect = Included<ChangeEffectFields>()
+
+    package init() {}
+}
+
+package struct APIKeyChangeFields: Fields {
+    package let name = OptionalField("name", .text)
+    package let scopes = OptionalField("scopes", .scopeNames)
+    package let audience = OptionalField("audience", .audiences.orOne)
+    package let metadata = OptionalField("metadata", .anyObject, "Replaces the metadata. An empty object removes it.")
+    package let expiresAt = OptionalField(
+        "expires_at", .time, "The new expiry time. Null means that the key does not expire.")
+    package let expiresIn = OptionalField(
+        "expires_in", .integer(1...StateLimits.secondsMax), "The new expiry, in seconds from now.")
+    package let disabled = OptionalField("disabled", .boolean)
+    package let role = OptionalField(
+        "role", .string, "The role that gets the key, or an empty string for none. Requires the admin scope.")
+    package let reason = OptionalField("reason", .text, "The reason, for the audit log and for explanations.")
+    package let wait = Field("wait", .wait, "When to respond. Default: everywhere.", absent: "everywhere")
+
+    package init() {}
+}
+
+package struct EditedAPIKeyFields: Fields {
+    package static let summary: String = "The record of an API key after an edit."
+
+    package let token = Included<TokenFields>()
+    package let effect = Included<ChangeEffectFields>()
 
     package init() {}
 }
@@ -26,6 +76,11 @@ package struct APIKeyImportFields: Fields {
     package static let bodyBytesMax: Int = 8 << 20
 
     package let keys = Field("keys", .array(.object(ImportedAPIKeyFields.self), max: Self.keysMax))
+    package let update = Field(
+        "update", .boolean, "Correct stored keys. A field that an entry omits stays unchanged, and null resets it.",
+        absent: false)
+    package let role = OptionalField("role", .text, "The role that gets the keys. They must be within its limits.")
+    package let dryRun = Field("dry_run", .boolean, "Count the outcomes and change nothing.", absent: false)
     package let wait = OptionalField(
         "wait", .wait, "When to respond. Default: everywhere, which is when the keys work on every member.")
 
@@ -36,7 +91,9 @@ package struct APIKeyImportFields: Fields {
 package struct ImportedAPIKeyFields: Fields {
     package static let summary: String = "An API key that another system issued."
 
-    package let sha256 = Field("sha256", .string, "The SHA-256 hash of the whole key, in hexadecimal or base64.")
+    package let sha512 = OptionalField("sha512", .string, "The SHA-512 hash of the whole key, instead of sha256.")
+    package let sha256 = OptionalField(
+        "sha256", .string, "The SHA-256 hash of the whole key, in hexadecimal or base64.")
     package let subject = Field("subject", .string)
     package let name = OptionalField("name", .string, "Default: the subject.")
     package let scopes = OptionalField("scopes", .strings)
@@ -56,6 +113,12 @@ package struct APIKeyImportResultFields: Fields {
     package let revoked = Field(
         "revoked", .integer, "These keys were skipped, because they or their subjects are revoked.")
     package let expired = Field("expired", .integer, "These keys were skipped, because they have expired.")
+    package let updated = OptionalField("updated", .integer, "With update, these stored keys were corrected.")
+    package let different = OptionalField(
+        "different", .integer, "Without update, this many stored keys differ from their entries.")
+    package let differences = OptionalField(
+        "differences", .strings, "The first of those keys, each with the fields that differ.")
+    package let effect = Included<ChangeEffectFields>()
 
     package init() {}
 }

@@ -11,7 +11,8 @@ package struct OAuthClientFields: Fields {
     package let createdAt = Field("created_at", .time)
     package let createdBy = Field("created_by", .string)
     package let formerSecretUntil = OptionalField(
-        "former_secret_until", .time, "The time until which the previous secret is valid.")
+        "former_secret_until", .time, "The time until which a previous secret is valid.")
+    package let previousSecrets = OptionalField("previous_secrets", .objects(PreviousSecretFields.self))
     package let use = Included<ClientUseFields>()
     package let audiences = OptionalField("audiences", .strings, "If empty, the setting client_audiences decides.")
     package let exchangeFrom = OptionalField("exchange_from", .strings)
@@ -65,6 +66,7 @@ package struct OAuthClientSecretFields: Fields {
 
     package let clientID = Field("client_id", .string)
     package let clientSecret = Field("client_secret", .string)
+    package let rotation = Included<RotationResultFields>()
 
     package init() {}
 }

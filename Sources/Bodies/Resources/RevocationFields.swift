@@ -118,3 +118,12 @@ package struct MemberEffectFields: Fields {
 
     package init() {}
 }
+
+/// Whether every member enforces a change. Members before 0.5.0 report this only for revocations.
+package struct ChangeEffectFields: Fields {
+    package let effectiveEverywhere = OptionalField(
+        "effective_everywhere", .boolean, "Whether it is certain that no member still accepts what the change ended.")
+    package let members = OptionalField("members", .objects(MemberEffectFields.self), "Present with wait=everywhere.")
+
+    package init() {}
+}

@@ -45,9 +45,7 @@ package struct RevokeResultFields: Fields {
     package let stopsCount = OptionalField("stops_count", .integer)
     package let remainder = Included<StillWorksFields>()
     package let index = OptionalField("index", .integer, "The log index of the revocation.")
-    package let effectiveEverywhere = OptionalField(
-        "effective_everywhere", .boolean, "Whether it is certain that no member accepts the credential.")
-    package let members = OptionalField("members", .objects(MemberEffectFields.self), "Present with wait=everywhere.")
+    package let effect = Included<ChangeEffectFields>()
 
     package init() {}
 }

@@ -17,6 +17,8 @@ package struct TokenFields: Fields {
     package let expiresAt = Field(
         "expires_at", .time, "For an API key that does not expire, this is the end of the year 9999.")
     package let revoked = Field("revoked", .boolean, absent: false)
+    package let status = OptionalField(
+        "status", .values(TokenStatus.self), "Members accept the token only while it is active.")
     package let role = NullableField(
         "role", .string, "The role through which the token was issued, while that role exists.")
     package let audience = NullableField(
@@ -67,6 +69,7 @@ package struct IssuedTokenFields: Fields {
     package let id = Field("id", .string, "The token ID (jti).")
     package let keyID = Field("key_id", .string)
     package let expiresAt = Field("expires_at", .time)
+    package let rotation = Included<RotationResultFields>()
 
     package init() {}
 }
@@ -76,6 +79,16 @@ package struct TokenCheckFields: Fields {
     package let token = Field("token", .string(max: RequestLimits.tokenBytesMax), "The token to check.")
     package let scope = OptionalField("scope", .string(min: 1), "Required scopes, separated by spaces.")
     package let audience = OptionalField("audience", .string(min: 1), "Required audience (aud).")
+
+    package init() {}
+}
+
+package struct TokenExplanationRequestFields: Fields {
+    package let check = Included<TokenCheckFields>()
+    package let acceptID = Field(
+        "accept_id", .boolean,
+        "Allow the ID of an API key in token. The result then does not show that the caller has the secret.",
+        absent: false)
 
     package init() {}
 }

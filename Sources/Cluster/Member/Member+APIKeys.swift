@@ -5,7 +5,7 @@ package import Tokens
 package import TrustStore
 
 extension Member {
-    /// Stores a new API key, and returns once it works on every member.
+    /// Stores a new API key.
     package func createAPIKey(
         _ request: MintRequest, secret: APIKeySecret, metadata: JSONObject?, by actor: TrustStore.Actor,
         requestID: RequestID?
@@ -23,7 +23,7 @@ extension Member {
         return record
     }
 
-    /// Proposes a change that gives a key this secret, and returns once the secret works on every member.
+    /// Proposes a change that gives a key this secret.
     package func store(
         _ secret: APIKeySecret, of id: String, with change: any Change, by actor: TrustStore.Actor,
         requestID: RequestID?
@@ -31,8 +31,5 @@ extension Member {
         try await propose(change, by: actor, requestID: requestID)
         // On a retry, the first request has already been applied, and its secret cannot be recovered.
         guard view.state.namedTokens[id]?.apiKey?.hash == secret.hash else { throw .refused(ClientSecret.isGone) }
-        // Unlike a JWT, a key is unknown to a member that lacks the entry. The change is committed, so a failed wait
-        // must not lose the secret.
-        _ = try? await untilEverywhere(view.index)
     }
 }

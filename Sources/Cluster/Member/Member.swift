@@ -205,6 +205,7 @@ package final class Member: Sendable {
         timeout: Duration = defaultTimeout
     ) async throws(ProposeError) -> Committed {
         let start = MonotonicInstant.now()
+        let body = body.withSubject(in: view.tokens.state)
         let actor = actor.recorded(for: body, atFeatureLevel: view.tokens.state.featureLevel)
         if let rehearsal = Rehearsal.current { return try rehearsal.apply(body, by: actor, at: time.roughSeconds) }
         let committed = try await driver.propose(body, by: actor, requestID: requestID ?? .random(), timeout: timeout)

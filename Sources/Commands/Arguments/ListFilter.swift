@@ -25,11 +25,22 @@ struct ListFilter {
     var scope: String?
     var expiresBefore: String?
     var unusedFor: String?
+    var lastFour: String?
 
     func list<Item>(_ target: String, by id: KeyPath<Item, Field<String>>, at connection: ConnectionOptions)
         async throws(CommandFailure) -> [Body<Item>]
     {
-        var parameters: [(name: String, value: String?)] = [("subject", subject), ("scope", scope)]
+        try await list(target, by: id, at: connection) { $0 }
+    }
+
+    func list<Item, Row>(
+        _ target: String, by id: KeyPath<Item, Field<String>>, at connection: ConnectionOptions,
+        keeping keep: (Body<Item>) -> Row
+    ) async throws(CommandFailure) -> [Row] {
+        if lastFour != nil { try await connection.remote().requireVersion(minor: 5, alternative: "omit --last-four") }
+        var parameters: [(name: String, value: String?)] = [
+            ("subject", subject), ("scope", scope), ("last_four", lastFour),
+        ]
         var warning: String?
         if let expiresBefore {
             let now: Int64 = try await Moment.now(for: expiresBefore, at: connection)
@@ -49,12 +60,15 @@ struct ListFilter {
         let query: [String] = parameters.compactMap { name, value in
             value.map { "\(name)=\(PercentEncoding.encode($0))" }
         }
-        guard !query.isEmpty else { return try await connection.remote().list(target, by: id) }
-        let list: [Body<Item>] = try await connection.remote().list(
-            target + (target.contains("?") ? "&" : "?") + query.joined(separator: "&"), by: id)
-        // An older member ignores the parameters and returns every credential.
-        guard list.allSatisfy({ $0.object[Body<LastUseFields>.name(of: \.useTrackedSince)] != nil }) else {
-            throw .refused("this member cannot filter lists; use a member that runs 0.3.0 or later")
+        let filtered: String =
+            query.isEmpty ? target : target + (target.contains("?") ? "&" : "?") + query.joined(separator: "&")
+        let list: [Row] = try await connection.remote().list(filtered, id: Body.name(of: id)) {
+            (item) throws(CommandFailure) in
+            // An older member ignores the parameters and returns every credential.
+            guard query.isEmpty || item[Body<LastUseFields>.name(of: \.useTrackedSince)] != nil else {
+                throw .refused("this member cannot filter lists; use a member that runs 0.3.0 or later")
+            }
+            return keep(try item.decoded(as: Item.self))
         }
         if let warning { Terminal.error(warning) }
         return list

@@ -1,6 +1,7 @@
 import Crypto
 import Intake
 import JOSE
+import Notation
 import TrustStore
 import YAMLSyntax
 

@@ -9,6 +9,8 @@ package enum CSVText {
         return lines([names] + rows.map { row in columns.map { cell($0.value(row)) } })
     }
 
+    static func line<Row>(_ columns: [Table.Column<Row>], _ row: Row) -> String { lines([columns.map { cell($0.value(row)) }]) }
+
     /// An object is one row, a list of objects one row each with the names that any of them has; anything else is one cell.
     package static func of(_ value: JSON) -> String {
         switch value {

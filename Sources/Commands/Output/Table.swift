@@ -35,9 +35,15 @@ package struct Table {
 
     private let lines: [[String]]
 
-    init<Row>(_ columns: [Column<Row>], rows: [Row]) {
-        lines = [columns.map { $0.heading ?? $0.title }] + rows.map { row in columns.map { Self.cell($0.value(row)) } }
+    init<Row>(_ columns: [Column<Row>], rows: [Row]) { self.init(columns, lines: rows.map { Self.line(columns, $0) }) }
+
+    init<Row>(_ columns: [Column<Row>], lines: [String]) {
+        let cells: [[String]] = lines.map { $0.utf8.split(separator: 0x09, omittingEmptySubsequences: false).map { String(Substring($0)) } }
+        self.lines = [columns.map { $0.heading ?? $0.title }] + cells
     }
+
+    /// The cells of a row, separated by tabs. A cell has no control characters.
+    static func line<Row>(_ columns: [Column<Row>], _ row: Row) -> String { columns.map { cell($0.value(row)) }.joined(separator: "\t") }
 
     package var text: String { text(.plain) }
 

@@ -30,7 +30,13 @@ package struct Remote {
 
     /// All of a list that comes in pages.
     package func list(_ target: String, id: String = "id") async throws(CommandFailure) -> JSON {
-        var all: [JSON] = []
+        .array(try await list(target, id: id) { (item) throws(CommandFailure) in item })
+    }
+
+    /// - Parameter keep: converts each item when its page arrives.
+    func list<Row>(_ target: String, id: String, keeping keep: (JSON) throws(CommandFailure) -> Row) async throws(CommandFailure) -> [Row] {
+        var all: [Row] = []
+        var firstID: JSON?
         let firstQuery = "\(target.contains("?") ? "&" : "?")limit=\(Self.pageLimit)"
         var query = firstQuery
         var beginningsLeft = Self.beginningsMax
@@ -46,9 +52,9 @@ package struct Remote {
                 continue
             }
             // Before 0.3.0, members ignored the cursor of the certificate list and sent the whole list again.
-            if let first = all.first?[id], page.first?[id] == first { return .array(page) }
-            all += page
-            guard page.count == Self.pageLimit, let last = page.last?[id]?.stringValue else { return .array(all) }
+            if all.isEmpty { firstID = page.first?[id] } else if page.first?[id] == firstID { return try page.map(keep) }
+            all += try page.map(keep)
+            guard page.count == Self.pageLimit, let last = page.last?[id]?.stringValue else { return all }
             query = "\(firstQuery)&after=\(PercentEncoding.encode(last))"
         }
     }

@@ -1,9 +1,9 @@
 import ArgumentParser
 import Bodies
 import HTTP
+import Intake
 import JOSE
 import Notation
-import Tokens
 import TrustStore
 
 extension TokenCommand {
@@ -20,7 +20,7 @@ extension TokenCommand {
         @Argument(help: "Name or ID of the API key.", completion: Completion.names("tokens")) var id: String
         @Option(
             help:
-                "How long the previous secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: it stops working immediately."
+                "How long the current secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: all earlier secrets stop working immediately."
         ) var overlap: String?
         @Option(help: "Prefix of the new secret. Default: the current prefix.") var prefix: String?
         @OptionGroup var connection: ConnectionOptions
@@ -30,111 +30,85 @@ extension TokenCommand {
             if let overlap { body.overlapSeconds = try Lifetime.seconds(overlap, option: "--overlap") }
             body.prefix = prefix
             let remote: Remote = try connection.remote()
-            guard let key: Body<TokenFields> = try await TokenRevocation.known(id, remote) else {
-                throw .refused("no stored token has this name or ID; see `credence token list`")
-            }
-            let rotated: Body<IssuedTokenFields> = try await remote.post(
-                "/1.0/tokens/\(PercentEncoding.encode(key.id))/rotate", body.object
+            let rotated: Body<IssuedTokenFields> = try await remote.postLong(
+                TokenCommand.target(id, remote) + "/rotate", body.object
             ).decoded(as: IssuedTokenFields.self)
-            if let text: String = connection.format.text(of: rotated.json) { return Terminal.out(text) }
-            let previous: String =
-                body.overlapSeconds > 0 ? "stays valid for \(Table.printable(overlap ?? ""))" : "has no overlap"
-            Terminal.error("id \(Table.printable(rotated.id)); the previous secret \(previous)")
-            Terminal.out(rotated.token)
+            Terminal.out(connection.format.text(of: rotated.json) ?? rotated.token)
+            Terminal.error("id \(Table.printable(rotated.id)), expires \(TokenCommand.expiry(rotated.expiresAt))")
+            try rotated.rotation.report()
         }
     }
 
-    struct Import: Verb {
+    struct Edit: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Import API keys that another system issued, by their hashes.",
+            abstract: "Change, disable or enable an API key. Its secret stays the same.",
             discussion: """
-                The file is JSON Lines, or CSV with a header. Each key needs sha256 (the SHA-256 hash of the whole key, \
-                in hexadecimal or base64) and subject. It can have name, scopes, audience, expires_at, last_four and metadata.
-
-                The whole file is checked before anything is imported. Running the command again is safe: stored keys \
-                stay unchanged, and revoked keys stay revoked.
+                Each option replaces the current value. The command returns when every member enforces the change.
 
                 Example:
-                  credence token import keys.csv --audience api.example
+                  credence token edit orders-42 --scope orders,reports
                 """)
 
-        @Argument(help: "The file, or - to read standard input.", completion: .file()) var file: String
+        @Argument(help: "Name or ID of the API key.", completion: Completion.names("tokens")) var id: String
+        @Option(help: "New name.") var name: String?
         @Option(
-            name: [.customLong("scope"), .customLong("scopes")], help: "Scopes of the keys that have none in the file.")
-        var scopes: [String] = []
-        @Option(help: "Audience of the keys that have none in the file. Can be repeated.") var audience: [String] = []
+            name: [.customLong("scope"), .customLong("scopes")],
+            help: "New scopes. Separate with commas or repeat the option.") var scopes: [String] = []
+        @Option(help: "New audience. Can be repeated.") var audience: [String] = []
+        @Option(help: "New metadata, as a JSON object.") var metadata: String?
+        @Option(
+            name: [.long, .customLong("expires-in")],
+            help: "New expiry: a timestamp, a date, a duration from now, or never.") var expiresAt: String?
+        @Flag(help: "Reject the key until it is enabled again.") var disable: Bool = false
+        @Flag(help: "Accept a disabled key again.") var enable: Bool = false
+        @Option(help: "Give the key to this role, or to none with ''. Requires the admin scope.") var role: String?
+        @Option(help: "Reason to store with the change.") var reason: String?
         @OptionGroup var connection: ConnectionOptions
 
-        private static let fileBytesMax: Int = 1 << 30
-        private static let batchCountMax: Int = 5_000
-
         func perform() async throws(CommandFailure) {
+            guard !disable || !enable else { throw .usage("pass either --disable or --enable") }
+            var body = Body<APIKeyChangeFields> {
+                ($0.name, $0.role, $0.disabled) = (name, role, disable || enable ? disable : nil)
+            }
+            if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
+            if !audience.isEmpty { body.audience = audience }
+            if let metadata {
+                guard let object = try? JSON(parsing: metadata).objectValue else {
+                    throw .usage("--metadata must be a JSON object")
+                }
+                body.metadata = object
+            }
+            if expiresAt == "never" {
+                body.expiresAt = StoredAPIKey.neverExpiresAt
+            } else if let expiresAt, let seconds = try? Lifetime.seconds(expiresAt, option: ""),
+                seconds <= StateLimits.secondsMax
+            {
+                body.expiresIn = seconds
+            } else if let expiresAt {
+                body.expiresAt = try await Moment.end(
+                    of: expiresAt, option: "--expires-at", .future, now: Moment.now(for: expiresAt, at: connection))
+            }
+            guard !body.object.isEmpty else { throw .usage("nothing to change; see `credence token edit --help`") }
+            body.reason = reason
             let remote: Remote = try connection.remote()
-            let settings: JSON = try await remote.get(ConfigCommand.path)
-            guard let secondsMax: Int64 = settings[ClusterSetting.apiKeySecondsMax.rawValue]?.integerValue else {
-                throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
-            }
-            var keys: APIKeyBatches = try read(
-                secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
-            let total: Int = keys.count
-            guard total > 0 else { throw .usage("\(StreamArgument.name(ofInput: file)) contains no keys") }
-            let progress = Progress("importing", of: total)
-            defer { progress.end() }
-            var result = Body<APIKeyImportResultFields> {
-                ($0.imported, $0.alreadyStored, $0.revoked, $0.expired) = (0, 0, 0, 0)
-            }
-            var done: Int = 0
-            while done < total {
-                progress.show(done)
-                let batch: [JSON] = keys.next(
-                    countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
-                let part: Body<APIKeyImportResultFields> = try await send(batch, after: done, of: total, to: remote)
-                result.imported += part.imported
-                result.alreadyStored += part.alreadyStored
-                result.revoked += part.revoked
-                result.expired += part.expired
-                done += batch.count
-            }
-            progress.end()
-            connection.format.show(result.json)
+            try await remote.requireVersion(minor: 5, alternative: "upgrade this one")
+            let result: Body<EditedAPIKeyFields> = try await remote.patch(TokenCommand.target(id, remote), body.object)
+                .decoded(as: EditedAPIKeyFields.self)
+            if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }
+            try result.effect.requireEverywhere("change")
+            let key: Body<TokenFields> = result.token
+            Terminal.error(
+                "The key \(Table.printable(key.id)) is \(Table.cell(key[\.status])) on every member. Scopes: \(Table.cell(key[\.scopes])). Expires: \(TokenCommand.expiry(key.expiresAt))."
+            )
         }
+    }
 
-        private var defaults: JSONObject {
-            var values = JSONObject()
-            if !scopes.isEmpty { values["scopes"] = .strings(ClientCommand.names(scopes)) }
-            if !audience.isEmpty { values["audience"] = .strings(audience) }
-            return values
-        }
+    static func expiry(_ time: Int64) -> String { time == StoredAPIKey.neverExpiresAt ? "never" : RFC3339.text(time) }
 
-        private func read(secondsMax: Int64, now: Int64) throws(CommandFailure) -> APIKeyBatches {
-            let keys = APIKeyFile(try FileArgument.read(file, bytesMax: Self.fileBytesMax), defaults: defaults)
-            do throws(APIKeyFile.Flaw) {
-                return try keys.check(secondsMax: secondsMax, now: now)
-            } catch {
-                let place: String = "line \(error.line) of \(StreamArgument.name(ofInput: file))"
-                throw .usage("\(place): \(error.message); nothing was imported")
-            }
+    private static func target(_ nameOrID: String, _ remote: Remote) async throws(CommandFailure) -> String {
+        guard let key: Body<TokenFields> = try await TokenRevocation.known(nameOrID, remote) else {
+            throw .refused("no stored token has this name or ID; see `credence token list`")
         }
-
-        private func send(_ batch: [JSON], after done: Int, of total: Int, to remote: Remote)
-            async throws(CommandFailure) -> Body<APIKeyImportResultFields>
-        {
-            // Only the last request needs to wait, because log entries take effect in order.
-            var request: JSONObject = Body<APIKeyImportFields> {
-                $0.wait = done + batch.count == total ? "everywhere" : "committed"
-            }.object
-            request[Body<APIKeyImportFields>.name(of: \.keys)] = .array(batch)
-            do throws(CommandFailure) {
-                return try await remote.postLong("/1.0/tokens/import", request).decoded(
-                    as: APIKeyImportResultFields.self)
-            } catch {
-                guard done > 0 else { throw error }
-                throw CommandFailure(
-                    status: error.status,
-                    message:
-                        "\(error.message) (\(done) of \(total) keys are done; run this command again to continue)"
-                )
-            }
-        }
+        return "/1.0/tokens/\(PercentEncoding.encode(key.id))"
     }
 }

@@ -163,7 +163,7 @@ extension ClientCommand {
         @Argument(help: ClientArgument.help, completion: Completion.names("clients")) var id: String
         @Option(
             help:
-                "How long the previous secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: it stops working immediately."
+                "How long the current secret stays valid, in seconds or with a unit (30m, 12h, 7d). Default: all earlier secrets stop working immediately."
         ) var overlap: String?
         @OptionGroup var connection: ConnectionOptions
 
@@ -171,8 +171,13 @@ extension ClientCommand {
             var body = Body<ClientSecretRotationFields>()
             if let overlap { body.overlapSeconds = try Lifetime.seconds(overlap, option: "--overlap") }
             let remote: Remote = try connection.remote()
-            try ClientCommand.show(
-                await remote.post(ClientArgument.target(id, remote) + "/secret", body.object), connection)
+            let response: JSON = try await remote.post(ClientArgument.target(id, remote) + "/secret", body.object)
+            try ClientCommand.show(response, connection)
+            let grant: Body<OAuthClientSecretFields> = try response.decoded(as: OAuthClientSecretFields.self)
+            Terminal.error(
+                "Tokens that the client has obtained stay valid. After a leak, end them with `credence revoke --kind owner --unseen \(Table.printable(grant.clientID))`."
+            )
+            try grant.rotation.report()
         }
     }
 

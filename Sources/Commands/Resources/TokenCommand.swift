@@ -8,7 +8,7 @@ import TrustStore
 struct TokenCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, verify and revoke tokens and API keys.",
-        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Rotate.self, Import.self, TokenRenewCommand.self])
+        subcommands: [Create.self, Verify.self, Explain.self, List.self, Show.self, Revoke.self, Edit.self, Rotate.self, APIKeyImportCommand.self, TokenRenewCommand.self])
 }
 
 extension TokenCommand {
@@ -134,7 +134,7 @@ extension TokenCommand {
                   credence token explain - --audience orders
                 """)
 
-        @Argument(help: "The token, or - to read it from standard input.") var token: String
+        @Argument(help: "The token, the ID of an API key, or - to read it from standard input.") var token: String
         @Option(help: "Scope that the token must have. Can be repeated.") var scope: [String] = []
         @Option(help: "Audience (aud) that the token must have.") var audience: String?
         @OptionGroup var connection: ConnectionOptions
@@ -144,7 +144,10 @@ extension TokenCommand {
             body.token = try TokenArgument.readAsGiven(token)
             if !scope.isEmpty { body.scope = scope.joined(separator: " ") }
             body.audience = audience
-            let explanation = try await connection.remote().post("/1.0/tokens/explain", body.object).decoded(as: ExplanationFields.self)
+            let remote: Remote = try connection.remote()
+            var request = Body<TokenExplanationRequestFields> { $0.check = body }
+            if TokenIDText.isStandard(body.token), try await remote.olderVersion(than: 5) == nil { request.acceptID = true }
+            let explanation = try await remote.post("/1.0/tokens/explain", request.object).decoded(as: ExplanationFields.self)
             ExplanationText.show(explanation, connection.format)
             try Verdict.requireDecided(explanation.reason)
             if !explanation.valid {
@@ -156,21 +159,24 @@ extension TokenCommand {
     struct List: Verb {
         static let configuration = CommandConfiguration(abstract: "List stored tokens. Only API keys, named tokens and tokens with the admin scope are stored.")
         @Option(help: "List only tokens with this subject (sub).") var subject: String?
+        @Option(help: "List only API keys that end in these four characters.") var lastFour: String?
         @Option(help: ListFilter.scopeHelp) var scope: String?
         @Option(help: ListFilter.expiresBeforeHelp) var expiresBefore: String?
         @Option(help: ListFilter.unusedForHelp) var unusedFor: String?
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor)
+            let filter = ListFilter(subject: subject, scope: scope, expiresBefore: expiresBefore, unusedFor: unusedFor, lastFour: lastFour)
             let isTable: Bool = connection.format == .table
-            connection.format.show(
-                try await filter.list("/1.0/tokens", by: \TokenFields.id, at: connection),
+            var list = ListText<TokenFields>(
+                connection.format,
                 columns: [
                     .init("NAME", \.name), .init("ID", \.id), .init("SUBJECT", \.subject), .init("SCOPES", \.scopes),
                     .init("EXPIRES") { isTable && $0.key.apiKey == true && $0.expiresAt == StoredAPIKey.neverExpiresAt ? "never" : $0[\.expiresAt] },
-                    .init("REVOKED", \.revoked), .maker { ($0.createdByName, $0.createdBy) }, .lastUse(),
+                    .init("REVOKED", \.revoked), .maker { ($0.createdByName, $0.createdBy) }, .lastUse(), .init("STATUS", \.status),
                 ])
+            list.rows = try await filter.list("/1.0/tokens", by: \.id, at: connection, keeping: list.row)
+            list.show()
         }
     }
 

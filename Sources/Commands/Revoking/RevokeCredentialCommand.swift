@@ -120,8 +120,8 @@ struct RevokeCredentialCommand: Verb {
         guard result.outcome == "revoked" else {
             return "some credentials in the plan still work; run this command again"
         }
-        guard result.effectiveEverywhere == true else {
-            let names: [String] = (result.members ?? []).filter { $0.reason == "unknown" }.map(\.name)
+        guard result.effect.effectiveEverywhere == true else {
+            let names: [String] = (result.effect.members ?? []).filter { $0.reason == "unknown" }.map(\.name)
             return
                 "the revocation is committed, but \(names.isEmpty ? "some members" : Table.cell(.strings(names))) may not enforce it yet; check `credence cluster status` and `credence doctor`"
         }

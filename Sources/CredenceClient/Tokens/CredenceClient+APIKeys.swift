@@ -15,6 +15,10 @@ extension CredenceClient {
         public let id: String
         /// When the key expires, or nil if it does not.
         public let expiresAt: Date?
+        /// After a rotation, the earlier secrets that are still valid.
+        public var previousSecrets: [PreviousSecret] = []
+        /// After a rotation, false if a member may still accept a secret that has ended. Members before 0.5.0 do not report it.
+        public var isEffectiveEverywhere: Bool?
 
         /// The key itself. The cluster cannot return it again.
         public var key: String { secret.value }
@@ -27,6 +31,16 @@ extension CredenceClient {
         }
     }
 
+    /// A secret that a rotation replaced, and that is still valid.
+    public struct PreviousSecret: Sendable, Hashable, Decodable {
+        /// The last four characters of the secret, or nil if they are unknown.
+        public let lastFour: String?
+        /// When the secret stops working.
+        public let expiresAt: Date
+        /// The day of its last reported use since the rotation, in UTC.
+        public let lastUsedOn: Date?
+    }
+
     /// What the cluster stores about an API key, in addition to the fields of every ``StoredToken``.
     public struct APIKeyDetails: Sendable, Hashable {
         /// The last four characters of the key, or nil if they are unknown.
@@ -35,7 +49,11 @@ extension CredenceClient {
         public let audiences: [String]
         /// The value of the claim `metadata`.
         public let metadata: [String: JSONValue]
-        /// When the key that the last rotation replaced stops working, if that rotation had an overlap.
+        /// The earlier secrets that are still valid.
+        public var previousSecrets: [PreviousSecret] = []
+        /// True if members reject the key until it is enabled again.
+        public var isDisabled: Bool = false
+        /// When the last of the earlier secrets stops working.
         public let previousExpiresAt: Date?
 
         /// Creates the details, for example in an application's own test double.
@@ -77,6 +95,7 @@ extension CredenceClient {
             "audience": .strings(audiences), "expires_in": lifetime.map { .integer($0.components.seconds) },
             "prefix": prefix.map(JSONValue.string), "metadata": metadata.isEmpty ? nil : .object(metadata),
         ])
+        request.expectedWait = Self.everywhereWait
         return try await api.send(request) { try $0.metadata(IssuedAPIKeyBody.self).key }
     }
 
@@ -84,7 +103,7 @@ extension CredenceClient {
     ///
     /// - Parameters:
     ///   - id: The key's ID.
-    ///   - overlap: How long the previous key remains valid, in whole seconds.
+    ///   - overlap: How long the current secret remains valid, in whole seconds. Zero ends all earlier secrets.
     ///   - prefix: The start of the new key. The default is the current prefix.
     public func rotateAPIKey(
         id: String, overlap: Duration = .zero, prefix: String? = nil
@@ -94,6 +113,7 @@ extension CredenceClient {
             "overlap_seconds": overlap == .zero ? nil : .integer(overlap.components.seconds),
             "prefix": prefix.map(JSONValue.string),
         ])
+        request.expectedWait = Self.everywhereWait
         return try await api.send(request) { try $0.metadata(IssuedAPIKeyBody.self).key }
     }
 }
@@ -103,8 +123,13 @@ private struct IssuedAPIKeyBody: Decodable {
     let id: String
     let expiresAt: Date?
 
+    let previousSecrets: [CredenceClient.PreviousSecret]?
+    let effectiveEverywhere: Bool?
+
     var key: CredenceClient.IssuedAPIKey {
-        CredenceClient.IssuedAPIKey(key: token, id: id, expiresAt: expiresAt?.asExpiry)
+        var key = CredenceClient.IssuedAPIKey(key: token, id: id, expiresAt: expiresAt?.asExpiry)
+        (key.previousSecrets, key.isEffectiveEverywhere) = (previousSecrets ?? [], effectiveEverywhere)
+        return key
     }
 }
 

@@ -61,7 +61,7 @@ extension CredenceClient {
     }
 
     /// The default staleness bound with a margin. A longer bound is covered by the doubling of the attempt timeout.
-    private static let everywhereWait: Duration = .seconds(6)
+    static let everywhereWait: Duration = .seconds(6)
 
     /// Revokes a token, a subject or a certificate. Later verifications by this client see the revocation.
     ///

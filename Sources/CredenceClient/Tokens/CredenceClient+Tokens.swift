@@ -45,6 +45,8 @@ extension CredenceClient {
         public let expiresAt: Date
         /// True if the token was revoked and has not expired yet.
         public let isRevoked: Bool
+        /// True if only the suspension of its subject keeps the token from working.
+        public var isSuspended: Bool = false
         /// The role through which the token was issued, as long as that role exists.
         public let role: String?
         /// When the token was last used.
@@ -103,6 +105,19 @@ extension CredenceClient {
         }
     }
 
+    /// Lists the stored tokens and API keys of one subject, oldest first.
+    public func storedTokens(of subject: String) -> PagedList<StoredToken> {
+        PagedList(
+            api: api, path: "/1.0/tokens", query: [("subject", subject)], cursor: { $0.id },
+            read: { response in
+                let page: [StoredToken] = try response.metadata([StoredTokenBody].self).map(\.token)
+                guard page.allSatisfy({ $0.subject == subject }) else {
+                    throw MemberResponse.Unusable(description: "the member is too old to filter by subject")
+                }
+                return page
+            })
+    }
+
     /// Lists the stored tokens and API keys, oldest first. Tokens without a name or the admin scope are not stored.
     ///
     /// - Parameter unusedSince: Lists only the tokens that have not been used since this day, in UTC. If the
@@ -124,7 +139,7 @@ private struct IssuedTokenBody: Decodable {
     let expiresAt: Date
 }
 
-private struct StoredTokenBody: Decodable {
+struct StoredTokenBody: Decodable {
     let id: String
     let name: String
     let subject: String
@@ -141,15 +156,21 @@ private struct StoredTokenBody: Decodable {
     let audience: [String]?
     let metadata: [String: CredenceClient.JSONValue]?
     let previousExpiresAt: Date?
+    let previousSecrets: [CredenceClient.PreviousSecret]?
+    let disabled: Bool?
+    let status: String?
 
     var token: CredenceClient.StoredToken {
-        let details = CredenceClient.APIKeyDetails(
+        var details = CredenceClient.APIKeyDetails(
             lastFour: lastFour, audiences: audience ?? [], metadata: metadata ?? [:],
             previousExpiresAt: previousExpiresAt)
-        return CredenceClient.StoredToken(
+        (details.previousSecrets, details.isDisabled) = (previousSecrets ?? [], disabled == true)
+        var token = CredenceClient.StoredToken(
             id: id, name: name, subject: subject, scopes: scopes, createdAt: createdAt, createdBy: createdBy,
             expiresAt: expiresAt?.asExpiry ?? .distantFuture, isRevoked: revoked, role: role,
             usage: CredenceClient.Usage(lastUsedOn: lastUsedOn, trackedSince: useTrackedSince),
             apiKey: apiKey == true ? details : nil)
+        token.isSuspended = status == "suspended"
+        return token
     }
 }

@@ -42,6 +42,10 @@ extension CredenceClient {
             public static let notYetValid = Reason(rawValue: "not_yet_valid")
             /// The token is invalid for a reason that members do not disclose, such as a revocation or a bad signature.
             public static let invalidToken = Reason(rawValue: "invalid_token")
+            /// The token is valid, but its subject is suspended.
+            public static let subjectSuspended = Reason(rawValue: "subject_suspended")
+            /// The API key is valid, but it is disabled.
+            public static let keyDisabled = Reason(rawValue: "key_disabled")
             /// The token does not have the required audience.
             public static let audienceMismatch = Reason(rawValue: "audience_mismatch")
             /// The token lacks a required scope.

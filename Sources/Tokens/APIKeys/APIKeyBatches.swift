@@ -1,23 +1,65 @@
 package import JOSE
+package import TrustStore
 
 /// The checked entries of an import, which are sent in the order of their IDs.
 ///
 /// Members store tokens by ID. In any other order, almost every key would make them rewrite a database page.
 package struct APIKeyBatches: Sendable {
+    private struct Entry {
+        /// The first characters of the ID.
+        let order: UInt64
+        let hash: APIKeyHash
+        let line: UInt32
+        let block: UInt32
+        let range: Range<Int32>
+    }
+
+    private static let previewCount: Int = 5
+    private static let blockBytes: Int = 1 << 20
+
     /// The encoded entries, which take a fraction of the memory of their JSON values.
-    private var bytes: [UInt8] = []
-    private var entries: [(id: String, range: Range<Int>)] = []
+    private var blocks: [[UInt8]] = []
+    private var entries: [Entry] = []
     private var sentCount: Int = 0
+    /// The first keys in the order of the file.
+    package private(set) var preview: [ImportAPIKeys.Key] = []
+    /// Whether a scope contains an asterisk. Other systems treat it as a wildcard.
+    package private(set) var hasWildcard: Bool = false
+    package private(set) var countWithoutScopes: Int = 0
 
     package var count: Int { entries.count }
 
-    mutating func add(_ entry: JSON, id: String) {
-        let start: Int = bytes.count
-        entry.encode(into: &bytes)
-        entries.append((id, start..<bytes.count))
+    mutating func add(_ key: ImportAPIKeys.Key, encoded: [UInt8], line: Int) {
+        if (blocks.last?.count ?? Self.blockBytes) + encoded.count > Self.blockBytes {
+            blocks.append([])
+            blocks[blocks.count - 1].reserveCapacity(Self.blockBytes)
+        }
+        let (block, start): (Int, Int32) = (blocks.count - 1, Int32(blocks[blocks.count - 1].count))
+        blocks[block] += encoded
+        let order: UInt64 = key.hash.tokenID.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+        entries.append(
+            Entry(
+                order: order, hash: key.hash, line: UInt32(clamping: line), block: UInt32(block),
+                range: start..<start + Int32(encoded.count)))
+        if preview.count < Self.previewCount { preview.append(key) }
+        hasWildcard = hasWildcard || key.scopes.contains { $0.utf8.contains(UInt8(ascii: "*")) }
+        if key.scopes.isEmpty { countWithoutScopes += 1 }
     }
 
-    mutating func sort() { entries.sort { $0.id < $1.id } }
+    mutating func sort() throws(APIKeyFile.Flaw) {
+        entries.sort { $0.order == $1.order ? ($0.hash.text, $0.line) < ($1.hash.text, $1.line) : $0.order < $1.order }
+        for (earlier, later) in zip(entries, entries.dropFirst()) where earlier.hash == later.hash {
+            throw APIKeyFile.Flaw(line: Int(later.line), message: "the hash is the same as on line \(earlier.line)")
+        }
+    }
+
+    /// The line of the file that has the hash of this key.
+    package func line(ofKey key: String) -> Int? {
+        let (short, long): (APIKeyHash, APIKeyHash?) = (
+            APIKeyHash(ofKey: key.utf8.span), APIKeyHash(sha512Of: key.utf8.span)
+        )
+        return entries.first { $0.hash == short || $0.hash == long }.map { Int($0.line) }
+    }
 
     /// The entries for the next request. The result is empty when all have been taken.
     package mutating func next(countMax: Int, bytesMax: Int) -> [JSON] {
@@ -25,7 +67,10 @@ package struct APIKeyBatches: Sendable {
         var byteCount: Int = 0
         for entry in entries[sentCount...].prefix(countMax) where byteCount < bytesMax {
             // The encoder wrote these bytes. If they did not parse, the member would reject the null.
-            batch.append((try? JSON(trusting: bytes.span.extracting(entry.range))) ?? .null)
+            let bytes: [UInt8] = blocks[Int(entry.block)]
+            batch.append(
+                (try? JSON(trusting: bytes.span.extracting(Int(entry.range.lowerBound)..<Int(entry.range.upperBound))))
+                    ?? .null)
             byteCount += entry.range.count + 1
         }
         sentCount += batch.count

@@ -8,7 +8,7 @@ package import TrustStore
 /// No error repeats a value, because a misplaced one could be a key.
 package enum APIKeyEntry {
     package static let fieldNames: [String] = [
-        "sha256", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
+        "sha256", "sha512", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
     ]
 
     /// - Parameter secondsMax: the setting `api_key_seconds_max`.
@@ -26,11 +26,12 @@ package enum APIKeyEntry {
             request.audiences = try reader.optionalStrings("audience") ?? []
         }
         try request.checkForAPIKey(secondsMax: secondsMax)
-        let hash: APIKeyHash = try hash(try reader.string("sha256"))
-        let secret = StoredAPIKey(
+        let (hash, isSHA512): (APIKeyHash, Bool) = try hash(&reader)
+        var secret = StoredAPIKey(
             hash: hash, prefix: nil, lastFour: try lastFour(&reader), metadata: try metadata(&reader))
+        secret.isSHA512 = isSHA512
         let name: String = request.name ?? request.subject
-        for (field, text) in [("name", name), ("subject", request.subject)] where isKey(text, of: hash) {
+        for (field, text) in [("name", name), ("subject", request.subject)] where isKey(text, of: secret) {
             throw JSONFieldError(field: field, "is the key itself, which must not be stored")
         }
         return ImportAPIKeys.Key(
@@ -38,25 +39,59 @@ package enum APIKeyEntry {
             expiresAt: try expiry(reader.optionalValue("expires_at"), secondsMax: secondsMax, now: now))
     }
 
-    /// PostgreSQL writes a `bytea` value as `\x` and hexadecimal digits.
-    private static func hash(_ text: String) throws(JSONFieldError) -> APIKeyHash {
-        let digits: String =
-            text.hasPrefix("\\x") || text.utf8.count == 66 && text.hasPrefix("0x") ? String(text.dropFirst(2)) : text
-        let bytes: [UInt8] =
-            switch digits.utf8.count {
-            case 64: Hex.decode(digits.lowercased()) ?? []
-            case 43: Base64URL.decode(digits) ?? Base64.decode(digits + "=") ?? []
-            case 44: Base64.decode(digits) ?? Base64URL.decode(String(digits.prefix { $0 != "=" })) ?? []
-            default: []
-            }
-        guard let hash = APIKeyHash(bytes.span) else {
-            throw JSONFieldError(field: "sha256", "must be the SHA-256 hash of the key, in hexadecimal or base64")
+    /// The edit that gives a stored key the values of an entry. A field that the entry omits stays unchanged, and a null
+    /// resets it.
+    ///
+    /// - Parameter key: the result of reading `entry`.
+    package static func correction(of record: NamedTokenRecord, to key: ImportAPIKeys.Key, from entry: JSON)
+        -> APIKeyEdit
+    {
+        var edit = APIKeyEdit(of: record)
+        if !key.subject.hasSameBytes(as: record.subject) { edit.newSubject = key.subject }
+        if entry["name"] != nil || record.name == record.subject, !key.name.hasSameBytes(as: record.name) {
+            edit.name = key.name
         }
-        return hash
+        if entry["scopes"] != nil, Set(key.scopes) != Set(record.scopes) { edit.scopes = key.scopes }
+        if Set(key.audiences) != Set(record.audiences ?? []) { edit.audiences = key.audiences }
+        if entry["metadata"] != nil, key.secret.metadata != record.apiKey?.metadata {
+            edit.metadata = key.secret.metadata ?? []
+        }
+        if record.apiKey?.hash == key.hash, key.secret.lastFour != record.apiKey?.lastFour {
+            edit.lastFour = key.secret.lastFour
+        }
+        // A default lifetime would give another time in each run.
+        if let end: JSON = entry["expires_at"], key.expiresAt != record.expiresAt,
+            key.expiresAt == StoredAPIKey.neverExpiresAt || end != .null && end != "infinity"
+        {
+            edit.expiresAt = key.expiresAt
+        }
+        return edit
     }
 
-    private static func isKey(_ text: String, of hash: APIKeyHash) -> Bool {
-        text.utf8.count >= 16 && APIKeyHash(ofKey: text.utf8.span) == hash
+    private static func hash(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> (APIKeyHash, Bool) {
+        let long: String? = try reader.optionalString("sha512")
+        guard long == nil || !reader.has("sha256") else {
+            throw JSONFieldError(field: "sha512", "cannot be combined with sha256")
+        }
+        let (field, other): (String, String) = long == nil ? ("sha256", "sha512") : ("sha512", "sha256")
+        let text: String = try reader.string(field)
+        guard let (hash, isSHA512) = APIKeyHash.parsing(text) else {
+            throw JSONFieldError(
+                field: field,
+                text.contains("$")
+                    ? "is a salted hash, such as bcrypt or PBKDF2, which cannot be imported"
+                    : "must be the SHA-\(field.suffix(3)) hash of the key, in hexadecimal or base64")
+        }
+        guard isSHA512 == (long != nil) else {
+            throw JSONFieldError(field: field, "has the length of another hash; name the field \(other)")
+        }
+        return (hash, isSHA512)
+    }
+
+    private static func isKey(_ text: String, of secret: StoredAPIKey) -> Bool {
+        guard text.utf8.count >= 16 else { return false }
+        return secret.isSHA512
+            ? APIKeyHash(sha512Of: text.utf8.span) == secret.hash : APIKeyHash(ofKey: text.utf8.span) == secret.hash
     }
 
     private static func lastFour(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> String? {
@@ -81,7 +116,8 @@ package enum APIKeyEntry {
         }
         let end: Int64 = try time(value.stringValue ?? value.integerValue.map { String($0) } ?? "")
         guard secondsMax == 0 || end <= now + secondsMax else {
-            throw JSONFieldError(field: "expires_at", "is later than the setting api_key_seconds_max allows")
+            throw JSONFieldError(
+                field: "expires_at", "is later than the role or the setting api_key_seconds_max allows")
         }
         return end
     }
@@ -97,7 +133,8 @@ package enum APIKeyEntry {
         else {
             throw JSONFieldError(
                 field: "expires_at",
-                "must be a date, Unix seconds, or a time with its zone, such as 2027-01-31T12:00:00Z")
+                "must be a date, Unix seconds (not milliseconds), or a time with its zone, such as 2027-01-31T12:00:00Z; leave it empty for no expiry"
+            )
         }
         return seconds
     }

@@ -2,84 +2,92 @@ internal import Intake
 package import JOSE
 internal import TrustStore
 
-/// Reads a JSON Lines or CSV file of API keys.
+/// Reads a JSON Lines or CSV file of API keys piece by piece, and checks every entry.
 package struct APIKeyFile: Sendable {
     package struct Flaw: Error, Equatable, Sendable {
         package let line: Int
         package let message: String
     }
 
-    private let bytes: [UInt8]
+    /// The format is chosen once this much has been read.
+    private static let startBytes: Int = 1_024
+    private static let escapingAdvice: String =
+        "backslashes may have been doubled, as mysql and COPY in text format do; export CSV with `psql --csv`, or JSON_OBJECT rows with `mysql --raw --skip-column-names`"
+
     /// The values of the fields that an entry does not have.
     private let defaults: JSONObject
-    /// Nil for JSON Lines.
+    private let secondsMax: Int64
+    private let now: Int64
+    private var decoder = TextDecoder()
+    private var start: [UInt8] = []
     private var rows: DelimitedRows?
+    private var isJSON: Bool = false
     private var columns: [String] = []
-    private var position: Int = 0
-    private var line: Int = 0
+    private var batches = APIKeyBatches()
 
-    package init(_ file: [UInt8], defaults: JSONObject = [:]) {
-        bytes = Array(PlainText.of(file).utf8)
-        self.defaults = defaults
-        let first: UInt8? = bytes.first { $0 > UInt8(ascii: " ") }
-        rows = first == UInt8(ascii: "{") || first == UInt8(ascii: "[") ? nil : DelimitedRows(bytes)
+    /// - Parameter secondsMax: the longest lifetime of a key, or zero.
+    package init(defaults: JSONObject = [:], secondsMax: Int64, now: Int64) {
+        (self.defaults, self.secondsMax, self.now) = (defaults, secondsMax, now)
     }
 
-    /// Checks every entry, and returns them for sending.
-    ///
-    /// - Parameter secondsMax: the setting `api_key_seconds_max`.
-    package func check(secondsMax: Int64, now: Int64) throws(Flaw) -> APIKeyBatches {
-        var file: APIKeyFile = self
-        var lines: [APIKeyHash: Int] = [:]
-        var batches = APIKeyBatches()
-        while let entry: JSON = try file.next() {
-            let hash: APIKeyHash
-            do throws(JSONFieldError) {
-                hash = try APIKeyEntry.key(entry, secondsMax: secondsMax, now: now).hash
-            } catch {
-                throw file.flaw(error.message)
-            }
-            if let earlier: Int = lines.updateValue(file.line, forKey: hash) {
-                throw file.flaw("the hash is the same as on line \(earlier)")
-            }
-            guard lines.count <= StateLimits.namedTokensMax else {
-                throw file.flaw("a cluster stores at most \(StateLimits.namedTokensMax) keys")
-            }
-            batches.add(entry, id: hash.tokenID)
-        }
-        batches.sort()
+    package mutating func read(_ piece: [UInt8]) throws(Flaw) { try read(piece, isLast: false) }
+
+    package mutating func finish() throws(Flaw) -> APIKeyBatches {
+        try read([], isLast: true)
+        try batches.sort()
         return batches
     }
 
-    private mutating func next() throws(Flaw) -> JSON? {
-        guard var entry: JSONObject = rows == nil ? try nextLine() : try nextRow() else { return nil }
-        for member in defaults.members where entry[member.name] ?? .null == .null { entry[member.name] = member.value }
-        for member in entry.members {
-            let texts: [JSON] = member.value.arrayValue ?? [member.value]
-            if texts.contains(where: { $0.stringValue?.unicodeScalars.contains("\u{FFFD}") == true }) {
-                throw flaw("the text is not valid UTF-8; export the file in that encoding")
-            }
+    private mutating func read(_ piece: [UInt8], isLast: Bool) throws(Flaw) {
+        let text: [UInt8] = decoder.decode(piece, isLast: isLast)
+        rows?.append(text, isComplete: isLast)
+        if rows == nil {
+            start += text
+            guard start.count >= Self.startBytes || isLast else { return }
+            isJSON = start.first { $0 > UInt8(ascii: " ") }.map("{[".utf8.contains) ?? false
+            rows = DelimitedRows(start, isComplete: isLast)
         }
-        return .object(entry)
+        while let entry: JSONObject = isJSON ? try nextLine() : try nextRow() { try add(entry) }
     }
 
-    private func flaw(_ message: String) -> Flaw { Flaw(line: line, message: message) }
+    private mutating func add(_ row: JSONObject) throws(Flaw) {
+        var entry: JSONObject = row
+        for member in defaults.members where entry[member.name] ?? .null == .null { entry[member.name] = member.value }
+        do throws(JSONFieldError) {
+            // In JSON, a single audience can contain a space.
+            for member in row.members
+            where !isJSON || member.name != "audience" || member.value.stringValue?.hasPrefix("[") == true {
+                if let value: JSON = try ExportedValue.converted(member.value, in: member.name) {
+                    entry[member.name] = value
+                }
+            }
+            let key: ImportAPIKeys.Key = try APIKeyEntry.key(.object(entry), secondsMax: secondsMax, now: now)
+            let bytes: [UInt8] = JSON.object(entry).encoded()
+            if bytes.contains(0xEF), String(decoding: bytes, as: UTF8.self).unicodeScalars.contains("\u{FFFD}") {
+                throw JSONFieldError(field: "", "must be valid UTF-8; export the file in that encoding")
+            }
+            batches.add(key, encoded: bytes, line: rows?.line ?? 0)
+        } catch {
+            throw flaw(error.message)
+        }
+        guard !isJSON || !ExportedValue.isEscapedTwice(entry) else { throw flaw(Self.escapingAdvice) }
+        guard batches.count <= StateLimits.namedTokensMax else {
+            throw flaw("a cluster stores at most \(StateLimits.namedTokensMax) keys")
+        }
+    }
+
+    private func flaw(_ message: String) -> Flaw { Flaw(line: rows?.line ?? 0, message: message) }
 
     // MARK: JSON Lines
 
     private mutating func nextLine() throws(Flaw) -> JSONObject? {
-        while position < bytes.count {
-            let text: ArraySlice<UInt8> = bytes[position...].prefix { $0 != 0x0A && $0 != 0x0D }
-            position = text.endIndex + (bytes[text.endIndex...].starts(with: [0x0D, 0x0A]) ? 2 : 1)
-            line += 1
-            if text.allSatisfy({ $0 <= UInt8(ascii: " ") }) { continue }
-            guard text.count <= DelimitedRows.rowBytesMax else { throw flaw("\(DelimitedRows.Flaw.rowTooLong)") }
-            guard let object: JSONObject = (try? JSON(parsing: text))?.objectValue else {
-                throw flaw("each line must be one JSON object; `jq -c '.[]'` converts a JSON array")
-            }
-            return object
-        }
-        return nil
+        let text: ArraySlice<UInt8>?
+        do throws(DelimitedRows.Flaw) { text = try rows?.nextWholeLine() } catch { throw flaw("\(error)") }
+        guard let text else { return nil }
+        if let object: JSONObject = (try? JSON(parsing: text))?.objectValue { return object }
+        let isEscaped: Bool = text.first == UInt8(ascii: "{") && text.contains(#"\\""#.utf8)
+        throw flaw(
+            isEscaped ? Self.escapingAdvice : "each line must be one JSON object; `jq -c '.[]'` converts a JSON array")
     }
 
     // MARK: CSV
@@ -97,19 +105,27 @@ package struct APIKeyFile: Sendable {
         for (column, cell) in zip(columns, cells) {
             let text: String = cell.utf8.first == 0x20 || cell.utf8.last == 0x20 ? PlainText.trimmed(cell) : cell
             // These are the ways in which databases write a missing value.
-            if text.isEmpty || text == "\\N" || text == "NULL" { continue }
-            entry[column] = Self.value(of: text, in: column)
+            let isMissing: Bool = text.isEmpty || text == "\\N" || text == "NULL"
+            // SQLite and spreadsheets write tabs without escaping, and nothing in the file says which program wrote it.
+            if !isMissing, rows?.separator == 0x09, !column.hasPrefix("sha"), text.utf8.contains(UInt8(ascii: "\\")) {
+                throw flaw(Self.escapingAdvice)
+            }
+            entry[column] = isMissing ? .null : .string(text)
         }
         return entry
     }
 
     private mutating func nextCells() throws(Flaw) -> [String]? {
-        defer { line = rows?.line ?? 0 }
-        do throws(DelimitedRows.Flaw) {
-            return try rows?.next()
-        } catch {
-            throw Flaw(line: rows?.line ?? 0, message: "\(error)")
+        let cells: [String]?
+        do throws(DelimitedRows.Flaw) { cells = try rows?.next() } catch { throw flaw("\(error)") }
+        if let cells, cells.count == 1,
+            cells[0].contains("-+-") || cells[0].hasSuffix(" rows)") || cells[0] == "(1 row)"
+        {
+            throw flaw(
+                "this is a table that was formatted for reading; export it with `psql --csv`, `mysql --batch` or `sqlite3 -header -csv`"
+            )
         }
+        return cells
     }
 
     /// An unknown column is an error, because it could say that a key is revoked or disabled.
@@ -128,17 +144,4 @@ package struct APIKeyFile: Sendable {
         return names
     }
 
-    private static func value(of text: String, in column: String) -> JSON {
-        switch column {
-        case "metadata": return (try? JSON(parsing: text)) ?? .string(text)
-        case "scopes", "audience":
-            if text.hasPrefix("[") { return (try? JSON(parsing: text)) ?? .bool(false) }
-            // PostgreSQL writes an array as {one,"two"}.
-            let isArray: Bool = text.hasPrefix("{") && text.hasSuffix("}")
-            let list: Substring = isArray ? text.dropFirst().dropLast() : text[...]
-            let words = list.utf8.split { $0 == 0x20 || $0 == UInt8(ascii: ",") || isArray && $0 == UInt8(ascii: "\"") }
-            return .strings(words.map { String(decoding: $0, as: UTF8.self) })
-        default: return .string(text)
-        }
-    }
 }

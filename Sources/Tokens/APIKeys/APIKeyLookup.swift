@@ -18,12 +18,9 @@ enum APIKeyLookup {
     /// Returns nil for a text that must be read as a JWT.
     init?(_ text: Span<UInt8>, in view: TokenView, at now: Int64) {
         guard text.count <= Self.keyBytesMax, !Self.beginsLikeJWT(text) else { return nil }
-        if view.hasAPIKeys {
-            let hash = APIKeyHash(ofKey: text)
-            if let record: NamedTokenRecord = view.state.apiKey(withHash: hash) {
-                self.init(record, presented: hash, in: view, at: now)
-                return
-            }
+        if let (record, hash) = view.apiKey(withSecret: text) {
+            self.init(record, presented: hash, in: view, at: now)
+            return
         }
         let bytes: ArraySlice<UInt8> = Self.copy(text)
         if APIKeyText.hasShape(bytes) {
@@ -36,10 +33,9 @@ enum APIKeyLookup {
 
     private init(_ record: NamedTokenRecord, presented hash: APIKeyHash, in view: TokenView, at now: Int64) {
         if record.apiKey?.hash == hash {
-            let end: Int64? = record.neverExpires ? nil : record.expiresAt
-            self = .found(VerifiedToken(apiKey: record, validUntil: end, issuer: view.issuer), record)
-        } else if let previous = record.apiKey?.previousSecret, previous.hash == hash, now < previous.expiresAt {
-            self = .found(VerifiedToken(apiKey: record, validUntil: previous.expiresAt, issuer: view.issuer), record)
+            self = .found(VerifiedToken(apiKey: record, issuer: view.issuer), record)
+        } else if let previous = record.previousSecrets(at: now).first(where: { $0.hash == hash }) {
+            self = .found(VerifiedToken(apiKey: record, previous: previous, issuer: view.issuer), record)
         } else {
             self = .replaced(record)
         }
@@ -78,21 +74,36 @@ extension APIKeyHash {
         stream.update(key)
         self.init(stream.finalizeAndRestart())
     }
+
+    init?(sha512Of key: Span<UInt8>) {
+        let digest: [UInt8] = SHA512.hash(key)
+        self.init(digest.span.extracting(first: Self.byteCount))
+    }
 }
 
-extension NamedTokenRecord {
+/// What the rules need to know about an API key, beyond its claims.
+struct PresentedAPIKey: Sendable {
+    /// The key's own expiry. A replaced secret can end earlier.
+    let expiresAt: Int64
+    let isDisabled: Bool
+    let metadata: [UInt8]?
+    /// Set if a rotation has replaced the presented secret.
+    let previousSecret: APIKeyHash?
+}
+
+extension VerifiedToken {
     /// The claims of an API key. Its metadata is a single claim, so that its issuer cannot forge another one.
-    func claims(issuer: String?, expiresAt end: Int64?) -> JSONObject {
+    var apiKeyClaims: JSONObject {
         var members: [JSONObject.Member] = []
         members.reserveCapacity(8)
         func add(_ name: String, _ value: JSON?) { if let value { members.append(.init(name: name, value: value)) } }
         add("iss", issuer.map(JSON.string))
         add("sub", .string(subject))
         add("aud", audiences.map { $0.count == 1 ? .string($0[0]) : .strings($0) })
-        add("iat", .integer(issuedAt))
-        add("exp", end.map(JSON.integer))
-        add("jti", .string(id))
-        add("scope", .string(scopes.joined(separator: " ")))
+        add("iat", issuedAt.map(JSON.integer))
+        add("exp", expiresAt.map(JSON.integer))
+        add("jti", .string(tokenID))
+        add("scope", .string(scopes.text))
         add("metadata", apiKey?.metadata.flatMap { try? JSON(trusting: $0) })
         return JSONObject(uniqueMembers: members)
     }
@@ -102,6 +113,15 @@ extension TokenView {
     /// Whether the text contains a key in Credence's format, or is the secret of a stored key.
     package func isAPIKey(_ text: String) -> Bool {
         !APIKeyText.all(in: text).isEmpty
-            || hasAPIKeys && state.apiKey(withHash: APIKeyHash(ofKey: text.utf8.span)) != nil
+            || apiKey(withSecret: text.utf8.span) != nil
+    }
+
+    /// The key that has or had this secret.
+    func apiKey(withSecret text: Span<UInt8>) -> (record: NamedTokenRecord, hash: APIKeyHash)? {
+        guard hasAPIKeys else { return nil }
+        let hash = APIKeyHash(ofKey: text)
+        if let record: NamedTokenRecord = state.apiKey(withHash: hash) { return (record, hash) }
+        guard hasSHA512Keys, let long = APIKeyHash(sha512Of: text) else { return nil }
+        return state.apiKey(withHash: long).map { ($0, long) }
     }
 }

@@ -66,7 +66,7 @@ package enum APIKeyMinter {
         return record
     }
 
-    static func encoded(_ metadata: JSONObject?) throws(JSONFieldError) -> [UInt8]? {
+    package static func encoded(_ metadata: JSONObject?) throws(JSONFieldError) -> [UInt8]? {
         guard let metadata, !metadata.isEmpty else { return nil }
         let bytes: [UInt8] = JSON.object(metadata).encoded()
         guard bytes.count <= StoredAPIKey.metadataBytesMax else {
@@ -79,7 +79,7 @@ package enum APIKeyMinter {
 
 extension MintRequest {
     /// - Parameter secondsMax: the setting `api_key_seconds_max`.
-    func checkForAPIKey(secondsMax: Int64) throws(JSONFieldError) {
+    package func checkForAPIKey(secondsMax: Int64) throws(JSONFieldError) {
         try check(lifetimeSecondsMax: secondsMax > 0 ? secondsMax : StateLimits.secondsMax)
         guard !audiences.isEmpty else {
             throw JSONFieldError(field: "audience", "is required for an API key; name the service that accepts it")

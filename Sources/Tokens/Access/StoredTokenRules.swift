@@ -35,6 +35,7 @@ enum StoredTokenRules {
         var expectation = Expectation()
         expectation.isBindingAsked = false
         var first = FirstFault()
+        first.ignoresSuspension = true
         TokenRules.judge(token, in: view, at: max(now, record.issuedAt), expecting: expectation, telling: &first)
         return !faults.isEmpty || first.reason != nil
     }

@@ -1,6 +1,14 @@
+internal import HashTreeCollections
 internal import TrustStore
 
 extension ExplainerWalk {
+    func cause(at time: Int64, by author: String, reason: String?) -> String {
+        let name: String? =
+            view.state.certificateEntry(everNamed: author)?.name ?? view.state.oauthClients[author]?.name
+        return "at \(Self.instant(time)) by \(Self.shown(author))" + (name.map { " (\(Self.shown($0)))" } ?? "")
+            + (reason.map { ", reason \(Self.shown($0))" } ?? "")
+    }
+
     /// Adds the steps that replace the checks of a JWT's header and signature. Returns nil if the key is not found.
     mutating func checkAPIKey(_ lookup: APIKeyLookup) -> VerifiedToken? {
         if case .wrongChecksum = lookup {
@@ -14,9 +22,9 @@ extension ExplainerWalk {
         switch lookup {
         case .found(let token, let record):
             let name: String = "the key \(Self.shown(record.name)) (ID \(record.id))"
-            let isPrevious: Bool = record.apiKey?.hash != APIKeyHash(ofKey: self.token.span)
+            let isPrevious: Bool = token.apiKey?.previousSecret != nil
             pass(
-                .key, isPrevious ? "the previous secret of \(name), which a rotation replaced" : "the secret of \(name)"
+                .key, isPrevious ? "a previous secret of \(name), which a rotation replaced" : "the secret of \(name)"
             )
             return token
         case .replaced(let record):
@@ -30,5 +38,26 @@ extension ExplainerWalk {
                 hint: "the key is incomplete, was deleted or rotated, or belongs to another cluster")
         }
         return nil
+    }
+}
+
+extension TokenExplainer {
+    /// Explains what would happen to the current secret of the key with this ID. Nil if the ID belongs to neither a stored
+    /// key nor a revoked token.
+    package static func explain(id: String, in view: TokenView, now: Int64, expecting expectation: Expectation)
+        -> Explanation?
+    {
+        var walk = ExplainerWalk(token: [], view: view, wallClock: now, now: now, expectation: expectation)
+        if let record: NamedTokenRecord = view.state.namedTokens[id], record.apiKey != nil {
+            walk.pass(
+                .key, "the ID of the key \(ExplainerWalk.shown(record.name))",
+                hint: "no secret was checked, and the caller may be sending another one")
+            walk.applyRules(to: VerifiedToken(apiKey: record, issuer: view.issuer), fault: nil)
+            return walk.explanation
+        }
+        guard let record: RevocationRecord = view.state.revokedTokens[id] else { return nil }
+        let cause: String = walk.cause(at: record.createdAt, by: record.createdBy, reason: record.reason)
+        walk.fail(.revocation, .tokenRevoked, "the token was revoked by entry \(record.id) \(cause)")
+        return walk.explanation
     }
 }

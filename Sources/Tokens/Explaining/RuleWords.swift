@@ -202,8 +202,25 @@ struct RuleWords: CheckListener {
         case .issuerRevoked?: failBroadly(.tokenRevoked, token.issuerRevocationName.flatMap { revocations[$0] })
         case .sessionEnded?: failBroadly(.tokenRevoked, token.sessionRevocationName.flatMap { revocations[$0] })
         case .subjectRevoked?: failBroadly(.subjectRevoked, revocations[token.subjectRevocationName])
+        case .keyDisabled?:
+            failHeld(
+                .keyDisabled, "the key was disabled", view.state.namedTokens[token.tokenID]?.apiKey?.disabled,
+                remedy: "token edit --enable", token.tokenID)
+        case .subjectSuspended?:
+            failHeld(
+                .subjectSuspended, "its subject was suspended", view.state.suspension(of: token.subject)?.hold,
+                remedy: "subject resume", token.subject)
         case .some: failBroadly(.tokenRevoked, revocations[RevocationTarget.nameOfEverything])
         }
+    }
+
+    private mutating func failHeld(
+        _ reason: RejectionReason, _ what: String, _ hold: Hold?, remedy: String, _ operand: String
+    ) {
+        let cause: String = hold.map { walk.cause(at: $0.createdAt, by: $0.createdBy, reason: $0.reason) } ?? ""
+        walk.fail(
+            .revocation, reason, "\(what) \(cause)",
+            hint: "to reverse this, run `\(PlanEntry.command(remedy, operand))`")
     }
 
     private mutating func failBroadly(_ reason: RejectionReason, _ record: BroadRevocationRecord?) {
@@ -231,14 +248,13 @@ struct RuleWords: CheckListener {
     private mutating func failRevoked(
         _ reason: RejectionReason, _ what: String, _ id: String, _ createdAt: Int64, _ createdBy: String, _ why: String?
     ) {
-        let because = why.map { ", reason \(QuotedText.quoted($0))" } ?? ""
         let hint =
             reason == .certificateRevoked
             ? "use another certificate, or undo the revocation with `credence revoke undo \(id)`"
             : "request a new token" + (reason == .tokenRevoked ? "; a revoked token cannot be restored" : "")
         walk.fail(
             .revocation, reason,
-            "\(what) revoked by entry \(id) at \(ExplainerWalk.instant(createdAt)) by \(QuotedText.quoted(createdBy))\(because)",
+            "\(what) revoked by entry \(id) \(walk.cause(at: createdAt, by: createdBy, reason: why))",
             hint: hint)
     }
 

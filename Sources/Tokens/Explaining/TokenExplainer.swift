@@ -57,7 +57,7 @@ struct ExplainerWalk {
         applyRules(to: read, fault: faults.first)
     }
 
-    private mutating func applyRules(to read: VerifiedToken, fault: TokenFault?) {
+    mutating func applyRules(to read: VerifiedToken, fault: TokenFault?) {
         var words = RuleWords(token: read, walk: self)
         words.tellClaims(fault)
         TokenRules.judge(read, in: view, at: now, expecting: expectation, telling: &words)

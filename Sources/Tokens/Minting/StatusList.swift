@@ -54,14 +54,14 @@ package enum StatusList {
         let range = (number * entriesCount)..<((number + 1) * entriesCount)
         let assignedCount = min(max(view.state.statusIndexesUsed - range.lowerBound, 0), entriesCount)
         for place in Int(assignedCount)..<Int(entriesCount) { bits[place / 8] &= ~(1 << UInt8(place % 8)) }
-        for record in view.state.signedTokens(withStatusIndexIn: range) where isGood(record, in: view, at: now) {
+        for record in view.state.signedTokens(withStatusIndexIn: range) where TokenStatus(of: record, in: view, at: now) == .active {
             let place = Int(record.statusIndex - range.lowerBound)
             bits[place / 8] &= ~(1 << UInt8(place % 8))
         }
         return bits
     }
 
-    /// Whether a named token would be accepted, for lists; as its status list says.
+    /// Whether a stored token is neither revoked nor expired. It can be suspended or disabled, and then work again.
     package static func isGood(_ record: NamedTokenRecord, in view: TokenView, at now: Int64) -> Bool {
         let state = view.state
         // Those say neither when they were issued nor where their place is.

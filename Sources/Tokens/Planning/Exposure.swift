@@ -35,7 +35,8 @@ struct Exposure {
         let mayBeAdmitted: Bool =
             graph.fingerprint != nil && entries.isEmpty && state.authorities.values.contains { !$0.isRestricted }
         isAdministrator =
-            scopes.contains(ScopeSet.administration) || !changes.isEmpty || mayBeAdmitted || secret != nil
+            scopes.contains(ScopeSet.administration) || changes.contains { $0.kind != .resumption } || mayBeAdmitted
+            || secret != nil
             || entries.contains { !$0.isRestricted && $0.type == .client }
         // A subject can hold any role through an unnamed token, so a revocation after a theft assumes that it did.
         let held: [RoleRecord] =
@@ -44,7 +45,7 @@ struct Exposure {
     }
 
     var entries: [PlanEntry] {
-        guard isAdministrator || !roleIDs.isEmpty else { return [] }
+        guard isAdministrator || !roleIDs.isEmpty || !changes.isEmpty else { return [] }
         let review = TrustChangeReview(in: view, at: now, since: start)
         return review.entries(for: changes) + openTokens + redeemedTokens + (isAdministrator ? review.gap : [])
     }

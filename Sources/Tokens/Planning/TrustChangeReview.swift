@@ -106,6 +106,10 @@ package struct TrustChangeReview {
             return entry(
                 "The credentials of revocation \(change.id), which was undone at \(time)",
                 PlanEntry.auditCommand(kind: "revoke", since: 0))
+        case .resumption:
+            return entry(
+                "Suspended subjects that were resumed, last at \(time)",
+                PlanEntry.auditCommand(kind: "resume_subject", since: since))
         case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient, .gap:
             return nil
         }

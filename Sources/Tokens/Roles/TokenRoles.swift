@@ -63,7 +63,7 @@ extension TokenView {
         let start: Int64 = max(0, min(token.issuedAt ?? 0, token.lineage.issuedAt ?? .max))
         return refusal(
             byRole: id, subject: token.subject, scopes: token.scopes.names, audiences: token.audiences ?? [],
-            seconds: max(token.apiKeyExpiresAt ?? token.expiresAt ?? .max, start) - start)
+            seconds: max(token.apiKey?.expiresAt ?? token.expiresAt ?? .max, start) - start)
     }
 
     /// True for a stored token that no longer fits the role through which it was issued.

@@ -31,7 +31,14 @@ package final class UseRecorder: Sendable {
         case .issuer, .certificate:
             break
         case .cluster, .imported:
-            if view.state.namedTokens.keys.contains(token.tokenID) {
+            if let key: PresentedAPIKey = token.apiKey {
+                // `recordedDay` came from the key's record, so the state does not have this use yet.
+                let previous: APIKeyHash? = view.state.featureLevel >= 5 ? key.previousSecret : nil
+                let used =
+                    previous.map { UsedCredential(apiKey: token.tokenID, previousSecret: $0) }
+                    ?? UsedCredential(.token, token.tokenID)
+                notes.withLock { $0.used[used] = today }
+            } else if view.state.namedTokens.contains(token.tokenID) {
                 record(UsedCredential(.token, token.tokenID), in: view, on: today)
             } else if Self.isIssuedWithRecord(token) {
                 guard recordUnconfirmed(token.tokenID, now: now) else { return }
@@ -100,7 +107,7 @@ package final class UseRecorder: Sendable {
             // A token does not name the secret that obtained it, so it counts for the current one. If it was issued
             // today and there are two secrets, the grant has already recorded the right one.
             let isIssuedToday: Bool = token.issuedAt.map { UTCDay(containing: $0) } == today
-            if client.formerSecret != nil, isIssuedToday, id == token.client { continue }
+            if !client.formerSecrets.isEmpty, isIssuedToday, id == token.client { continue }
             record(UsedCredential(client: id, secretHash: client.secretHash), in: view, on: today)
         }
     }

@@ -12,6 +12,7 @@ package final class TokenView: Sendable {
     private let signingKeyLives: [SigningKeyLife]
     let tracksUse: Bool
     let hasAPIKeys: Bool
+    let hasSHA512Keys: Bool
     let issuer: String?
 
     /// - Parameter keys: made for this very state; a key stored differently in it is not used.
@@ -20,6 +21,7 @@ package final class TokenView: Sendable {
         self.keys = keys
         tracksUse = state.tracksUse
         hasAPIKeys = state.hasAPIKeys
+        hasSHA512Keys = state.hasSHA512Keys
         issuer = state.cluster?.issuer
         signingKeyLives = state.signingKeys.values.map(SigningKeyLife.init)
     }

@@ -103,9 +103,9 @@ package struct SetTime: AppliedChange {
 
     /// Drops previous client secrets. Otherwise their overlap would be extended by the amount that the time was ahead.
     private func endFormerSecrets(_ step: inout Step) {
-        for record in step.state.oauthClients.values.sorted(by: { $0.id < $1.id }) where record.formerSecret != nil {
+        for record in step.state.oauthClients.values.sorted(by: { $0.id < $1.id }) where !record.formerSecrets.isEmpty {
             var changed = record
-            changed.formerSecret = nil
+            changed.formerSecrets = []
             step.put(changed)
         }
     }

@@ -39,6 +39,16 @@ struct PlainRecordText {
         skip(literal, bytes) ? number(bytes) : nil
     }
 
+    /// The range of an array of strings. The literal must end with the opening bracket.
+    mutating func list(after literal: StaticString, _ bytes: Span<UInt8>) -> Range<Int>? {
+        guard skip(literal, bytes) else { return nil }
+        let start: Int = position
+        while !skip("]", bytes) {
+            guard position == start || skip(",", bytes), text(after: "\"", bytes) != nil else { return nil }
+        }
+        return start..<position
+    }
+
     /// Returns the range up to the closing quote, and advances past that quote.
     mutating func text(_ bytes: Span<UInt8>) -> Range<Int>? {
         let (start, end) = (position, bytes.endOfPrintableText(from: position))

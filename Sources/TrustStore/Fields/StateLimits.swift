@@ -17,6 +17,10 @@ package enum StateLimits {
     /// A token that names no key is tried with each of them.
     package static let importedKeysMax = 16
     package static let namedTokensMax = 1_000_000
+    /// Tokens with the admin scope can exceed `namedTokensMax` by this many.
+    package static let adminTokensReserved: Int = 10_000
+    /// The replaced secrets of one API key or OAuth client that can be valid at the same time.
+    package static let previousSecretsMax: Int = 16
     /// The limit below feature level 4.
     package static let earlierNamedTokensMax: Int = 100_000
     package static let certificatesMax = 100_000

@@ -29,9 +29,6 @@ struct IndexRank: Sendable, Comparable {
     /// For lookups by equality. The hash differs between processes, so the order of two different strings must not affect a result.
     init(hashing text: String) { self.init(Int64(text.hashValue)) }
 
-    /// The records with one text form a group, which is sorted by `minor`.
-    init(hashing text: String, then minor: Int64) { self.init(Int64(text.hashValue), minor) }
-
     static func < (first: IndexRank, second: IndexRank) -> Bool {
         (first.major, first.minor) < (second.major, second.minor)
     }
@@ -49,28 +46,14 @@ struct IndexEntry: Sendable, Comparable {
 /// The contents of all secondary indexes, by name.
 struct TableIndexes: Sendable, Equatable {
     private var trees: [String: SortedTree<IndexEntry>] = [:]
-    private var counts: [String: Int] = [:]
 
     subscript(name: String) -> SortedTree<IndexEntry> { trees[name] ?? SortedTree() }
-
-    func count(of name: String) -> Int { counts[name] ?? 0 }
-
-    /// Fills an empty index. This is several times faster than inserting the entries one by one, and leaves the nodes full.
-    mutating func build(_ name: String, from entries: consuming [IndexEntry]) {
-        var sorted: [IndexEntry] = entries
-        guard !sorted.isEmpty else { return }
-        sorted.sort()
-        var tree = SortedTree<IndexEntry>()
-        for entry in sorted { tree.insert(entry) }
-        (trees[name], counts[name]) = (tree, sorted.count)
-    }
 
     mutating func replace(_ old: IndexEntry?, with new: IndexEntry?, in name: String) {
         guard old != new else { return }
         if let old { trees[name]?.remove(old) }
         if let new { trees[name, default: SortedTree()].insert(new) }
-        counts[name, default: 0] += (new == nil ? 0 : 1) - (old == nil ? 0 : 1)
-        if counts[name] == 0 { (trees[name], counts[name]) = (nil, nil) }
+        if trees[name]?.isEmpty == true { trees[name] = nil }
     }
 }
 
@@ -103,38 +86,10 @@ extension TrustState {
         Array(records(index) { $0.rank >= rank }.lazy.prefix { index.rank($0) == rank })
     }
 
-    /// The records whose rank has this major part, beginning after `edge`.
-    func records<Record: TableRow>(
-        _ index: TableIndex<Record>, inGroup major: Int64, after edge: IndexEntry? = nil, isDescending: Bool = false
-    ) -> AnySequence<Record> where Record.Key == String {
-        let table: TreeDictionary<String, Record> = self[Record.self]
-        return AnySequence(
-            entries(of: index.name, inGroup: major, after: edge, isDescending: isDescending).compactMap {
-                table[$0.key]
-            })
-    }
-
-    /// The same without the records, which is much faster.
-    func entries(of name: String, inGroup major: Int64, after edge: IndexEntry? = nil, isDescending: Bool = false)
-        -> LazyPrefixWhileSequence<SortedTree<IndexEntry>.Walk>
-    {
-        let walk: SortedTree<IndexEntry>.Walk =
-            isDescending
-            ? indexes[name].descending { entry in edge.map { entry < $0 } ?? (entry.rank.major <= major) }
-            : indexes[name].ascending { entry in edge.map { $0 < entry } ?? (entry.rank.major >= major) }
-        return walk.lazy.prefix { $0.rank.major == major }
-    }
-
-    /// The first record for each major part of a rank. The time depends on the number of groups, and not on their size.
-    func firstOfEachGroup<Record: TableRow>(_ index: TableIndex<Record>) -> [Record] where Record.Key == String {
-        let tree: SortedTree<IndexEntry> = indexes[index.name]
-        var found: [Record] = []
-        var walk: SortedTree<IndexEntry>.Walk = tree.ascending()
-        while let entry: IndexEntry = walk.next() {
-            if let record: Record = self[Record.self][entry.key] { found.append(record) }
-            walk = tree.ascending { $0.rank.major > entry.rank.major }
-        }
-        return found
+    /// The records whose rank has this major part.
+    func records<Record: TableRow>(_ index: TableIndex<Record>, inGroup major: Int64) -> AnySequence<Record>
+    where Record.Key == String {
+        AnySequence(records(index) { $0.rank.major >= major }.lazy.prefix { index.rank($0)?.major == major })
     }
 
     /// The records whose rank is below `limit`, in the order of the index.

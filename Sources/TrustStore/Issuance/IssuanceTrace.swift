@@ -48,6 +48,14 @@ package struct IssuanceTrace: Sendable, Hashable {
             principal: step.principal, index: max(known.index, step.index), seconds: max(known.seconds, step.seconds))
     }
 
+    /// Keeps the principals, and replaces the index and the time of the step at each position.
+    mutating func redate(_ date: (Int) -> (LogIndex, Int64)) {
+        for position in steps.indices {
+            let (index, seconds): (LogIndex, Int64) = date(position)
+            steps[position] = Step(principal: steps[position].principal, index: index, seconds: seconds)
+        }
+    }
+
     package func merging(_ other: IssuanceTrace) -> IssuanceTrace {
         var merged = self
         for step in other.steps { merged.add(step) }

@@ -16,6 +16,7 @@ extension TrustChangeRecord {
         case is ChangeCertificate: kind = .certificate
         case let backup as RecordBackup where backup.keyProtection != .keystore: kind = .backup
         case let certificate as SetServerCertificate where certificate.isOperators: kind = .serverCertificate
+        case is ResumeSubject: kind = .resumption
         case is ChangeSettings: kind = .settings
         case is WithdrawRevocation: kind = .revocation
         default: return nil

@@ -18,6 +18,12 @@ protocol AppliedChange: Change, Record {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult
     /// Adds details for the audit log and events, beyond the fields marked as shown. Must never write a secret.
     func summarize(to writer: inout RecordWriter)
+
+    /// Lets a change that refers to a record by its ID add the record's subject, for the audit log.
+    mutating func nameSubject(in state: TrustState)
+
+    /// The subjects that the change affects, if its summary does not name them.
+    func tokenSubjects(in state: TrustState) -> [String]
 }
 
 /// The permanent identity of a kind of change.
@@ -53,6 +59,8 @@ extension AppliedChange {
     var recordsTrace: Bool { false }
 
     func summarize(to writer: inout RecordWriter) {}
+    mutating func nameSubject(in state: TrustState) {}
+    func tokenSubjects(in state: TrustState) -> [String] { [] }
 }
 
 extension Change {
@@ -79,6 +87,22 @@ extension Change {
     /// Whether a cluster at this level may have the change in its log. At the newest level, the fields are not
     /// inspected.
     package func isKnown(at level: Int64) -> Bool { level >= TrustState.featureLevel || featureLevel <= level }
+
+    /// The change as a member with this state proposes it.
+    package func withSubject(in state: TrustState) -> any Change {
+        guard state.featureLevel >= 5 else { return self }
+        var change: any AppliedChange = applied
+        change.nameSubject(in: state)
+        return change
+    }
+
+    /// The subjects whose tokens the change names.
+    package func subjects(in state: TrustState) -> [String] {
+        let shown: JSONObject = summary
+        let named: String? =
+            shown["subject"]?.stringValue ?? shown["token_id"]?.stringValue.flatMap { state.namedTokens[$0]?.subject }
+        return applied.tokenSubjects(in: state) + [named].compactMap(\.self)
+    }
 
     /// The details of the change for the audit log.
     package var summary: JSONObject { applied.shownFields }

@@ -30,6 +30,10 @@ package enum RefusalCode: String, Sendable, Hashable, CaseIterable, FieldValue {
     case namedTokenExists = "named_token_exists"
     case apiKeyUnknown = "api_key_unknown"
     case apiKeyEnded = "api_key_ended"
+    case apiKeyRevoked = "api_key_revoked"
+    case apiKeySubjectRevoked = "api_key_subject_revoked"
+    case apiKeyLifetime = "api_key_lifetime"
+    case overlapsFull = "overlaps_full"
     case apiKeyTraceFull = "api_key_trace_full"
     case revocationUnknown = "revocation_unknown"
     case revocationFinal = "revocation_final"
@@ -70,9 +74,14 @@ extension RefusalCode {
     /// The text of a refusal that stores only its code and arguments. It is not replicated, so it can change.
     func wording(_ arguments: [String]) -> String {
         switch self {
-        case .apiKeyUnknown: "no API key has this ID; a JWT cannot be rotated, so create a new one and revoke this one"
+        case .apiKeyUnknown: "no API key has this ID; a JWT cannot be edited or rotated, so create a new one and revoke this one"
         case .apiKeyEnded: "this API key is revoked or expired, so a new secret would not work; create a new key"
-        case .apiKeyTraceFull: "too many different callers have rotated this API key; create a new key and revoke this one"
+        case .apiKeyTraceFull: "too many different callers have rotated or widened this API key; create a new key and revoke this one"
+        case .apiKeyRevoked: "this API key is revoked, and an edit cannot restore it; create a new key"
+        case .apiKeySubjectRevoked: "the new subject of this API key has been revoked; revoke the key instead"
+        case .apiKeyLifetime: "the key would live longer after its creation than the setting api_key_seconds_max allows; create a new key"
+        case .overlapsFull: "\(StateLimits.previousSecretsMax) earlier secrets are still valid; wait until one expires, or rotate without an overlap to end them all"
+        case .roleUnknown: "the role has been removed; see `credence role list`"
         case .exchangeNeedsAudiences: "a client with exchange_from needs audiences, which limit what it can exchange a token for"
         case .secretRevoked: "this secret was revoked; generate a new secret and import that"
         case .certificateSuperseded: "a renewal has replaced this certificate, so it cannot be made renewable; issue a new one"

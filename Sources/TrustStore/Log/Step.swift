@@ -66,6 +66,11 @@ struct Step {
         for key in state.records(index, below: limit).map(\.key).sorted() { remove(Record.self, key) }
     }
 
+    mutating func removeToken(_ id: String) {
+        state.namedTokens.set(nil, for: id)
+        note(.namedTokens, id, nil)
+    }
+
     mutating func remove(_ revocation: RevocationRecord) {
         state.revokedTokens.remove(revocation.tokenID)
         note(RevocationRecord.collection, revocation.tokenID, nil, RowOrigin(index: revocation.index, isNew: false))

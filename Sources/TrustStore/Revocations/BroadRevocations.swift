@@ -212,12 +212,21 @@ package struct WithdrawRevocation: AppliedChange {
     static let kind = ChangeKind("withdraw_revocation", event: "revocation-deleted")
 
     package var id = ""
+    /// For the audit log.
+    private var revokedSubject: String?
 
     init() {}
 
     package init(id: String) { self.id = id }
 
-    mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: true) }
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .key, shown: true)
+        visit("subject", &revokedSubject, shown: true, since: 5)
+    }
+
+    mutating func nameSubject(in state: TrustState) {
+        if case .subject(let subject, _)? = state.broadRevocation(id: id)?.target { revokedSubject = subject }
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", id) }
 

@@ -71,6 +71,10 @@ package struct RevokeToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }
 
+    mutating func nameSubject(in state: TrustState) {
+        verifiedSubject = verifiedSubject ?? state.namedTokens[tokenID]?.subject
+    }
+
     /// Revoking a token again returns the first revocation, which has been in effect since its own entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         if let earlier = step.state.revokedTokens[tokenID] {
@@ -135,6 +139,8 @@ package struct RevokeTokens: AppliedChange {
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
+
+    func tokenSubjects(in state: TrustState) -> [String] { tokens.compactMap { state.namedTokens[$0.id]?.subject } }
 
     /// Revokes all tokens, or none if there is no room. Tokens that are already revoked keep their first revocation.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {

@@ -12,6 +12,7 @@ package enum RoleQuota {
         case revokedTokens = "revoked tokens"
         case roleRevocations = "token revocations of roles"
         case broadRevocations = "subject and certificate revocations"
+        case suspensions = "suspended subjects"
         case clusterList = "bytes in the cluster's CRL"
     }
 
@@ -41,7 +42,7 @@ package enum RoleQuota {
         guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.commonLimit(in: step.state)
         else { return }
         let obsolete: Set<String> = obsoleteTokens(in: step.state, at: step.now, countMax: step.state.tokenRemovalsMax)
-        for id in obsolete.sorted() { step.remove(NamedTokenRecord.self, id) }
+        for id in obsolete.sorted() { step.removeToken(id) }
     }
 
     /// For the doctor and the metrics. Empty while there are no roles.
@@ -63,9 +64,8 @@ package enum RoleQuota {
     ///
     /// - Parameter countMax: the search stops at this many. Every member selects the same ones.
     static func obsoleteTokens(in state: TrustState, at now: Int64, countMax: Int) -> Set<String> {
-        let expired = state.indexes[NamedTokenRecord.byExpiry.name].ascending().lazy.prefix { $0.rank.major <= now }
-        var ids = Set<String>(expired.prefix(countMax).map(\.key))
-        let removedRoles: [String] = state.firstOfEachGroup(NamedTokenRecord.byRole).compactMap(\.roleID).filter {
+        var ids = Set<String>(state.namedTokens.records(.expiry, in: .min...now).prefix(countMax).map(\.id))
+        let removedRoles: [String] = state.namedTokens.firstOfEachRank(.role).compactMap(\.roleID).filter {
             !state.roles.keys.contains($0)
         }
         for token in state.tokens(issuedThrough: removedRoles.sorted()) {
@@ -82,6 +82,7 @@ package enum RoleQuota {
         }
         switch change {
         case is RecordToken: return [(.storedTokens, 1)]
+        case let change as SuspendSubject: return state.suspension(of: change.subject) == nil ? [(.suspensions, 1)] : []
         case is IssueCertificate: return [(.certificates, 1), (.issuedCertificates, 1)]
         case is NewAddToken: return [(.addTokens, 1)]
         case let removal as RemoveCertificate: return removal.until == nil ? [] : [(.broadRevocations, 1)]
@@ -110,6 +111,7 @@ extension RoleQuota.Table {
         case .revokedTokens: StateLimits.revocationsMax
         case .roleRevocations: RoleRevocationRecord.countMax
         case .broadRevocations: StateLimits.broadRevocationsMax
+        case .suspensions: SuspensionRecord.countMax
         case .clusterList: StateLimits.clusterListBytesMax
         }
     }
@@ -122,7 +124,7 @@ extension RoleQuota.Table {
         switch self {
         case .storedTokens: .tokens
         case .certificates, .issuedCertificates, .addTokens: .certificates
-        case .revokedTokens, .roleRevocations, .broadRevocations, .clusterList: .revoke
+        case .revokedTokens, .roleRevocations, .broadRevocations, .clusterList, .suspensions: .revoke
         }
     }
 
@@ -135,6 +137,7 @@ extension RoleQuota.Table {
         case .revokedTokens: state.revokedTokens.count
         case .roleRevocations: state[RoleRevocationRecord.self].count
         case .broadRevocations: state.broadRevocations.count
+        case .suspensions: state.suspensions.count
         case .clusterList: state.clusterList?.byteCount ?? 0
         }
     }

@@ -21,9 +21,30 @@ extension RoleRecord {
             guard let key: NamedTokenRecord = state.namedTokens[rotation.id], key.roleID == id else {
                 throw refusal("only API keys that were issued through this role can be rotated")
             }
-            try checkToken(
-                subject: key.subject, scopes: key.scopes, audiences: key.audiences ?? [],
-                seconds: key.expiresAt - key.issuedAt)
+            try checkToken(key)
+        case let change as EditAPIKeys:
+            try require(.tokens)
+            // Applying an edit checks the new values against the key's role.
+            for edit in change.edits {
+                guard let key: NamedTokenRecord = state.namedTokens[edit.id], key.roleID == id else {
+                    throw refusal("only API keys that were issued through this role can be edited")
+                }
+                guard edit.roleID == nil, edit.newSubject == nil else {
+                    throw refusal("changing the role or the subject of a key requires the admin scope")
+                }
+                if edit.isDisabled == false, let hold: Hold = key.apiKey?.disabled, hold.roleID == nil {
+                    throw refusal("an administrator disabled this key, so enabling it requires the admin scope")
+                }
+            }
+        case let change as SuspendSubject:
+            try require(.revoke)
+            try check(change.subject, among: limits.subjects, "subject")
+        case let change as ResumeSubject:
+            try require(.revoke)
+            try check(change.subject, among: limits.subjects, "subject")
+            guard state.suspension(of: change.subject)?.holds.contains(where: { $0.roleID == id }) ?? true else {
+                throw refusal("an administrator or another role suspended this subject, so this role cannot resume it")
+            }
         case let token as NoteIssuedToken:
             try checkToken(subject: token.subject, scopes: token.scopes, audiences: token.audiences, seconds: 0)
         case let issued as IssueCertificate:

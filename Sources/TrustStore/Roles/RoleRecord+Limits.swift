@@ -28,6 +28,12 @@ extension RoleRecord {
         try checkLifetime(seconds)
     }
 
+    func checkToken(_ record: NamedTokenRecord) throws(CommandRefusal) {
+        try checkToken(
+            subject: record.subject, scopes: record.scopes, audiences: record.audiences ?? [],
+            seconds: record.expiresAt - record.issuedAt)
+    }
+
     /// The rule for a certificate's entry, and for an enrollment token that creates one.
     package func checkCertificate(name: String, isRestricted: Bool, projects: [String]) throws(CommandRefusal) {
         try require(.certificates)

@@ -35,11 +35,12 @@ package enum RoleShare {
         switch table {
         case .storedTokens:
             // Reading the records is slow, and is unnecessary if none of them has expired.
-            guard state.records(NamedTokenRecord.byExpiry, below: now + 1).makeIterator().next() != nil else {
-                return state.entries(of: NamedTokenRecord.byRole.name, inGroup: IndexRank(hashing: id).major)
-                    .prefix(limit).count { _ in true }
+            guard state.namedTokens.has(.expiry, in: .min...now) else {
+                return state.namedTokens.count(.role, at: TokenIndex.rank(id), upTo: limit)
             }
-            return count(NamedTokenRecord.byRole) { $0.roleID == id && $0.expiresAt > now }
+            return state.tokens(issuedThrough: [id]).lazy.filter { $0.expiresAt > now }.prefix(limit).count { _ in true
+            }
+        case .suspensions: return count(SuspensionRecord.byRole) { $0.holds.first?.roleID == id }
         case .certificates: return count(TrustedCertificateRecord.byRole) { $0.roleID == id }
         case .issuedCertificates: return count(IssuedCertificateRecord.byRole) { $0.roleID == id }
         case .addTokens: return state.addTokens.values.count { $0.roleID == id && !$0.isExpired(at: now) }

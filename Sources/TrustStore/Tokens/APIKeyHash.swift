@@ -1,7 +1,7 @@
 import JOSE
 import Notation
 
-/// The SHA-256 hash of an API key. It is stored inline, because a cluster can have a million of them.
+/// The SHA-256 hash of an API key. For a key that was imported by its SHA-512 hash, it is the first half of that hash.
 package struct APIKeyHash: Sendable, Hashable {
     package static let byteCount: Int = 32
     /// The length of the IDs of other stored tokens, before encoding.
@@ -22,11 +22,11 @@ package struct APIKeyHash: Sendable, Hashable {
     /// The ID of the stored token whose first secret has this hash.
     ///
     /// The ID follows from the hash, so a lookup needs no index, and a revoked ID also blocks a second import of the key.
-    package var tokenID: String { Base64URL.encode(bytes(Self.idByteCount)) }
+    package var tokenID: String { encoded(Self.idByteCount) }
 
-    package var text: String { Base64URL.encode(bytes(Self.byteCount)) }
+    package var text: String { encoded(Self.byteCount) }
 
-    var rank: IndexRank { IndexRank(Int64(truncatingIfNeeded: words.0)) }
+    var rank: Int64 { Int64(truncatingIfNeeded: words.0) }
 
     /// Takes the same time wherever the hashes differ.
     package static func == (one: APIKeyHash, other: APIKeyHash) -> Bool {
@@ -36,9 +36,30 @@ package struct APIKeyHash: Sendable, Hashable {
 
     package func hash(into hasher: inout Hasher) { hasher.combine(words.0) }
 
-    private func bytes(_ count: Int) -> [UInt8] {
+    var digest: InlineArray<32, UInt8> {
         let all: InlineArray<4, UInt64> = [words.0, words.1, words.2, words.3]
-        return (0..<count).map { UInt8(truncatingIfNeeded: all[$0 / 8] >> UInt64(56 - $0 % 8 * 8)) }
+        return InlineArray { UInt8(truncatingIfNeeded: all[$0 / 8] >> UInt64(56 - $0 % 8 * 8)) }
+    }
+
+    /// Reads a SHA-256 or SHA-512 hash in hexadecimal or base64, with the prefix that a database or Django gives it.
+    package static func parsing(_ text: String) -> (hash: APIKeyHash, isSHA512: Bool)? {
+        let prefixes: [String] = ["\\x", "\\\\x", "sha512$$"] + ([66, 130].contains(text.utf8.count) ? ["0x"] : [])
+        let digits = String(text.dropFirst(prefixes.first { text.utf8.starts(with: $0.utf8) }?.utf8.count ?? 0))
+        let bytes: [UInt8] =
+            switch digits.utf8.count {
+            case 64, 128: Hex.decode(digits) ?? Hex.decode(digits.lowercased()) ?? []
+            case 43, 86: Base64URL.decode(digits) ?? Base64.decode(digits + "=") ?? Base64.decode(digits + "==") ?? []
+            case 44, 88: Base64.decode(digits) ?? Base64URL.decode(String(digits.prefix { $0 != "=" })) ?? []
+            default: []
+            }
+        guard bytes.count.isMultiple(of: byteCount), let hash = APIKeyHash(bytes.span.extracting(first: byteCount))
+        else { return nil }
+        return (hash, bytes.count > byteCount)
+    }
+
+    private func encoded(_ count: Int) -> String {
+        let bytes: InlineArray<32, UInt8> = digest
+        return Base64URL.encode(bytes.span.extracting(first: count))
     }
 
     private static func word(_ start: Int, _ bytes: Span<UInt8>) -> UInt64 {

@@ -6,12 +6,12 @@ package struct ImportAPIKeys: AppliedChange {
     var recordsTrace: Bool { true }
 
     package struct Key: Sendable, Equatable, Record {
-        var secret = StoredAPIKey()
-        var name: String = ""
-        var subject: String = ""
-        var scopes: [String] = []
-        var audiences: [String] = []
-        var expiresAt: Int64 = 0
+        package internal(set) var secret = StoredAPIKey()
+        package internal(set) var name: String = ""
+        package internal(set) var subject: String = ""
+        package internal(set) var scopes: [String] = []
+        package internal(set) var audiences: [String] = []
+        package internal(set) var expiresAt: Int64 = 0
 
         init() {}
 
@@ -25,6 +25,10 @@ package struct ImportAPIKeys: AppliedChange {
 
         package var hash: APIKeyHash { secret.hash }
 
+        package func check(against role: RoleRecord?, at now: Int64) throws(CommandRefusal) {
+            try role?.checkToken(subject: subject, scopes: scopes, audiences: audiences, seconds: expiresAt - now)
+        }
+
         mutating func fields(_ visit: inout some FieldVisitor) {
             visit("api_key", &secret)
             visit("name", &name, .text)
@@ -36,13 +40,13 @@ package struct ImportAPIKeys: AppliedChange {
 
         func checkWhole() throws(CommandRefusal) {
             try StoredAPIKey.checkGrant(scopes: scopes, audiences: audiences)
-            guard secret.previousSecret == nil else { throw .invalid("previous", "must be empty") }
+            guard secret.isNew else { throw .invalid("previous", "must be empty") }
         }
 
         /// At least the length of the encoded key. Escaping can double a text.
         fileprivate var byteCount: Int {
             let texts: Int = (scopes + audiences + [name, subject]).reduce(0) { $0 + 2 * $1.utf8.count + 3 }
-            return 224 + texts + 2 * (secret.metadata?.count ?? 0)
+            return 240 + texts + 2 * (secret.metadata?.count ?? 0)
         }
     }
 
@@ -57,22 +61,32 @@ package struct ImportAPIKeys: AppliedChange {
     private static let bytesMax: Int = Proposal.encodedBytesMax - (32 << 10)
 
     package private(set) var keys: [Key] = []
+    /// The role that gets the keys.
+    private var roleID: String?
 
     init() {}
 
     /// Divides the keys among changes that each fit into one log entry.
-    package static func parts(of keys: [Key]) -> [ImportAPIKeys] {
-        var parts: [ImportAPIKeys] = []
-        var byteCount: Int = 0
-        for key in keys {
-            byteCount += key.byteCount
-            if parts.last?.keys.count ?? countMax == countMax || byteCount > bytesMax {
-                parts.append(ImportAPIKeys())
-                byteCount = key.byteCount
-            }
-            parts[parts.count - 1].keys.append(key)
+    package static func parts(of keys: [Key], roleID: String? = nil) -> [ImportAPIKeys] {
+        batches(of: keys, size: \.byteCount).map { batch in
+            var part = ImportAPIKeys()
+            (part.keys, part.roleID) = (batch, roleID)
+            return part
         }
-        return parts
+    }
+
+    static func batches<Element>(of elements: [Element], size: (Element) -> Int) -> [[Element]] {
+        var batches: [[Element]] = []
+        var byteCount: Int = 0
+        for element in elements {
+            byteCount += size(element)
+            if batches.last?.count ?? countMax == countMax || byteCount > bytesMax {
+                batches.append([])
+                byteCount = size(element)
+            }
+            batches[batches.count - 1].append(element)
+        }
+        return batches
     }
 
     /// The number of keys with each outcome, in the order of `Outcome.allCases`.
@@ -86,7 +100,7 @@ package struct ImportAPIKeys: AppliedChange {
         if state.revokedTokens.contains(stored?.id ?? key.hash.tokenID) { return .revoked }
         if let stored {
             // The outcomes are stored, and earlier versions count such a key as already stored.
-            return state.featureLevel >= 5 && isRevokedBroadly(stored, in: state) ? .revoked : .alreadyStored
+            return state.featureLevel >= 5 && state.isRevoked(apiKey: stored) ? .revoked : .alreadyStored
         }
         if key.expiresAt <= now { return .expired }
         guard !state.broadRevocations.isEmpty else { return .imported }
@@ -95,15 +109,12 @@ package struct ImportAPIKeys: AppliedChange {
         return isSubjectRevoked || now <= everythingUntil ? .revoked : .imported
     }
 
-    private static func isRevokedBroadly(_ key: NamedTokenRecord, in state: TrustState) -> Bool {
-        let ofSubject: BroadRevocationRecord? = state.broadRevocations[RevocationTarget.name(ofSubject: key.subject)]
-        return [ofSubject, state.revocationOfEverything(forAPIKey: true)].contains {
-            key.issuedAt <= $0?.target.before ?? -1
-        }
-            || state.revocation(covering: key.trace) != nil
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("keys", &keys, max: Self.countMax)
+        visit("role_id", &roleID, .key, shown: true, since: 5)
     }
 
-    mutating func fields(_ visit: inout some FieldVisitor) { visit("keys", &keys, max: Self.countMax) }
+    func tokenSubjects(in state: TrustState) -> [String] { keys.map(\.subject) }
 
     func checkWhole() throws(CommandRefusal) {
         guard (1...Self.countMax).contains(keys.count) else {
@@ -117,18 +128,20 @@ package struct ImportAPIKeys: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var counts = [Int](repeating: 0, count: Outcome.allCases.count)
-        var sharing = TokenValueSharing()
+        let role: RoleRecord? = try roleID.map(step.state.role(withID:))
         for key in keys {
             let outcome: Outcome = Self.outcome(of: key, in: step.state, at: step.now)
             counts[outcome.rawValue] += 1
             guard outcome == .imported else { continue }
+            try key.check(against: role, at: step.now)
             try step.makeRoomForToken()
             var token = RecordToken(
                 id: key.hash.tokenID, name: key.name, subject: key.subject, scopes: key.scopes, keyID: "",
                 issuedAt: step.now, expiresAt: key.expiresAt)
             (token.audiences, token.apiKey) = (key.audiences, key.secret)
-            let record = NamedTokenRecord(token: token, createdAt: step.now, createdBy: step.author, trace: step.trace)
-            step.put(sharing.shared(record))
+            step.put(
+                NamedTokenRecord(
+                    token: token, createdAt: step.now, createdBy: step.author, trace: step.trace, roleID: roleID))
         }
         return step.done(counts.map(String.init).joined(separator: " "))
     }

@@ -61,7 +61,7 @@ package struct RecordToken: AppliedChange {
         guard let apiKey else { return }
         try StoredAPIKey.checkGrant(scopes: scopes, audiences: audiences ?? [])
         guard id == apiKey.hash.tokenID, keyID.isEmpty, certificateFingerprint == nil, originClaims == nil,
-            apiKey.previousSecret == nil
+            apiKey.isNew
         else { throw .invalid("api_key", "does not fit the other fields") }
     }
 
@@ -75,7 +75,7 @@ package struct RecordToken: AppliedChange {
         guard apiKey != nil || isImported || step.state.signingKeys[keyID] != nil else {
             throw CommandRefusal(.signingKeyUnknown, "the key that signed the token is not in the cluster any more")
         }
-        try step.makeRoomForToken()
+        try step.makeRoomForToken(isAdministrator: scopes.contains("admin"))
         // A signed token gets a status list index that no other token has ever had.
         step.put(
             NamedTokenRecord(
@@ -88,13 +88,14 @@ package struct RecordToken: AppliedChange {
 
 extension Step {
     /// Removes expired tokens from a full table, and throws if it is still full.
-    mutating func makeRoomForToken() throws(CommandRefusal) {
+    mutating func makeRoomForToken(isAdministrator: Bool = false) throws(CommandRefusal) {
         let limit: Int = state.namedTokensMax
         if state.namedTokens.count >= limit {
-            let expired = state.records(NamedTokenRecord.byExpiry, below: now + 1).prefix(state.tokenRemovalsMax)
-            for id in expired.map(\.id).sorted() { remove(NamedTokenRecord.self, id) }
+            let expired = state.namedTokens.records(.expiry, in: .min...now).prefix(state.tokenRemovalsMax)
+            for id in expired.map(\.id).sorted() { removeToken(id) }
         }
-        try checkRoom(state.namedTokens.count, below: limit, "named tokens")
+        let reserve: Int = isAdministrator && state.featureLevel >= 5 ? StateLimits.adminTokensReserved : 0
+        try checkRoom(state.namedTokens.count, below: limit + reserve, "named tokens")
     }
 }
 
@@ -134,10 +135,11 @@ package struct NamedTokenRecord: Sendable, Equatable {
     package var neverExpires: Bool { token.apiKey != nil && token.expiresAt == StoredAPIKey.neverExpiresAt }
 }
 
-extension NamedTokenRecord: TableRow {
+extension NamedTokenRecord: Row {
     static let collection = StateCollection("named_tokens")
-    static var table: WritableKeyPath<TrustState, TreeDictionary<String, NamedTokenRecord>>? { \.namedTokens }
-    var key: String { id }
+    var rowKey: String { id }
+
+    func put(into state: inout TrustState) { state.namedTokens.set(self, for: id) }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &token.id)
@@ -166,6 +168,8 @@ package struct RemoveNamedToken: AppliedChange {
 
     package var id = ""
     package var reason: String?
+    /// For the audit log, which outlives the record.
+    private var tokenSubject: String?
 
     init() {}
 
@@ -177,7 +181,10 @@ package struct RemoveNamedToken: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "token_id")
         visit("reason", &reason, .text, shown: true)
+        visit("subject", &tokenSubject, shown: true, since: 5)
     }
+
+    mutating func nameSubject(in state: TrustState) { tokenSubject = state.namedTokens[id]?.subject }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
 
@@ -187,7 +194,7 @@ package struct RemoveNamedToken: AppliedChange {
             throw CommandRefusal(.namedTokenUnknown, "no token with this id is recorded")
         }
         let result = try RevokeToken(tokenID: id, expiresAt: token.expiresAt, reason: reason).apply(to: &step)
-        step.remove(NamedTokenRecord.self, id)
+        step.removeToken(id)
         return result
     }
 }

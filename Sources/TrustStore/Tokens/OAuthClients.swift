@@ -84,7 +84,8 @@ package struct OAuthClientRecord: Sendable, Equatable {
     }
 
     var client = NewOAuthClient()
-    package var formerSecret: FormerSecret?
+    /// Newest first. Below feature level 5, there is at most one.
+    package var formerSecrets: [FormerSecret] = []
     package var secretSince: Int64 = 0
     /// The last use of the current secret. Updating this does not change `version`.
     package var lastUsedOn: UTCDay?
@@ -104,8 +105,7 @@ package struct OAuthClientRecord: Sendable, Equatable {
 
     /// The hashes of the secrets that are valid at `now`.
     package func secretHashes(at now: Int64) -> [[UInt8]] {
-        guard let formerSecret, now < formerSecret.goodUntil else { return [secretHash] }
-        return [secretHash, formerSecret.hash]
+        [secretHash] + formerSecrets.filter { now < $0.goodUntil }.map(\.hash)
     }
 }
 
@@ -116,7 +116,10 @@ extension OAuthClientRecord: TableRow {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         client.fields(&visit)
-        visit("former_secret", &formerSecret)
+        var (newest, earlier): (FormerSecret?, [FormerSecret]) = (formerSecrets.first, Array(formerSecrets.dropFirst()))
+        visit("former_secret", &newest)
+        visit("earlier_secrets", &earlier, absent: [], max: StateLimits.previousSecretsMax)
+        formerSecrets = [newest].compactMap(\.self) + earlier
         visit("secret_since", &secretSince)
         visit("last_used_on", &lastUsedOn)
         visit("created_at", &createdAt)
@@ -181,8 +184,7 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
 
     var recordsTrace: Bool { secret != nil }
 
-    /// At most two secrets are valid at a time. A rotation invalidates any secret that is older than the one it
-    /// replaces.
+    /// A rotation follows the same rules as `RotateAPIKey`.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard var record = step.state.oauthClients[id] else { throw RemoveOAuthClient.isNoClient }
         try checkVersion(record.version)
@@ -194,16 +196,20 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         if let exchangeFrom { record.client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
         try record.client.checkWhole()
         if let secret {
-            record.formerSecret =
-                secret.formerSeconds == 0
-                ? nil
-                : .init(
-                    hash: record.secretHash, goodUntil: step.now + secret.formerSeconds, lastUsedOn: record.lastUsedOn)
+            let now: Int64 = step.now
+            var previous: [OAuthClientRecord.FormerSecret] = [
+                .init(hash: record.secretHash, goodUntil: now + secret.formerSeconds, lastUsedOn: record.lastUsedOn)
+            ]
+            if step.state.featureLevel >= 5 { previous += record.formerSecrets.filter { now < $0.goodUntil } }
+            record.formerSecrets = secret.formerSeconds == 0 ? [] : previous
+            guard record.formerSecrets.count <= StateLimits.previousSecretsMax else {
+                throw CommandRefusal(.overlapsFull)
+            }
             record.lastUsedOn = nil
             record.client.secretHash = secret.hash
             record.secretSince = step.now
             // The caller knows the new secret. The previous principals matter only while the old secret is valid.
-            record.trace = record.formerSecret == nil ? step.trace : record.trace.merging(step.trace)
+            record.trace = record.formerSecrets.isEmpty ? step.trace : record.trace.merging(step.trace)
             guard record.trace.steps.count <= IssuanceTrace.stepsMax else {
                 throw CommandRefusal(
                     .limitReached,

@@ -1,6 +1,6 @@
 import HashTreeCollections
 
-/// Gives an API key a new secret. At most two secrets are valid at a time, so an older one ends immediately.
+/// Gives an API key a new secret. With an overlap, earlier overlaps continue. Without one, all earlier secrets end.
 package struct RotateAPIKey: AppliedChange {
     static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: StoredAPIKey.featureLevel)
     var recordsTrace: Bool { true }
@@ -11,6 +11,8 @@ package struct RotateAPIKey: AppliedChange {
     private var lastFour: String = ""
     /// How long the replaced secret stays valid.
     private var overlapSeconds: Int64 = 0
+    /// For the audit log, which outlives the record.
+    private var keySubject: String?
 
     init() {}
 
@@ -29,7 +31,10 @@ package struct RotateAPIKey: AppliedChange {
         visit("prefix", &prefix, .key, shown: true)
         visit("last_four", &lastFour, .key, shown: true)
         visit("overlap_seconds", &overlapSeconds, .span, shown: true)
+        visit("subject", &keySubject, shown: true, since: 5)
     }
+
+    mutating func nameSubject(in state: TrustState) { keySubject = state.namedTokens[id]?.subject }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
 
@@ -44,11 +49,16 @@ package struct RotateAPIKey: AppliedChange {
         else { throw CommandRefusal(.apiKeyEnded) }
         guard step.state.apiKey(withHash: hash) == nil else { throw .invalid("hash", "belongs to a stored key") }
         // The caller learns the new secret, so the key also descends from the caller.
-        record.trace = record.trace.merging(step.trace)
-        guard record.trace.steps.count <= IssuanceTrace.stepsMax else { throw CommandRefusal(.apiKeyTraceFull) }
-        key.previousSecrets =
-            overlapSeconds == 0
-            ? [] : [.init(hash: key.hash, expiresAt: min(step.now + overlapSeconds, record.expiresAt))]
+        try record.descend(from: step.trace)
+        var previous: [StoredAPIKey.PreviousSecret] = [
+            .init(hash: key.hash, expiresAt: min(step.now + overlapSeconds, record.expiresAt))
+        ]
+        if step.state.featureLevel >= 5 {
+            previous[0].lastFour = key.lastFour
+            previous += record.previousSecrets(at: step.now)
+        }
+        key.previousSecrets = overlapSeconds == 0 ? [] : previous
+        guard key.previousSecrets.count <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
         (key.hash, key.prefix, key.lastFour) = (hash, prefix, lastFour)
         record.token.apiKey = key
         step.put(record)

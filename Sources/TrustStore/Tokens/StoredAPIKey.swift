@@ -3,15 +3,20 @@ import Notation
 
 /// The part of a stored token that makes it an API key. The key itself is never stored.
 package struct StoredAPIKey: Sendable, Equatable {
-    /// The secret that a rotation replaced.
+    /// A secret that a rotation replaced.
     package struct PreviousSecret: Sendable, Equatable, Record {
         package var hash = APIKeyHash()
         /// The secret is rejected from this second on.
         package var expiresAt: Int64 = 0
+        package var lastFour: String?
+        /// The last use since the rotation.
+        package var lastUsedOn: UTCDay?
 
         mutating func fields(_ visit: inout some FieldVisitor) {
             visit("hash", &hash)
             visit("expires_at", &expiresAt, .time)
+            visit("last_four", &lastFour)
+            visit("last_used_on", &lastUsedOn)
         }
     }
 
@@ -26,9 +31,13 @@ package struct StoredAPIKey: Sendable, Equatable {
     /// Nil for an imported key whose file did not have them.
     package internal(set) var lastFour: String?
     /// A JSON object.
-    package private(set) var metadata: [UInt8]?
-    /// At most one element. An empty array takes less memory than an optional.
-    var previousSecrets: [PreviousSecret] = []
+    package internal(set) var metadata: [UInt8]?
+    /// Newest first. Below feature level 5, there is at most one.
+    package internal(set) var previousSecrets: [PreviousSecret] = []
+    /// True if the key was imported by its SHA-512 hash.
+    package var isSHA512: Bool = false
+    /// At most one element. An empty array is cheaper to copy than an optional.
+    var holds: [Hold] = []
 
     init() {}
 
@@ -36,7 +45,12 @@ package struct StoredAPIKey: Sendable, Equatable {
         (self.hash, self.prefix, self.lastFour, self.metadata) = (hash, prefix, lastFour, metadata)
     }
 
-    package var previousSecret: PreviousSecret? { previousSecrets.first }
+    package var disabled: Hold? { holds.first }
+    var isNew: Bool { previousSecrets.isEmpty && holds.isEmpty }
+
+    package func hasSecret(endingIn text: String) -> Bool {
+        lastFour == text || previousSecrets.contains { $0.lastFour == text }
+    }
 
     /// Whether the scope would open Credence's own API, which a key never does.
     package static func isForbidden(scope: String) -> Bool {
@@ -57,7 +71,9 @@ extension StoredAPIKey: Record {
         visit("prefix", &prefix, .key, shown: true)
         visit("last_four", &lastFour, .key, shown: true)
         visit("metadata", &metadata, max: Self.metadataBytesMax)
-        visit("previous", &previousSecrets, absent: [], max: 1)
+        visit("previous", &previousSecrets, absent: [], max: StateLimits.previousSecretsMax)
+        visit("sha512", &isSHA512, absent: false, since: 5)
+        visit("disabled", &holds, absent: [], max: 1, since: 5)
     }
 
     /// A proposer's record never passes through the decoder, which has the same limit.
@@ -72,13 +88,40 @@ extension TrustState {
     /// The API key that has or had a secret with this hash. The caller decides whether that secret is still valid.
     package func apiKey(withHash hash: APIKeyHash) -> NamedTokenRecord? {
         if let record: NamedTokenRecord = namedTokens[hash.tokenID], record.apiKey != nil { return record }
-        let rotated: [NamedTokenRecord] =
-            records(NamedTokenRecord.byRotatedSecret, at: hash.rank)
-            + records(NamedTokenRecord.byPreviousSecret, at: hash.rank)
-        return rotated.first { $0.apiKey?.hash == hash || $0.apiKey?.previousSecret?.hash == hash }
+        guard namedTokens.has(.secret, in: hash.rank...hash.rank) else { return nil }
+        return namedTokens.records(.secret, in: hash.rank...hash.rank).first { record in
+            record.apiKey?.hash == hash || record.apiKey?.previousSecrets.contains { $0.hash == hash } == true
+        }
     }
 
-    package var hasAPIKeys: Bool { namedTokens.count > indexes.count(of: NamedTokenRecord.byStatusIndex.name) }
+    package var hasAPIKeys: Bool { namedTokens.apiKeyCount > 0 }
+    package var hasSHA512Keys: Bool { namedTokens.has(.sha512, in: 0...0) }
+
+    /// Whether a revocation covers the API key, or its role has been removed.
+    package func isRevoked(apiKey key: NamedTokenRecord) -> Bool {
+        let ofSubject: BroadRevocationRecord? = broadRevocations[RevocationTarget.name(ofSubject: key.subject)]
+        return revokedTokens.contains(key.id) || revocation(covering: key.trace) != nil
+            || key.roleID.map(roles.keys.contains) == false
+            || [ofSubject, revocationOfEverything(forAPIKey: true)].contains { key.issuedAt <= $0?.target.before ?? -1 }
+            || broadRevocations[RevocationTarget.name(ofCertificate: key.subject)] != nil
+    }
+}
+
+extension NamedTokenRecord {
+    /// The replaced secrets that are still valid. None of them outlasts the key.
+    package func previousSecrets(at now: Int64) -> [StoredAPIKey.PreviousSecret] {
+        (apiKey?.previousSecrets ?? []).compactMap { stored in
+            var secret: StoredAPIKey.PreviousSecret = stored
+            secret.expiresAt = min(secret.expiresAt, expiresAt)
+            return now < secret.expiresAt ? secret : nil
+        }
+    }
+
+    /// Makes the key a descendant of a caller, so that a revocation of that caller's descendants ends it.
+    mutating func descend(from caller: IssuanceTrace) throws(CommandRefusal) {
+        trace = trace.merging(caller)
+        guard trace.steps.count <= IssuanceTrace.stepsMax else { throw CommandRefusal(.apiKeyTraceFull) }
+    }
 }
 
 extension Step {

@@ -39,7 +39,7 @@ package struct NoteUse: AppliedChange {
     }
 
     func summarize(to writer: inout RecordWriter) {
-        writer.put("clients", clientSecrets.map { UsedCredential(.clientSecret, $0).clientID })
+        writer.put("clients", clientSecrets.map { UsedCredential(.clientSecret, $0).recordID })
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("access") }
@@ -49,8 +49,9 @@ package struct NoteUse: AppliedChange {
         for credential in credentials where credential.isNews(on: day, in: step.state) {
             switch credential.kind {
             case .token:
-                guard var record: NamedTokenRecord = step.state.namedTokens[credential.id] else { continue }
-                record.lastUsedOn = day
+                guard case (var record, let secret)? = credential.token(in: step.state) else { continue }
+                record.lastUsedOn = max(day, record.lastUsedOn ?? day)
+                if let secret { record.token.apiKey?.previousSecrets[secret].lastUsedOn = day }
                 step.putKeepingVersion(record)
             case .certificate:
                 guard var record: TrustedCertificateRecord = step.state.certificateEntry(everNamed: credential.id)
@@ -58,11 +59,11 @@ package struct NoteUse: AppliedChange {
                 record.lastUsedOn = day
                 step.putKeepingVersion(record)
             case .clientSecret:
-                guard var record: OAuthClientRecord = step.state.oauthClients[credential.clientID] else { continue }
-                if credential.isCurrentSecret(of: record) {
-                    record.lastUsedOn = day
+                guard var record: OAuthClientRecord = step.state.oauthClients[credential.recordID] else { continue }
+                if let secret: Int = credential.previousSecret(of: record) {
+                    record.formerSecrets[secret].lastUsedOn = day
                 } else {
-                    record.formerSecret?.lastUsedOn = day
+                    record.lastUsedOn = day
                 }
                 step.putKeepingVersion(record)
             }

@@ -22,7 +22,7 @@ package struct UseTracking: Sendable {
 
     package func lastUse(of client: OAuthClientRecord) -> LastUse {
         var use: LastUse = lastUse(client.lastUsedOn, createdAt: client.secretSince)
-        use.previousSecretDay = current(client.formerSecret?.lastUsedOn)
+        use.previousSecretDay = current(client.formerSecrets.compactMap(\.lastUsedOn).max())
         return use
     }
 
@@ -66,7 +66,7 @@ extension Step {
         if state.tracksUse, state.useTrackingStartedAt > now { restartUseTracking() }
         let today = UTCDay(containing: now)
         func isAhead(_ day: UTCDay?) -> Bool { day.map { $0 > today } ?? false }
-        for var record in state.namedTokens.values.filter({ isAhead($0.lastUsedOn) }).sorted(by: { $0.key < $1.key }) {
+        for var record in state.namedTokens.values.filter({ isAhead($0.lastUsedOn) }).sorted(by: { $0.id < $1.id }) {
             record.lastUsedOn = today
             putKeepingVersion(record)
         }

@@ -80,6 +80,7 @@ struct AuditFilter: ParsableArguments {
     var since: String?
     @Option(help: "Show only entries up to this time, in the same formats as --since. A date includes the whole day.") var until: String?
     @Option(help: "Show only changes by this actor: a subject, or the name or fingerprint of a trusted certificate.") var actor: String?
+    @Option(help: "Show only entries about this subject, its tokens and its API keys.") var subject: String?
     @Option(help: "Show only entries of this kind (revoke_token), or of all kinds that start with this word (revoke).") var kind: String?
 
     /// - Parameter now: Unix seconds.
@@ -88,6 +89,7 @@ struct AuditFilter: ParsableArguments {
         if let since { query += "&since=\(try Self.seconds(since, now: now))" }
         if let until { query += "&until=\(try Self.seconds(until, now: now, isEnd: true))" }
         if let actor { query += "&actor=\(PercentEncoding.encode(actor))" }
+        if let subject { query += "&subject=\(PercentEncoding.encode(subject))" }
         if let kind { query += "&kind=\(PercentEncoding.encode(kind))" }
         return query
     }

@@ -1,3 +1,4 @@
+import Notation
 import Commands
 
 /// Words that name no command, and the commands that may have been meant.

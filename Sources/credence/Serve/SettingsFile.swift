@@ -2,6 +2,7 @@ import Commands
 import EventLoop
 import Intake
 import JOSE
+import Notation
 import YAMLSyntax
 
 /// The file for `serve --config` and `init --preseed`: option names and values, as YAML or a JSON object.

@@ -55,6 +55,8 @@ struct AuditItem {
         }
     }
 
+    func subjects(_ state: TrustState) -> [String] { command?.change.subjects(in: state) ?? [] }
+
     /// - Parameter text: in lower case.
     func mentions(_ text: String, _ state: TrustState) -> Bool {
         func isIn(_ value: JSON) -> Bool {
@@ -67,6 +69,7 @@ struct AuditItem {
         }
         // Who a fingerprint is, as the list shows it.
         func isNamed(_ value: JSON) -> Bool { value.stringValue.flatMap { state.certificateEntry(everNamed: $0)?.name.lowercased().contains(text) } ?? false }
+        if subjects(state).contains(where: { isIn(.string($0)) }) { return true }
         return isIn(.object(summary)) || isIn(actor(state)?.json ?? .null) || summary.members.contains { isNamed($0.value) }
     }
 

@@ -21,7 +21,7 @@ struct AuditQuery: Sendable {
 
     static let names: Set = [
         "after", "before", "about", "limit", "actor", "kind", "since", "until", "raw", "wait", "consistency",
-        "access_token",
+        "access_token", "subject",
     ]
 
     let after: LogIndex
@@ -30,6 +30,7 @@ struct AuditQuery: Sendable {
     let before: LogIndex??
     /// Lowercased.
     let about: String?
+    let subject: String?
     let limit: Int
     let actor: Identifier?
     let kind: String?
@@ -49,6 +50,7 @@ struct AuditQuery: Sendable {
             throw .badRequest("query parameters before and after cannot be combined")
         }
         about = try query.value("about")?.lowercased()
+        subject = try query.value("subject")
         limit = try Self.number(query, "limit", in: 1...Self.limitMax) ?? Self.limitDefault
         actor = try query.value("actor").map(Identifier.init)
         kind = try query.value("kind")
@@ -80,7 +82,7 @@ struct AuditQuery: Sendable {
         return number
     }
 
-    var isFilter: Bool { about != nil || actor != nil || kind != nil || since != nil || until != nil }
+    var isFilter: Bool { subject != nil || about != nil || actor != nil || kind != nil || since != nil || until != nil }
 
     /// - Parameter state: Resolves names, such as a certificate's name, to actors.
     func takes(_ item: AuditItem, _ state: TrustState) -> Bool {
@@ -92,6 +94,7 @@ struct AuditQuery: Sendable {
         // A prefix selects a group: `revoke` matches `revoke_token` and every other kind of revocation.
         if let kind, item.kind != kind, !item.kind.hasPrefix(kind + "_") { return false }
         if let about, !item.mentions(about, state) { return false }
+        if let subject, !item.subjects(state).contains(subject) { return false }
         if let until, (item.seconds ?? .max) > until { return false }
         if let since { return (item.seconds ?? -1) >= since }
         return true
@@ -109,6 +112,7 @@ extension EndpointDocument.Parameter {
         Self(
             name: "about",
             summary: "Return only entries whose actor or target contains this string."),
+        Self(name: "subject", summary: "Return only entries about exactly this subject, its tokens and its API keys."),
         Self(
             name: "limit", schema: .integer,
             summary:

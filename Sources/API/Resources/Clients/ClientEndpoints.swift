@@ -34,7 +34,8 @@ enum ClientEndpoints {
                 let clients = state.clientsByCreation(after: previous, newestFirst: newestFirst).lazy.filter {
                     filter.admits($0)
                 }
-                return .array(clients.prefix(page.limit).map { json($0, in: state) })
+                return .array(
+                    clients.prefix(page.limit).map { json($0, in: state, at: exchange.member.time.roughSeconds) })
             }
         },
         .get(
@@ -44,7 +45,8 @@ enum ClientEndpoints {
                 summary: "Get an OAuth client")
         ) { (exchange) throws(Problem) in
             let client = try named(exchange)
-            return Answer.sync(json(client, in: exchange.state)).with(.eTag, VersionCondition.tag(client.version))
+            return Answer.sync(json(client, in: exchange.state, at: exchange.member.time.roughSeconds)).with(
+                .eTag, VersionCondition.tag(client.version))
         },
         .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws(Problem) in
             let requestID = try exchange.requestID
@@ -58,7 +60,7 @@ enum ClientEndpoints {
             } catch {
                 throw Problem(error)
             }
-            return .created(json(grant), location: "\(path)/\(grant.id)")
+            return .created(describe(grant).json, location: "\(path)/\(grant.id)")
         },
         .patch(path + "/{id}", change, reading: OAuthClientChangeFields.self) {
             (exchange, body) async throws(Problem) in
@@ -73,21 +75,31 @@ enum ClientEndpoints {
                 _ = try await exchange.propose(condition.applied(to: change))
             }
             let state = exchange.member.view.state
-            return .sync(state.oauthClients[client.id].map { json($0, in: state) } ?? .object([:]))
+            return .sync(
+                state.oauthClients[client.id].map { json($0, in: state, at: exchange.member.time.roughSeconds) }
+                    ?? .object([:]))
         },
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws(Problem) in
             let client = try named(exchange)
-            let requestID = try exchange.requestID
+            let (requestID, now): (RequestID?, Int64) = (try exchange.requestID, exchange.member.time.roughSeconds)
+            try APIKeyEndpoints.requireRoom(
+                forOverlap: body.overlapSeconds, besides: previousSecrets(of: client, at: now).count, in: exchange.state
+            )
+            var result: Body<OAuthClientSecretFields>
             do throws(ProposeError) {
-                return .sync(
-                    json(
-                        try await exchange.member.rotateSecret(
-                            ofClient: client.id, overlapSeconds: body.overlapSeconds, by: exchange.actor,
-                            requestID: requestID)))
+                result = describe(
+                    try await exchange.member.rotateSecret(
+                        ofClient: client.id, overlapSeconds: body.overlapSeconds, by: exchange.actor,
+                        requestID: requestID))
             } catch {
                 throw Problem(error)
             }
+            result.rotation.previousSecrets = exchange.member.view.state.oauthClients[client.id].map {
+                previousSecrets(of: $0, at: now)
+            }
+            result.rotation.effect = await exchange.effect()
+            return .sync(result.json)
         },
         .delete(
             path + "/{id}",
@@ -127,11 +139,17 @@ enum ClientEndpoints {
         return client
     }
 
-    private static func json(_ grant: ClientGrant) -> JSON {
-        Body<OAuthClientSecretFields> { ($0.clientID, $0.clientSecret) = (grant.id, grant.secret) }.json
+    private static func describe(_ grant: ClientGrant) -> Body<OAuthClientSecretFields> {
+        Body { ($0.clientID, $0.clientSecret) = (grant.id, grant.secret) }
     }
 
-    private static func json(_ client: OAuthClientRecord, in state: TrustState) -> JSON {
+    private static func previousSecrets(of client: OAuthClientRecord, at now: Int64) -> [Body<PreviousSecretFields>] {
+        client.formerSecrets.filter { now < $0.goodUntil }.map { secret in
+            Body { ($0.expiresAt, $0.lastUsedOn) = (secret.goodUntil, secret.lastUsedOn?.description) }
+        }
+    }
+
+    private static func json(_ client: OAuthClientRecord, in state: TrustState, at now: Int64) -> JSON {
         Body<OAuthClientFields> {
             $0.clientID = client.id
             $0.name = client.name
@@ -139,7 +157,8 @@ enum ClientEndpoints {
             $0.secretSince = client.secretSince
             $0.createdAt = client.createdAt
             $0.createdBy = client.createdBy
-            $0.formerSecretUntil = client.formerSecret?.goodUntil
+            $0.formerSecretUntil = client.formerSecrets.map(\.goodUntil).max()
+            $0.previousSecrets = previousSecrets(of: client, at: now).unlessEmpty
             $0.use = Body(ofClient: UseTracking(state)?.lastUse(of: client))
             ($0.audiences, $0.exchangeFrom) = (client.audiences ?? [], client.exchangeFrom ?? [])
         }.json

@@ -3,6 +3,7 @@ import Cluster
 import Crypto
 import HTTPTypes
 import HashTreeCollections
+import Health
 import JOSE
 import Raft
 import Tokens
@@ -42,6 +43,8 @@ enum MetricsEndpoints {
         text.add("info", .gauge, "Credence version and member name, as labels.", [([("version", Build.version), ("member", exchange.member.name)], 1)])
         text.add("ready", .gauge, "1 if this member is ready to verify tokens (as reported by /readyz), otherwise 0.", freshness.vouches && exchange.member.trouble == nil && status.clusterTimeMilliseconds != nil && !exchange.settings.shutdown.hasBegun ? 1 : 0)
         text.add("state_age_seconds", .gauge, "Seconds since this member's state was last confirmed up to date.", freshness.ageMilliseconds.map { Double($0) / 1_000 })
+        text.add("memory_bytes", .gauge, "Resident memory of this member, in bytes.", ProcessLimits.current.residentBytes.map { Double($0) })
+        text.add("memory_limit_bytes", .gauge, "Memory limit of this member's cgroup, or the memory of the machine if that is less, in bytes.", ProcessLimits.current.memoryBytes.map { Double($0) })
         text.add("raft_term", .gauge, "Current Raft term.", Double(status.term.rawValue))
         text.add("raft_commit_index", .gauge, "Index of the latest log entry known to be committed.", Double(status.commitIndex.rawValue))
         text.add("raft_applied_index", .gauge, "Index of the latest log entry applied on this member.", Double(status.appliedIndex.rawValue))
@@ -70,7 +73,7 @@ enum MetricsEndpoints {
             ("members", state.members.count), ("signing_keys", state.signingKeys.count), ("imported_keys", state.importedKeys.count),
             ("certificates", state.certificates.count), ("named_tokens", state.namedTokens.count), ("revoked_tokens", state.revokedTokens.count),
             ("broad_revocations", state.broadRevocations.count), ("join_tokens", state.joinTokens.count), ("add_tokens", state.addTokens.count),
-            ("roles", state.roles.count),
+            ("roles", state.roles.count), ("suspensions", state.suspensions.count),
         ]
         text.add("stored", .gauge, "Number of objects in the replicated state, by kind.", stored.map { ([("kind", $0.0)], Double($0.1)) })
     }

@@ -6,13 +6,11 @@ import JOSE
 import Tokens
 import TrustStore
 
-/// Rotates and imports API keys. The routes of stored tokens do everything else.
+/// Edits and rotates API keys. The routes of stored tokens do everything else.
 enum APIKeyEndpoints {
     static let all: [Endpoint] = [
         .post("/1.0/tokens/{id}/rotate", rotation, reading: APIKeyRotationFields.self, rotate),
-        Endpoint(
-            method: .post, path: PathPattern("/1.0/tokens/import"), document: importing, work: .waiting(importKeys)
-        ).acceptingLongBodies(APIKeyImportFields.bodyBytesMax),
+        .patch("/1.0/tokens/{id}", editing, reading: APIKeyChangeFields.self, edit),
     ]
 
     private static let rotation = EndpointDocument(
@@ -20,10 +18,10 @@ enum APIKeyEndpoints {
         summary: "Give an API key a new secret. Its ID and everything else stay the same",
         statuses: [200, 400, 404, 409])
 
-    private static let importing = EndpointDocument(
-        id: "importAPIKeys", tag: .tokens, access: .admin, result: APIKeyImportResultFields.schema,
-        summary: "Import the hashes of up to \(APIKeyImportFields.keysMax) API keys. Repeating the request is safe",
-        body: APIKeyImportFields.requestProperties, statuses: [200, 400, 409])
+    private static let editing = EndpointDocument(
+        id: "updateAPIKey", tag: .tokens, access: .admin, role: .tokens, result: EditedAPIKeyFields.schema,
+        summary: "Change an API key without changing its secret. Omitted fields keep their values",
+        statuses: [200, 400, 404, 409])
 
     /// The part of `POST /1.0/tokens` that creates a key.
     ///
@@ -36,33 +34,98 @@ enum APIKeyEndpoints {
         do throws(MintFailure) {
             let record: RecordToken = try await exchange.member.createAPIKey(
                 MintRequest(body), secret: secret, metadata: body.metadata, by: exchange.actor, requestID: requestID)
+            // Unlike a JWT, a key is unknown to a member that lacks the entry.
+            _ = await exchange.effect()
             return issued(secret, id: record.id, expiresAt: record.expiresAt)
         } catch {
             throw Problem(error)
         }
     }
 
-    static func describe(_ key: StoredAPIKey, at now: Int64) -> Body<StoredAPIKeyFields> {
+    static func describe(_ key: StoredAPIKey, of record: NamedTokenRecord, at now: Int64) -> Body<StoredAPIKeyFields> {
         Body<StoredAPIKeyFields> {
             ($0.apiKey, $0.prefix, $0.lastFour) = (true, key.prefix, key.lastFour)
             $0.metadata = key.metadata.flatMap { try? JSON(trusting: $0) }?.objectValue
-            $0.previousExpiresAt = key.previousSecret.flatMap { now < $0.expiresAt ? $0.expiresAt : nil }
+            $0.previousExpiresAt = record.previousSecrets(at: now).map(\.expiresAt).max()
+            ($0.previousSecrets, $0.disabled) = (previousSecrets(of: record, at: now).unlessEmpty, key.disabled != nil)
         }
+    }
+
+    /// Below feature level 5, the log keeps only one replaced secret.
+    static func requireRoom(forOverlap seconds: Int64, besides validCount: Int, in state: TrustState) throws(Problem) {
+        guard seconds > 0, validCount > 0, state.featureLevel < 5 else { return }
+        throw .conflict(
+            "this rotation would end an earlier secret that is still valid; upgrade every member to 0.5.0, or rotate without an overlap"
+        )
+    }
+
+    static func role(named name: String, in state: TrustState) throws(Problem) -> RoleRecord {
+        guard let role: RoleRecord = state.role(named: name) else {
+            throw .field("role", "names no role; see `credence role list`")
+        }
+        return role
+    }
+
+    private static func previousSecrets(of record: NamedTokenRecord, at now: Int64) -> [Body<PreviousSecretFields>] {
+        record.previousSecrets(at: now).map { secret in
+            Body {
+                ($0.lastFour, $0.expiresAt, $0.lastUsedOn) = (
+                    secret.lastFour, secret.expiresAt, secret.lastUsedOn?.description
+                )
+            }
+        }
+    }
+
+    private static func key(_ exchange: Exchange, in view: TokenView) throws(Problem) -> NamedTokenRecord {
+        guard let record: NamedTokenRecord = view.state.namedTokens[exchange.parameter("id")], record.apiKey != nil,
+            RoleAccess(exchange: exchange).visibleRoles(.tokens, unless: .read).includes(record.roleID)
+        else { throw Problem(CommandRefusal(.apiKeyUnknown)) }
+        return record
+    }
+
+    private static func edit(_ exchange: Exchange, _ body: Body<APIKeyChangeFields>) async throws(Problem) -> Answer {
+        let view: TokenView = try await exchange.latestView()
+        let (record, now): (NamedTokenRecord, Int64) = (try key(exchange, in: view), exchange.member.time.roughSeconds)
+        var edit = APIKeyEdit(of: record)
+        (edit.name, edit.scopes, edit.audiences, edit.isDisabled) = (
+            body.name, body.scopes, body.audience, body.disabled
+        )
+        guard body.expiresIn == nil || body.expiresAt == nil else {
+            throw body.problem(\.expiresIn, "cannot be combined with expires_at")
+        }
+        edit.expiresAt =
+            body.expiresIn.map { now + $0 }
+            ?? (body[\.expiresAt] == .null ? StoredAPIKey.neverExpiresAt : body.expiresAt)
+        if let name: String = body.role {
+            try exchange.caller.require(.admin)
+            edit.roleID = name.isEmpty ? "" : try role(named: name, in: view.state).id
+        }
+        do throws(JSONFieldError) {
+            var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
+            (grant.name, grant.audiences) = (edit.name, edit.audiences ?? record.audiences ?? [])
+            try grant.checkForAPIKey(secondsMax: 0)
+            if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
+        } catch {
+            throw Problem(error)
+        }
+        guard edit != APIKeyEdit(of: record) else { throw .badRequest("the request has no field to change") }
+        let change = EditAPIKeys([edit], reason: body.reason)
+        _ = try await RoleAccess(exchange: exchange).acting(.tokens, making: [change]).propose(change)
+        let after: TokenView = exchange.member.view.tokens
+        var result = Body<EditedAPIKeyFields>()
+        result.token = TokenEndpoints.describe(after.state.namedTokens[record.id] ?? record, in: after, at: now)
+        result.effect = await exchange.effect(wait: body.wait)
+        return .sync(result.json)
     }
 
     private static func rotate(_ received: Exchange, _ body: Body<APIKeyRotationFields>) async throws(Problem) -> Answer
     {
         // A key that another member has just revoked must not get a secret that never works.
-        do throws(ProposeError) { try await received.member.readBarrier() } catch { throw Problem(error) }
-        let view: TokenView = received.member.view.tokens
-        let visible: VisibleRoles = RoleAccess(exchange: received).visibleRoles(.tokens, unless: .read)
-        guard let record: NamedTokenRecord = view.state.namedTokens[received.parameter("id")],
-            let key: StoredAPIKey = record.apiKey, visible.includes(record.roleID)
-        else { throw Problem(CommandRefusal(.apiKeyUnknown)) }
-        guard StatusList.isGood(record, in: view, at: received.member.time.roughSeconds) else {
-            throw Problem(CommandRefusal(.apiKeyEnded))
-        }
-        let secret: APIKeySecret = try secret(prefix: body.prefix ?? key.prefix)
+        let view: TokenView = try await received.latestView()
+        let (record, now): (NamedTokenRecord, Int64) = (try key(received, in: view), received.member.time.roughSeconds)
+        guard StatusList.isGood(record, in: view, at: now) else { throw Problem(CommandRefusal(.apiKeyEnded)) }
+        try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
+        let secret: APIKeySecret = try secret(prefix: body.prefix ?? record.apiKey?.prefix)
         let change: RotateAPIKey = secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds)
         let exchange: Exchange = try await RoleAccess(exchange: received).acting(.tokens, making: [change])
         let requestID: RequestID? = try exchange.requestID
@@ -72,35 +135,10 @@ enum APIKeyEndpoints {
         } catch {
             throw Problem(error)
         }
-        return .sync(issued(secret, id: record.id, expiresAt: record.expiresAt).json)
-    }
-
-    private static func importKeys(_ exchange: Exchange) async throws(Problem) -> Answer {
-        do throws(ProposeError) { try await exchange.member.readBarrier() } catch { throw Problem(error) }
-        var plan: ImportPlan = try await exchange.offLoop { try ImportPlan(exchange) }
-        for part in plan.parts {
-            let committed: Committed
-            do throws(Problem) {
-                committed = try await exchange.propose(part: part)
-            } catch {
-                var problem: Problem = error
-                if plan.count(of: .imported) > 0 {
-                    problem.message += "; \(plan.count(of: .imported)) keys of this request were imported before that"
-                }
-                throw problem
-            }
-            plan.counts = zip(plan.counts, ImportAPIKeys.counts(in: committed.result)).map { $0 + $1 }
-        }
-        if plan.waitsEverywhere {
-            do throws(ProposeError) {
-                _ = try await exchange.member.untilEverywhere(exchange.member.view.index)
-            } catch {
-                throw Problem(error)
-            }
-        }
-        var result = Body<APIKeyImportResultFields>()
-        (result.imported, result.alreadyStored) = (plan.count(of: .imported), plan.count(of: .alreadyStored))
-        (result.revoked, result.expired) = (plan.count(of: .revoked), plan.count(of: .expired))
+        let rotated: NamedTokenRecord = exchange.member.view.state.namedTokens[record.id] ?? record
+        var result: Body<IssuedTokenFields> = issued(secret, id: record.id, expiresAt: rotated.expiresAt)
+        result.rotation.previousSecrets = previousSecrets(of: rotated, at: now)
+        result.rotation.effect = await exchange.effect()
         return .sync(result.json)
     }
 
@@ -111,32 +149,4 @@ enum APIKeyEndpoints {
     private static func issued(_ secret: APIKeySecret, id: String, expiresAt: Int64) -> Body<IssuedTokenFields> {
         Body { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (secret.text, id, "", expiresAt) }
     }
-}
-
-/// The checked keys of an import request. Keys that would be skipped are only counted, so a repetition writes nothing.
-private struct ImportPlan: Sendable {
-    let parts: [ImportAPIKeys]
-    let waitsEverywhere: Bool
-    /// In the order of `ImportAPIKeys.Outcome`.
-    var counts = [Int](repeating: 0, count: ImportAPIKeys.Outcome.allCases.count)
-
-    init(_ exchange: Exchange) throws(Problem) {
-        let body: Body<APIKeyImportFields> = try exchange.body(APIKeyImportFields.self)
-        let (state, now): (TrustState, Int64) = (exchange.member.view.state, exchange.member.time.roughSeconds)
-        var new: [ImportAPIKeys.Key] = []
-        for (offset, entry) in (body[\.keys]?.arrayValue ?? []).enumerated() {
-            let key: ImportAPIKeys.Key
-            do throws(JSONFieldError) {
-                key = try APIKeyEntry.key(entry, secondsMax: state.settings.apiKeySecondsMax, now: now)
-            } catch {
-                throw .badRequest("key \(offset + 1): \(error.message); nothing was imported")
-            }
-            let outcome: ImportAPIKeys.Outcome = ImportAPIKeys.outcome(of: key, in: state, at: now)
-            if outcome == .imported { new.append(key) } else { counts[outcome.rawValue] += 1 }
-        }
-        parts = ImportAPIKeys.parts(of: new)
-        waitsEverywhere = body.wait != "committed"
-    }
-
-    func count(of outcome: ImportAPIKeys.Outcome) -> Int64 { Int64(counts[outcome.rawValue]) }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -23,8 +24,33 @@ struct RoleTokenAccess {
         exchange.caller.holds(.admin) ? [] : exchange.caller.roles(allowing: .tokens, in: exchange.view.tokens)
     }
 
+    func explanation(for request: Body<TokenExplanationRequestFields>) throws(Problem) -> Explanation {
+        let (text, expectation): (String, Expectation) = (request.check.token, request.check.expectation)
+        if request.acceptID, mayExplain(id: text),
+            let found = TokenExplainer.explain(
+                id: text, in: exchange.view.tokens, now: exchange.member.time.roughSeconds, expecting: expectation)
+        {
+            let freshness: Freshness = exchange.member.freshness(of: exchange.view)
+            return found.judged(
+                byMemberFresh: freshness.isFresh, vouching: freshness.vouches,
+                ageMilliseconds: freshness.ageMilliseconds, isRejectionFinal: found.reason == .tokenRevoked)
+        }
+        try requireMayExplain(Array(text.utf8))
+        return exchange.member.explain(Array(text.utf8), in: exchange.view, expecting: expectation)
+    }
+
+    /// An ID proves nothing, so access to the Unix socket is not enough.
+    private func mayExplain(id: String) -> Bool {
+        let record: NamedTokenRecord? = exchange.state.namedTokens[id]
+        return RoleAccess(exchange: exchange).limitingRoles(Self.explaining)?.contains { role in
+            guard let record else { return exchange.state.roleID(ofRevokedToken: id) == role.id }
+            return record.roleID == role.id
+                || role.allows(.revoke) && RolePattern.matches(record.subject, anyOf: role.limits.subjects)
+        } ?? true
+    }
+
     /// An explanation names keys, clients and revocations, so a role gets one only for a token of its own.
-    func requireMayExplain(_ bytes: [UInt8]) throws(Problem) {
+    private func requireMayExplain(_ bytes: [UInt8]) throws(Problem) {
         guard !exchange.request.connection.isUnix,
             let roles: [RoleRecord] = RoleAccess(exchange: exchange).limitingRoles(Self.explaining)
         else { return }

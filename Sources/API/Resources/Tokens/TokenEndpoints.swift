@@ -31,6 +31,7 @@ enum TokenEndpoints {
                 let isListed: (NamedTokenRecord) -> Bool = { visible.includes($0.roleID) && namespaces?.contains($0.roleID) ?? true }
                 let tokens: AnySequence<NamedTokenRecord> = wanted.map { view.state.tokens(withNameOrID: $0, after: previous) }
                     ?? filter.subject.map { view.state.tokens(ofSubject: $0, after: previous, newestFirst: newestFirst) }
+                    ?? filter.lastFour.map { view.state.apiKeys(endingIn: $0, after: previous, newestFirst: newestFirst) }
                     ?? visible.ids.map { view.state.tokens(issuedThrough: Array($0), after: previous, newestFirst: newestFirst) }
                     ?? view.state.tokensByCreation(after: previous, newestFirst: newestFirst)
                 let resolved = (resolves ? wanted : nil).map { text in
@@ -43,7 +44,7 @@ enum TokenEndpoints {
                 // In a chain of `filter`, `prefix` and `map`, the compiler chooses the eager `filter`, which reads every token.
                 var items: [JSON] = []
                 for token in resolved ?? tokens where isListed(token) && filter.admits(token) {
-                    items.append(json(token, in: view, at: now))
+                    items.append(describe(token, in: view, at: now).json)
                     if items.count == page.limit { break }
                 }
                 return .array(items)
@@ -51,7 +52,7 @@ enum TokenEndpoints {
         },
         .get("/1.0/tokens/{id}", EndpointDocument(id: "getToken", tag: .tokens, access: .read, role: .tokens, result: TokenFields.schema, summary: "Get a stored token's record")) {
             (exchange) throws(Problem) in
-            .sync(json(try named(exchange, among: visibleRoles(exchange)), in: exchange.view.tokens, at: exchange.member.time.roughSeconds))
+            .sync(describe(try named(exchange, among: visibleRoles(exchange)), in: exchange.view.tokens, at: exchange.member.time.roughSeconds).json)
         },
         .delete("/1.0/tokens/{id}", EndpointDocument(
             id: "deleteToken", tag: .tokens, access: .admin, role: .revoke, result: .empty,
@@ -62,10 +63,9 @@ enum TokenEndpoints {
             return .sync(.object([:]))
         },
         .postPlain("/1.0/tokens/verify", verification, reading: TokenCheckFields.self, verify),
-        .postPlain("/1.0/tokens/explain", explanation, reading: TokenCheckFields.self) {
+        .postPlain("/1.0/tokens/explain", explanation, reading: TokenExplanationRequestFields.self) {
             (exchange, request) throws(Problem) in
-            try RoleTokenAccess(exchange: exchange).requireMayExplain(Array(request.token.utf8))
-            var explanation = exchange.member.explain(Array(request.token.utf8), in: exchange.view, expecting: request.expectation).json.objectValue ?? [:]
+            var explanation = try RoleTokenAccess(exchange: exchange).explanation(for: request).json.objectValue ?? [:]
             // What the token's times were compared with.
             explanation[Body<TokenExplanationFields>.name(of: \.now)] = .string(RFC3339.text(exchange.member.time.roughSeconds))
             return .sync(.object(explanation))
@@ -83,7 +83,7 @@ enum TokenEndpoints {
 
     // MARK: What they look like
 
-    private static func json(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> JSON {
+    static func describe(_ token: NamedTokenRecord, in view: TokenView, at now: Int64) -> Body<TokenFields> {
         Body<TokenFields> {
             $0.id = token.id
             $0.name = token.name
@@ -95,11 +95,13 @@ enum TokenEndpoints {
             $0.createdByName = view.state.certificates[token.createdBy]?.name
             $0.expiresAt = token.expiresAt
             $0.role = token.roleID.flatMap { view.state.roles[$0]?.name }
-            $0.revoked = token.expiresAt > now && !StatusList.isGood(token, in: view, at: now)
+            let status = TokenStatus(of: token, in: view, at: now)
+            $0.revoked = status == .revoked
             $0.use = Body(UseTracking(view.state)?.lastUse(of: token))
             $0.audience = token.audiences
-            if let key: StoredAPIKey = token.apiKey { $0.key = APIKeyEndpoints.describe(key, at: now) }
-        }.json
+            if let key: StoredAPIKey = token.apiKey { $0.key = APIKeyEndpoints.describe(key, of: token, at: now) }
+            $0.status = status.rawValue
+        }
     }
 
     private static let resolveParameter = EndpointDocument.Parameter(

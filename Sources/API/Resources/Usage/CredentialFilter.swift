@@ -9,9 +9,10 @@ struct CredentialFilter: Sendable {
     enum Parameter: String, CaseIterable {
         case subject, name, scope
         case expiresBefore = "expires_before"
+        case lastFour = "last_four"
         case unusedSince = "unused_since"
 
-        static let ofTokens: [Parameter] = [.subject, .scope, .expiresBefore, .unusedSince]
+        static let ofTokens: [Parameter] = [.subject, .scope, .expiresBefore, .unusedSince, .lastFour]
         static let ofCertificates: [Parameter] = [.expiresBefore, .unusedSince]
         static let ofClients: [Parameter] = [.name, .scope, .unusedSince]
 
@@ -20,6 +21,7 @@ struct CredentialFilter: Sendable {
         private var summary: String {
             switch self {
             case .subject: "Return only tokens with exactly this subject."
+            case .lastFour: "Return only API keys that have a secret with these last four characters."
             case .name: "Return only clients with exactly this name."
             case .scope: "Return only items that grant this scope. For example, admin also grants read."
             case .expiresBefore:
@@ -54,10 +56,12 @@ struct CredentialFilter: Sendable {
     }
 
     var subject: String? { values[.subject] }
+    var lastFour: String? { values[.lastFour] }
 
     func admits(_ token: NamedTokenRecord) -> Bool {
         matches(.subject, token.subject) && grantsScope(token.scopes) && expiresInTime(token.expiresAt)
             && isUnused(tracking?.lastUse(of: token))
+            && lastFour.map { token.apiKey?.hasSecret(endingIn: $0) == true } ?? true
     }
 
     func admits(_ client: OAuthClientRecord) -> Bool {

@@ -4,7 +4,7 @@ package enum EditDistance {
     package static func tolerated(_ word: String) -> Int { word.count <= 3 ? 1 : word.count <= 8 ? 2 : 3 }
 
     /// Words are typed by hand; longer ones are not compared.
-    static let lengthMax = 64
+    package static let lengthMax = 64
 
     package static func between(_ first: String, _ second: String) -> Int {
         let a = Array(first.utf8)

@@ -1,0 +1,32 @@
+package struct SuspensionRequestFields: Fields {
+    package let subject = Field("subject", .text)
+    package let reason = OptionalField("reason", .text, "The reason, for the audit log and for explanations.")
+    package let unseen = Field(
+        "unseen", .boolean, "Set to false to get the status 404 for a subject that has no stored token.", absent: true)
+    package let wait = Field("wait", .wait, "When to respond. Default: everywhere.", absent: "everywhere")
+
+    package init() {}
+}
+
+package struct SuspensionResultFields: Fields {
+    package static let summary: String = "The state of a subject after a request to suspend or resume it."
+
+    package let subject = Field("subject", .string)
+    package let suspended = Field("suspended", .boolean)
+    package let warnings = Field("warnings", .strings)
+    package let effect = Included<ChangeEffectFields>()
+
+    package init() {}
+}
+
+package struct SuspensionFields: Fields {
+    package static let summary: String = "A subject whose tokens and API keys are rejected until it is resumed."
+
+    package let subject = Field("subject", .string)
+    package let createdAt = Field("created_at", .time)
+    package let createdBy = Field("created_by", .string)
+    package let role = NullableField("role", .string, "The role that suspended it, while that role exists.")
+    package let reason = NullableField("reason", .string)
+
+    package init() {}
+}

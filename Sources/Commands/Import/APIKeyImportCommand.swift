@@ -1,0 +1,178 @@
+import ArgumentParser
+import Bodies
+import Intake
+import JOSE
+import Tokens
+import TrustStore
+
+/// `credence token import`.
+struct APIKeyImportCommand: Verb {
+    static let configuration = CommandConfiguration(
+        commandName: "import", abstract: "Import API keys that another system issued, by their hashes.",
+        discussion: """
+            The file is JSON Lines, or CSV with a header. Each key needs subject, and sha256 or sha512: the hash of the whole key, \
+            in hexadecimal or base64. It can have name, scopes, audience, expires_at, last_four and metadata.
+
+            The whole file is checked before anything is imported. Running the command again is safe, and revoked keys stay revoked.
+
+            Example:
+              credence token import keys.csv --audience api.example \\
+                --dry-run --sample < one.key
+            """)
+
+    @Argument(help: "The file, or - to read standard input.", completion: .file()) var file: String
+    @Option(
+        name: [.customLong("scope"), .customLong("scopes")], help: "Scopes of the keys that have none in the file.")
+    var scopes: [String] = []
+    @Option(help: "Audience of the keys that have none in the file. Can be repeated.") var audience: [String] = []
+    @Option(help: "Give the keys to this role, so that its holders can manage them.") var role: String?
+    @Flag(help: "Correct stored keys that differ from the file. Columns that the file lacks stay unchanged.")
+    var update: Bool = false
+    @Flag(help: "Show how the first rows were read and what would happen, and change nothing.") var dryRun: Bool = false
+    @Flag(help: "Read one real key from standard input, and stop unless the file has its hash.") var sample: Bool =
+        false
+    @OptionGroup var connection: ConnectionOptions
+
+    private typealias Counts = Body<APIKeyImportResultFields>
+    private static let fileBytesMax: Int = 1 << 30
+    private static let batchCountMax: Int = 5_000
+    private static let sampleBytesMax: Int = 4_096
+
+    private var fileName: String { StreamArgument.name(ofInput: file) }
+
+    func perform() async throws(CommandFailure) {
+        guard !sample || !StreamArgument.isStandardInput(file) else {
+            throw .usage("--sample reads standard input, so the keys must be in a file")
+        }
+        let remote: Remote = try connection.remote()
+        guard
+            let secondsMax: Int64 = try await remote.get(ConfigCommand.path)[ClusterSetting.apiKeySecondsMax.rawValue]?
+                .integerValue
+        else {
+            throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
+        }
+        let dependsOnState: Bool = update || role != nil
+        if dryRun || dependsOnState { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
+        let keys: APIKeyBatches = try read(secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
+        guard keys.count > 0 else { throw .usage("\(fileName) contains no keys") }
+        if dryRun { show(keys.preview) }
+        if sample { try checkSample(among: keys) }
+        if keys.hasWildcard {
+            Terminal.error("WARNING: a scope contains *, which is not a wildcard in Credence. List the scopes instead.")
+        }
+        if keys.countWithoutScopes > 0, !update {
+            Terminal.error(
+                "WARNING: \(keys.countWithoutScopes) of the keys have no scopes. Pass --scope to give them some.")
+        }
+        if dependsOnState, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
+
+        let (counts, last): (Counts, Counts) = try await send(keys, isDryRun: dryRun, to: remote)
+        var shown: Counts = counts
+        shown.differences = nil
+        connection.format.show(shown.json)
+        for line in counts.differences ?? [] { Terminal.error("  " + Table.printable(line)) }
+        if let count = counts.different {
+            Terminal.error(
+                "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
+            )
+        }
+        try last.effect.requireEverywhere("correction")
+        if dryRun {
+            Terminal.error(
+                "This was a dry run, so nothing was imported."
+                    + (sample ? "" : " Add --sample to check the hashes with a real key."))
+        }
+    }
+
+    private func read(secondsMax: Int64, now: Int64) throws(CommandFailure) -> APIKeyBatches {
+        func failure(_ flaw: APIKeyFile.Flaw) -> CommandFailure {
+            .usage("line \(flaw.line) of \(fileName): \(flaw.message); nothing was imported")
+        }
+        var defaults = JSONObject()
+        if !scopes.isEmpty { defaults["scopes"] = .strings(ClientCommand.names(scopes)) }
+        if !audience.isEmpty { defaults["audience"] = .strings(audience) }
+        var keys = APIKeyFile(defaults: defaults, secondsMax: secondsMax, now: now)
+        var byteCount: Int = 0
+        do throws(CommandFailure) {
+            try StreamArgument.read(file) { (piece) throws(CommandFailure) in
+                byteCount += piece.count
+                guard byteCount <= Self.fileBytesMax else { throw .usage("\(fileName) is larger than 1 GiB; split it") }
+                do throws(APIKeyFile.Flaw) { try keys.read(piece) } catch { throw failure(error) }
+            }
+        } catch {
+            // An unreadable file has the exit code 1.
+            throw byteCount == 0 ? .refused(error.message) : error
+        }
+        do throws(APIKeyFile.Flaw) { return try keys.finish() } catch { throw failure(error) }
+    }
+
+    private func show(_ keys: [ImportAPIKeys.Key]) {
+        Terminal.error("The first rows were read as:")
+        for key in keys {
+            var fields: JSONObject = [
+                "subject": .string(key.subject), "name": .string(key.name), "scopes": .strings(key.scopes),
+                "audience": .strings(key.audiences), "expires_at": .string(TokenCommand.expiry(key.expiresAt)),
+            ]
+            fields["metadata"] = key.secret.metadata.flatMap { try? JSON(trusting: $0) }
+            Terminal.error("  " + Table.cell(.object(fields)))
+        }
+    }
+
+    private func checkSample(among keys: APIKeyBatches) throws(CommandFailure) {
+        if Terminal.isInputTerminal { Terminal.error("Paste one key, and press Enter and Ctrl-D.") }
+        let key: String = PlainText.trimmed(PlainText.of(try Terminal.readInput(bytesMax: Self.sampleBytesMax)))
+        if !key.isEmpty, let line: Int = keys.line(ofKey: key) {
+            return Terminal.error("The sample key has the hash on line \(line).")
+        }
+        for position in key.indices where "|_.:- ".contains(key[position]) {
+            guard let line: Int = keys.line(ofKey: String(key[position...].dropFirst())) else { continue }
+            throw .refused(
+                "line \(line) has the hash of only the part of the key after \"\(key[position])\", so nothing was imported; make your service send only that part, and use it as the sample"
+            )
+        }
+        throw .refused(
+            "no row has the hash of the sample key, so nothing was imported; hashes with a salt or a secret cannot be imported"
+        )
+    }
+
+    /// Returns the sum of all responses, and the last one.
+    private func send(_ all: APIKeyBatches, isDryRun: Bool, to remote: Remote) async throws(CommandFailure) -> (
+        Counts, Counts
+    ) {
+        var (keys, done): (APIKeyBatches, Int) = (all, 0)
+        var sum = Counts { ($0.imported, $0.alreadyStored, $0.revoked, $0.expired) = (0, 0, 0, 0) }
+        var part: Counts = sum
+        let progress = Progress(isDryRun ? "checking" : "importing", of: keys.count)
+        defer { progress.end() }
+        while done < keys.count {
+            progress.show(done)
+            let batch: [JSON] = keys.next(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
+            var request: JSONObject = Body<APIKeyImportFields> {
+                // Only the last request needs to wait, because log entries take effect in order.
+                ($0.wait, $0.role) = (done + batch.count == keys.count ? "everywhere" : "committed", role)
+                if update { $0.update = true }
+                if isDryRun { $0.dryRun = true }
+            }.object
+            request[Body<APIKeyImportFields>.name(of: \.keys)] = .array(batch)
+            do throws(CommandFailure) {
+                part = try await remote.postLong("/1.0/tokens/import", request).decoded(
+                    as: APIKeyImportResultFields.self)
+            } catch {
+                guard done > 0, !isDryRun else { throw error }
+                throw CommandFailure(
+                    status: error.status,
+                    message:
+                        "\(error.message) (\(done) of \(keys.count) keys are done; run this command again to continue)")
+            }
+            sum.imported += part.imported
+            sum.alreadyStored += part.alreadyStored
+            sum.revoked += part.revoked
+            sum.expired += part.expired
+            if let count = part.updated { sum.updated = (sum.updated ?? 0) + count }
+            if let count = part.different { sum.different = (sum.different ?? 0) + count }
+            sum.differences = sum.differences ?? part.differences
+            done += batch.count
+        }
+        return (sum, part)
+    }
+}

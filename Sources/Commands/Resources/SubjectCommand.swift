@@ -1,0 +1,64 @@
+import ArgumentParser
+import Bodies
+import JOSE
+
+struct SubjectCommand: Noun {
+    static let configuration = CommandConfiguration(
+        commandName: "subject", abstract: "Suspend and resume all tokens and API keys of a subject.",
+        subcommands: [Suspend.self, Resume.self, List.self])
+
+    struct Suspend: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Reject a subject's tokens and API keys, including later ones, until it is resumed.",
+            discussion: """
+                Example:
+                  credence subject suspend customer/42 --reason 'invoice overdue'
+                """)
+        @OptionGroup var request: Request
+
+        func perform() async throws(CommandFailure) { try await request.send("suspend") }
+    }
+
+    struct Resume: Verb {
+        static let configuration = CommandConfiguration(
+            abstract: "Accept a suspended subject's tokens and API keys again.")
+        @OptionGroup var request: Request
+
+        func perform() async throws(CommandFailure) { try await request.send("resume") }
+    }
+
+    struct List: Verb {
+        static let configuration = CommandConfiguration(abstract: "List the suspended subjects.")
+        @OptionGroup var connection: ConnectionOptions
+
+        func perform() async throws(CommandFailure) {
+            connection.format.show(
+                try await connection.remote().list("/1.0/subjects/suspended", by: \SuspensionFields.subject),
+                columns: [
+                    .init("SUBJECT", \.subject), .init("SUSPENDED", \.createdAt), .init("BY", \.createdBy),
+                    .init("ROLE", \.role), .init("REASON", \.reason),
+                ])
+        }
+    }
+
+    struct Request: ParsableArguments {
+        @Argument(help: "Subject (sub) of the tokens.") var subject: String
+        @Option(help: "Reason to store with the change.") var reason: String?
+        @Flag(help: "Accept a subject that has no stored token.") var unseen: Bool = false
+        @OptionGroup var connection: ConnectionOptions
+
+        func send(_ verb: String) async throws(CommandFailure) {
+            let remote: Remote = try connection.remote()
+            try await remote.requireVersion(minor: 5, alternative: "upgrade this one")
+            let body = Body<SuspensionRequestFields> { ($0.subject, $0.reason, $0.unseen) = (subject, reason, unseen) }
+            let result: Body<SuspensionResultFields> = try await remote.postLong("/1.0/subjects/" + verb, body.object)
+                .decoded(as: SuspensionResultFields.self)
+            if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }
+            for warning in result.warnings { Terminal.error("WARNING: \(Table.printable(warning))") }
+            try result.effect.requireEverywhere("change")
+            Terminal.error(
+                "\(Table.printable(subject)) is \(result.suspended ? "suspended on every" : "not suspended on any") member."
+            )
+        }
+    }
+}
