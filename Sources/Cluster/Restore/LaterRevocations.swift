@@ -28,53 +28,30 @@ struct LaterRevocations {
             follow(try Command(decoding: entry.payload), at: entry.index)
         }
         changes += removals(now: now) + retirements(now: now) + broadRevocations.flatMap(Self.revocations)
+        for record in latest.suspensions(after: nil) where backup.suspension(of: record.subject) != record {
+            changes.append(SuspendSubject(record.subject, reason: record.hold.reason))
+        }
     }
 
     /// The changes that took away access which the backup grants, and which are not repeated.
     var omittedRestrictions: [LoggedChange] {
-        omitted.filter { AccessEffect.removesAccess($0.command, from: backup, to: latest) }
+        omitted.filter { $0.command.removesAccess(from: backup, to: latest) }
             .map { LoggedChange($0.command, at: $0.index) }
     }
 
     private mutating func follow(_ command: Command, at index: LogIndex) {
-        let change: any Change = command.change
-        let removedTokenExpiry: Int64? = (change as? RemoveNamedToken).flatMap { latest.namedTokens[$0.id]?.expiresAt }
+        let repetition: Repetition = command.repetition(in: latest)
         let effects = latest.apply(command, at: index)
         guard !effects.isRepeat, case .done(let result) = effects.outcome else { return }
-        // Each change is created again, without the versions and roles that it referred to.
-        switch change {
-        case let token as RevokeToken:
-            changes.append(RevokeToken(tokenID: token.tokenID, expiresAt: token.expiresAt, reason: token.reason))
-        case let token as RemoveNamedToken:
-            changes += [RevokeToken(tokenID: token.id, expiresAt: removedTokenExpiry, reason: token.reason), token]
-        case is RevokeTokens, is RevokeDescendants, is RemoveIssuerRule: changes.append(change)
-        case let client as RemoveOAuthClient: changes.append(RemoveOAuthClient(id: client.id))
-        case let client as ChangeOAuthClient where client.secret != nil:
-            let secret = client.secret.map { ChangeOAuthClient.NewSecret(hash: $0.hash, formerSeconds: 0) }
-            changes.append(ChangeOAuthClient(id: client.id, secret: secret))
-            if client.name != nil || client.scopes != nil || client.audiences != nil || client.exchangeFrom != nil {
-                var edit: ChangeOAuthClient = client
-                edit.secret = nil
-                omit(edit, of: command, at: index)
-            }
-        case let rotation as RotateAPIKey:
-            rotationTraces[rotation.hash] = command.actor.trace
-            changes.append(rotation.withoutOverlap)
-        case let renewal as RenewCertificate:
+        changes += repetition.changes
+        if let lost: any Change = repetition.lost, command.actor.method != "member" {
+            omit(lost, of: command, at: index)
+        }
+        if let rotation = command.change as? RotateAPIKey { rotationTraces[rotation.hash] = command.actor.trace }
+        if let renewal = command.change as? RenewCertificate {
             let old: String = renewal.subject(nil).id ?? ""
             let first: String? = renewed.removeValue(forKey: old) ?? backup.certificates[old]?.fingerprint
             if !renewal.terms.isForced { renewed[result.id] = first }
-        case let issuer as RemoveIssuer: changes.append(RemoveIssuer(name: issuer.name))
-        case let authority as RemoveAuthority:
-            changes.append(RemoveAuthority(fingerprint: authority.fingerprint, name: authority.name))
-        // These follow from the difference between the two states.
-        case is Revoke, is RemoveCertificate, is RemoveRole, is RemoveImportedKey, is RetireSigningKey: break
-        // A restore removes all members, join tokens and enrollment tokens.
-        case is RecordBackup, is ChangeMember, is RemoveJoinToken, is RemoveAddToken: break
-        case var edit as ChangeCertificate:
-            edit.replacement = nil
-            omit(edit, of: command, at: index)
-        default: if command.actor.method != "member" { omit(change, of: command, at: index) }
         }
     }
 

@@ -45,7 +45,7 @@ struct ReplayedHistory {
         for entry in keptEntries {
             for applied in try kept.apply([entry]).commands {
                 guard case .done(let result) = applied.outcome,
-                    AccessEffect.addsTrust(applied.command.change, result: result, after: kept.state)
+                    applied.command.addsTrust(result: result, after: kept.state)
                 else { continue }
                 grants.append(LoggedChange(applied.command, at: entry.index))
             }
@@ -56,7 +56,7 @@ struct ReplayedHistory {
             let before: TrustState = rest.state.forReaders
             for applied in try rest.apply([entry]).commands {
                 guard case .done = applied.outcome,
-                    AccessEffect.removesAccess(applied.command, from: before, to: rest.state)
+                    applied.command.removesAccess(from: before, to: rest.state)
                 else { continue }
                 undone.append(LoggedChange(applied.command, at: entry.index))
             }

@@ -60,7 +60,7 @@ extension Member {
             else { return true }
             for record in run.records where record.entry.kind == .command {
                 if case .refused? = record.outcome { continue }
-                if (try? Command(decoding: record.entry.payload)).map(AccessEffect.mayRemoveAccess) ?? true {
+                if (try? Command(decoding: record.entry.payload)).map(\.mayRemoveAccess) ?? true {
                     return true
                 }
             }

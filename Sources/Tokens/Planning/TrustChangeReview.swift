@@ -110,7 +110,8 @@ package struct TrustChangeReview {
             return entry(
                 "Suspended subjects that were resumed, last at \(time)",
                 PlanEntry.auditCommand(kind: "resume_subject", since: since))
-        case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient, .gap:
+        case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient,
+            .deletedRoleClient, .gap:
             return nil
         }
     }

@@ -13,6 +13,7 @@ package enum OverduePolicy: String, Sendable, Hashable, CaseIterable, FieldValue
 /// proposer has already parsed the CA certificate and validated its key and extensions.
 package struct NewAuthority: AppliedChange {
     static let kind = ChangeKind("add_authority", event: "authority-created")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.authority)) }
     var recordsTrace: Bool { true }
 
     /// The SHA-256 of the DER, as 64 lowercase hexadecimal digits. It is the CA's only identifier.
@@ -129,6 +130,7 @@ extension AuthorityRecord: TableRow {
 /// Updates a trusted CA. Nil fields are left unchanged. The certificate and the type cannot be changed.
 package struct ChangeAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_authority", event: "authority-updated")
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .recorded(.authority)) }
 
     package var fingerprint = ""
     package var name: String?
@@ -171,6 +173,12 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let old = before.authorities[fingerprint], let new = after.authorities[fingerprint] else { return false }
+        return new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+            || new.overdue != old.overdue || new.listURL != old.listURL
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
@@ -195,6 +203,7 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
 
 package struct RemoveAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_authority", event: "authority-deleted")
+    var facts: ChangeFacts { .removal }
 
     package var fingerprint = ""
     /// The issuer name of the CA, set if the CA is revoked. No other CA accepts its clients after the removal.
@@ -212,6 +221,10 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("name", &name, .key, since: 2)
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    func repetition(in state: TrustState) -> Repetition {
+        Repetition(changes: [RemoveAuthority(fingerprint: fingerprint, name: name)])
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }

@@ -2,6 +2,7 @@
 /// change that publishes the CRL.
 package struct ClusterListRecord: AppliedChange {
     static let kind = ChangeKind("publish_cluster_list", event: "crl-published")
+    var facts: ChangeFacts { .neutral }
 
     /// The CRL number, which is one higher than that of the previous CRL.
     package var number: Int64 = 0

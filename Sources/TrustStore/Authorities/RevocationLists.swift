@@ -111,6 +111,7 @@ extension RevocationListRecord: TableRow {
 /// Begins the upload of a CRL. The index of this log entry becomes the CRL's ID.
 package struct BeginRevocationList: AppliedChange {
     static let kind = ChangeKind("begin_revocation_list", event: "crl-begun")
+    var facts: ChangeFacts { .neutral }
 
     /// The fingerprint of the CA.
     package var authority = ""
@@ -154,6 +155,7 @@ package struct BeginRevocationList: AppliedChange {
 /// The type is also the change that appends the chunk to an upload in progress.
 package struct RevokedSerialsRecord: AppliedChange {
     static let kind = ChangeKind("add_revoked_serials", event: "crl-continued")
+    var facts: ChangeFacts { .neutral }
 
     /// The ID of the CRL.
     package var list = ""
@@ -235,6 +237,7 @@ extension RevokedSerialsRecord: Row {
 /// Activates a CRL whose upload is complete.
 package struct CommitRevocationList: AppliedChange {
     static let kind = ChangeKind("commit_revocation_list", event: "crl-updated")
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
 
     package var id = ""
 
@@ -243,6 +246,12 @@ package struct CommitRevocationList: AppliedChange {
     package init(id: String) { self.id = id }
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: "list") }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        before.authorities.keys.contains {
+            before.revocationList(ofAuthority: $0) != after.revocationList(ofAuthority: $0)
+        }
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
 
@@ -264,6 +273,7 @@ package struct CommitRevocationList: AppliedChange {
 /// Removes an abandoned upload.
 package struct RemoveRevocationList: AppliedChange {
     static let kind = ChangeKind("remove_revocation_list", event: "crl-dropped")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .added) }
 
     package var id = ""
 

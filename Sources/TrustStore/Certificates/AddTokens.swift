@@ -4,6 +4,7 @@ import HashTreeCollections
 /// restrictions given here.
 package struct NewAddToken: AppliedChange {
     static let kind = ChangeKind("add_add_token", event: "certificate-token-created")
+    var facts: ChangeFacts { .neutral }
     var recordsTrace: Bool { true }
 
     package var id = ""
@@ -124,6 +125,7 @@ extension AddTokenRecord: TableRow {
 
 package struct RemoveAddToken: AppliedChange {
     static let kind = ChangeKind("remove_add_token", event: "certificate-token-deleted")
+    var facts: ChangeFacts { .removal }
 
     package var id = ""
 
@@ -132,6 +134,8 @@ package struct RemoveAddToken: AppliedChange {
     package init(id: String) { self.id = id }
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key) }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates") }
 
@@ -148,6 +152,7 @@ package struct RemoveAddToken: AppliedChange {
 /// concurrent attempts succeeds.
 package struct RedeemAddToken: AppliedChange {
     static let kind = ChangeKind("redeem_add_token", event: "certificate-created")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .certificate) }
 
     /// SHA-256 of the secret.
     package var secretHash: [UInt8] = []
@@ -171,6 +176,11 @@ package struct RedeemAddToken: AppliedChange {
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
         visit("certificate", &certificate, .blob)
         visit("expires_at", &expiresAt, .time, since: 3)
+    }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        guard let token = state.addTokens.values.first(where: { $0.secretHash == secretHash }) else { return nil }
+        return TrustChangeRecord(kind: .enrollment, id: token.roleID ?? "", name: fingerprint, trace: token.trace)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }

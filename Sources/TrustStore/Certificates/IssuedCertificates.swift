@@ -3,6 +3,7 @@ import HashTreeCollections
 /// Records and trusts, in one log entry, a certificate that the proposer signed with the cluster CA.
 package struct IssueCertificate: AppliedChange {
     static let kind = ChangeKind("issue_certificate", event: "certificate-issued")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .certificate) }
     var recordsTrace: Bool { true }
 
     package var entry = NewCertificate()
@@ -105,6 +106,7 @@ extension IssuedCertificateRecord: TableRow {
 /// Deletes the records of issued certificates and removed members whose retention period has passed.
 package struct ForgetIssuedCertificates: AppliedChange {
     static let kind = ChangeKind("forget_issued_certificates", event: "certificates-forgotten")
+    var facts: ChangeFacts { .removal }
 
     /// The maximum number of certificate records that one log entry deletes. The next entry continues with the rest.
     static let countMax = 1_000

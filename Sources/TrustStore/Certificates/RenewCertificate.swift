@@ -97,6 +97,7 @@ package struct RenewalTerms: Sendable, Equatable {
 /// Replaces an entry's certificate with one that the proposer signed with the cluster CA. The entry keeps its trace.
 package struct RenewCertificate: AppliedChange {
     static let kind = ChangeKind("renew_certificate", event: "certificate-renewed", since: 3)
+    var facts: ChangeFacts { ChangeFacts(access: terms.isForced ? .removed : .kept, trust: .certificate) }
 
     /// The certificate to replace. Of two concurrent renewals, the second no longer finds it.
     var fingerprint = ""
@@ -140,6 +141,8 @@ package struct RenewCertificate: AppliedChange {
             throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
         }
     }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 
@@ -241,6 +244,7 @@ package struct RenewCertificate: AppliedChange {
 /// Records that a superseded certificate tried to renew with another key. Two parties may hold its private key.
 package struct NoteRenewalConflict: AppliedChange {
     static let kind = ChangeKind("note_renewal_conflict", event: "certificate-renewal-conflict", since: 3)
+    var facts: ChangeFacts { .removal }
 
     /// The superseded certificate.
     var fingerprint = ""

@@ -12,6 +12,7 @@ package enum TrustedCertificateType: String, Sendable, Hashable, CaseIterable, F
 /// Adds a certificate to the trust store. The proposer has already parsed it and validated its key and validity period.
 package struct NewCertificate: AppliedChange {
     static let kind = ChangeKind("add_certificate", event: "certificate-created")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .certificate) }
     var recordsTrace: Bool { true }
 
     /// The SHA-256 of the DER, as 64 lowercase hexadecimal digits. It is the certificate's only identifier.
@@ -155,6 +156,9 @@ extension TrustedCertificateRecord: TableRow {
 /// Updates a trust store entry. Nil fields are left unchanged. The type cannot be changed.
 package struct ChangeCertificate: AppliedChange {
     static let kind = ChangeKind("change_certificate", event: "certificate-updated")
+    var facts: ChangeFacts {
+        ChangeFacts(access: replacement == nil ? .edited(narrows: narrows) : .removed, trust: .recorded(.certificate))
+    }
 
     /// The new certificate of the entry. The previous certificate stops being trusted at the same moment.
     package struct Replacement: Sendable, Equatable, Record {
@@ -221,6 +225,24 @@ package struct ChangeCertificate: AppliedChange {
         visit("is_renewable", &isRenewable, shown: "renewable", since: 3)
     }
 
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let new = after.certificateEntry(everNamed: fingerprint),
+            let old = before.certificateEntry(everNamed: new.firstFingerprint) ?? before.certificates[fingerprint]
+        else { return false }
+        return new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+            || old.isRenewable && !new.isRenewable
+    }
+
+    func repetition(in state: TrustState) -> Repetition {
+        var edit: ChangeCertificate = self
+        edit.replacement = nil
+        return Repetition(lost: edit)
+    }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        recordsTrace && replacement?.fingerprint != fingerprint ? state.certificates[fingerprint]?.remnant : nil
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 
     var recordsTrace: Bool { replacement != nil && replacement?.allowance == nil }
@@ -269,6 +291,7 @@ package struct ChangeCertificate: AppliedChange {
 
 package struct RemoveCertificate: AppliedChange {
     static let kind = ChangeKind("remove_certificate", event: "certificate-deleted")
+    var facts: ChangeFacts { .removal }
 
     package var fingerprint = ""
     /// The removal is rejected if the entry has a different version. Nil skips the check.
@@ -289,6 +312,10 @@ package struct RemoveCertificate: AppliedChange {
         visit("expected_version", &expectedVersion)
         visit("until", &until, since: 2)
     }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? { state.certificates[fingerprint]?.remnant }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 

@@ -4,6 +4,10 @@ import JOSE
 /// Updates cluster settings atomically.
 package struct ChangeSettings: AppliedChange {
     static let kind = ChangeKind("change_settings", event: "config-updated")
+    var facts: ChangeFacts {
+        ChangeFacts(
+            access: Self.neutral.isSuperset(of: settings.values.keys) ? .kept : .removed, trust: .recorded(.settings))
+    }
 
     var settings = SettingsChange()
     /// The change is rejected if the current settings differ from these.
@@ -25,6 +29,12 @@ package struct ChangeSettings: AppliedChange {
     func checkWhole() throws(CommandRefusal) {
         guard !settings.isEmpty else { throw .invalid("settings", "must name at least one setting") }
     }
+
+    /// These settings do not decide which existing credentials are accepted.
+    private static let neutral: Set<ClusterSetting> = [
+        .joinTokenSeconds, .addTokenSeconds, .tokenSecondsDefault, .keyRotationSeconds, .votersMax,
+        .replaceAfterSeconds, .forgetAfterSeconds, .tokenAlgorithm, .auditTokens, .trackUse, .useReportSeconds,
+    ]
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/settings") }
 

@@ -1,6 +1,7 @@
 /// The first command of every log. It atomically creates the cluster, its first member and its first keys.
 package struct FoundCluster: AppliedChange {
     static let kind = ChangeKind("found_cluster", event: "cluster-founded")
+    var facts: ChangeFacts { .neutral }
 
     /// 32 lowercase hexadecimal digits.
     package var id = ""

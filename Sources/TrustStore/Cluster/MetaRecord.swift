@@ -58,6 +58,7 @@ extension MetaRecord: Row {
 /// level.
 package struct RaiseFeatureLevel: AppliedChange {
     static let kind = ChangeKind("raise_feature_level", event: "cluster-feature-level-raised")
+    var facts: ChangeFacts { .neutral }
 
     package private(set) var level: Int64 = 0
 

@@ -5,6 +5,7 @@ import Raft
 /// offline, without a quorum. A running member never proposes it.
 package struct RebuildCluster: AppliedChange {
     static let kind = ChangeKind("rebuild_cluster", event: "cluster-rebuilt")
+    var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .added) }
 
     package enum Origin: String, Sendable, CaseIterable, FieldValue {
         case backup

@@ -3,6 +3,9 @@ import Raft
 /// Notes in the audit log that a backup was downloaded.
 package struct RecordBackup: AppliedChange {
     static let kind = ChangeKind("record_backup", event: "cluster-backup-downloaded", since: 3)
+    var facts: ChangeFacts {
+        ChangeFacts(access: .kept, trust: keyProtection == .keystore ? .unchanged : .recorded(.backup))
+    }
 
     /// What protects the cluster's encryption key inside the backup.
     package enum KeyProtection: String, Sendable, CaseIterable, FieldValue {
@@ -33,6 +36,8 @@ package struct RecordBackup: AppliedChange {
         visit("backup_index", &backupIndex, .range(0...Int64.max), shown: true)
         visit("key_protection", &keyProtection, shown: true)
     }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("snapshot") }
 

@@ -21,6 +21,7 @@ package struct FormerAuthorityRecord: Sendable, Equatable, Record {
 /// `overlapSeconds`.
 package struct RotateAuthority: AppliedChange {
     static let kind = ChangeKind("rotate_authority", event: "cluster-authority-rotated")
+    var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .added) }
 
     /// DER.
     package var certificate: [UInt8] = []
@@ -87,6 +88,7 @@ package struct RotateAuthority: AppliedChange {
 /// Deletes the previous CA and its key, and switches to a server certificate issued by the new CA.
 package struct EndAuthorityOverlap: AppliedChange {
     static let kind = ChangeKind("end_authority_overlap", event: "cluster-authority-overlap-ended")
+    var facts: ChangeFacts { .removal }
 
     /// The CA to delete, in DER. The change is rejected if it is not the previous CA.
     package var former: [UInt8] = []

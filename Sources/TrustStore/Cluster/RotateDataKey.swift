@@ -4,6 +4,7 @@ import Raft
 /// Atomically replaces the data key, together with the secrets that are encrypted with it.
 package struct RotateDataKey: AppliedChange {
     static let kind = ChangeKind("rotate_data_key", event: "cluster-data-key-rotated")
+    var facts: ChangeFacts { .removal }
 
     /// The ID of the new key. Every value encrypted with the key starts with these bytes.
     package var id: [UInt8] = []

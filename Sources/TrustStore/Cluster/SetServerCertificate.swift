@@ -1,6 +1,9 @@
 /// Replaces the server certificate that all members present to clients.
 package struct SetServerCertificate: AppliedChange {
     static let kind = ChangeKind("set_server_certificate", event: "cluster-certificate-updated")
+    var facts: ChangeFacts {
+        ChangeFacts(access: .removed, trust: isOperators ? .recorded(.serverCertificate) : .unchanged)
+    }
 
     /// Leaf first, DER.
     package var chain: [[UInt8]] = []

@@ -6,6 +6,7 @@ import HashTreeCollections
 /// pruned.
 package struct SetTime: AppliedChange {
     static let kind = ChangeKind("set_time", event: "cluster-time-set", since: 2)
+    var facts: ChangeFacts { .removal }
 
     /// Unix seconds.
     package var seconds: Int64 = 0

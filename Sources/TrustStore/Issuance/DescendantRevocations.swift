@@ -7,6 +7,7 @@ import Raft
 /// The principals' own credentials must be revoked first. Otherwise they can issue new credentials afterwards.
 package struct RevokeDescendants: AppliedChange {
     static let kind = ChangeKind("revoke_descendants", event: "revocation-created", since: 3)
+    var facts: ChangeFacts { .removal }
 
     package struct Source: Sendable, Equatable, Record {
         /// The principal's name, for lists and the audit log.
@@ -59,6 +60,8 @@ package struct RevokeDescendants: AppliedChange {
         writer.put("of", sources.map(\.name))
         if let since = sources.map(\.since).min(), since > 0 { writer.put("since", since) }
     }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 

@@ -5,7 +5,7 @@ extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
     package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
         guard !trace.isEmpty, level < IssuanceTrace.featureLevel || !change.applied.recordsTrace else { return self }
-        if level >= TrustChangeRecord.featureLevel, TrustChangeRecord.resource(of: change) != nil { return self }
+        if level >= TrustChangeRecord.featureLevel, change.applied.facts.recordedKind != nil { return self }
         var actor = self
         actor.trace = IssuanceTrace()
         return actor

@@ -15,6 +15,8 @@ package struct TrustChangeRecord: Sendable, Equatable {
         case deletedToken = "deleted_token"
         case deletedCertificate = "deleted_certificate"
         case deletedClient = "deleted_client"
+        /// Keeps only the name of a client that held a role, for the audit log.
+        case deletedRoleClient = "deleted_role_client"
         /// A suspended subject was resumed.
         case resumption
         /// Changes up to this time may have no record.

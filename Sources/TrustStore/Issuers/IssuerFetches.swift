@@ -33,6 +33,7 @@ package struct IssuerFetch: Sendable, Equatable, Record {
 /// Stores the keys that the issuer currently publishes. Keys that are not among them are removed.
 package struct SetIssuerKeys: AppliedChange {
     static let kind = ChangeKind("set_issuer_keys", event: "issuer-keys-updated", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .added) }
 
     package var issuer = ""
     /// `IssuerRecord.sourceVersion` and `IssuerFetch.asked` when the fetch began.
@@ -79,6 +80,7 @@ package struct SetIssuerKeys: AppliedChange {
 /// Records the result of a fetch that failed or returned unchanged keys.
 package struct NoteIssuerFetch: AppliedChange {
     static let kind = ChangeKind("note_issuer_fetch", event: "issuer-fetched", since: 2)
+    var facts: ChangeFacts { .neutral }
 
     package var issuer = ""
     package var sourceVersion = LogIndex.zero
@@ -113,6 +115,7 @@ package struct NoteIssuerFetch: AppliedChange {
 /// Requests that the leader fetch the issuer's keys, because a member received a token signed with an unknown key.
 package struct AskForIssuerKeys: AppliedChange {
     static let kind = ChangeKind("ask_for_issuer_keys", event: "issuer-keys-asked", since: 2)
+    var facts: ChangeFacts { .neutral }
 
     package var issuer = ""
 

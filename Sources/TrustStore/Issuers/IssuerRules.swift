@@ -129,6 +129,7 @@ extension IssuerRecord {
 
 package struct AddIssuerRule: AppliedChange {
     static let kind = ChangeKind("add_issuer_rule", event: "issuer-updated", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.issuer)) }
 
     package var issuer = ""
     /// An unnamed rule is named after the index of its log entry.
@@ -165,6 +166,7 @@ package struct AddIssuerRule: AppliedChange {
 
 package struct RemoveIssuerRule: AppliedChange {
     static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .recorded(.issuer)) }
 
     package var issuer = ""
     package var name = ""
@@ -180,6 +182,8 @@ package struct RemoveIssuerRule: AppliedChange {
         visit("issuer", &issuer, .issuerName, shown: true)
         visit("name", &name, .issuerName, shown: "rule")
     }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
 

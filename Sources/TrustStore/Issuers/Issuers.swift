@@ -15,6 +15,7 @@ package enum IssuerKeySource: String, Sendable, Hashable, CaseIterable, FieldVal
 /// Adds an external issuer whose tokens the cluster accepts, with its signing keys or their source.
 package struct NewIssuer: AppliedChange {
     static let kind = ChangeKind("add_issuer", event: "issuer-created", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.issuer)) }
     var recordsTrace: Bool { true }
 
     /// The prefix of the subjects of its tokens: `NAME:SUB`.
@@ -190,6 +191,9 @@ extension TrustState {
 /// issuer's tokens.
 package struct ChangeIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_issuer", event: "issuer-updated", since: 2)
+    var facts: ChangeFacts {
+        ChangeFacts(access: .edited { $0.issuers[name] != nil && $1.issuers[name] != nil }, trust: .recorded(.issuer))
+    }
 
     package var name = ""
     package var audiences: [String]?
@@ -303,6 +307,7 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
 /// Removes an issuer. Its tokens, and all tokens derived from them, are then rejected.
 package struct RemoveIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_issuer", event: "issuer-deleted", since: 2)
+    var facts: ChangeFacts { .removal }
 
     package var name = ""
     package var expectedVersion: LogIndex?
@@ -315,6 +320,8 @@ package struct RemoveIssuer: AppliedChange, ConditionalChange {
         visit("name", &name, .issuerName, shown: "issuer")
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveIssuer(name: name)]) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 

@@ -11,6 +11,7 @@ package enum ImportedKeyOrigin: String, Sendable, Hashable, CaseIterable, FieldV
 /// Imports another application's HS256 secret.
 package struct ImportKey: AppliedChange {
     static let kind = ChangeKind("import_key", event: "key-imported")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: origin == .cluster ? .added : .recorded(.key)) }
     var recordsTrace: Bool { true }
 
     /// The proposer derives the ID so that the same secret always gets the same ID, and the ID does not reveal the
@@ -97,6 +98,7 @@ extension ImportedKeyRecord: TableRow {
 
 package struct RemoveImportedKey: AppliedChange {
     static let kind = ChangeKind("remove_imported_key", event: "key-deleted")
+    var facts: ChangeFacts { .removal }
 
     package var id = ""
 
@@ -105,6 +107,8 @@ package struct RemoveImportedKey: AppliedChange {
     package init(id: String) { self.id = id }
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: true) }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("keys", id) }
 

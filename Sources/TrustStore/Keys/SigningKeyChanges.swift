@@ -2,6 +2,7 @@ import HashTreeCollections
 
 package struct NewSigningKey: AppliedChange {
     static let kind = ChangeKind("add_signing_key", event: "key-created")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.key)) }
 
     package enum Start: Sendable, Equatable {
         /// The key signs immediately. This is safe at bootstrap, when there is no other member that could lack the key.
@@ -78,6 +79,7 @@ package struct NewSigningKey: AppliedChange {
 /// for the maximum lifetime of their tokens if that is longer.
 package struct ActivateSigningKey: AppliedChange {
     static let kind = ChangeKind("activate_signing_key", event: "key-activated")
+    var facts: ChangeFacts { .neutral }
 
     package var kid = ""
     package var retiringSeconds: Int64 = 0
@@ -125,6 +127,7 @@ package struct ActivateSigningKey: AppliedChange {
 /// Retires a key after `retiringSeconds`, or immediately if that is 0. An existing deadline can only be moved earlier.
 package struct RetireSigningKey: AppliedChange {
     static let kind = ChangeKind("retire_signing_key", event: "key-retired")
+    var facts: ChangeFacts { .removal }
 
     package var kid = ""
     package var retiringSeconds: Int64 = 0
@@ -141,6 +144,8 @@ package struct RetireSigningKey: AppliedChange {
         visit("retiring_seconds", &retiringSeconds, .span, shown: true)
     }
 
+    func repetition(in state: TrustState) -> Repetition { .implied }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("keys", kid) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
@@ -154,6 +159,7 @@ package struct RetireSigningKey: AppliedChange {
 /// Deletes a key, which must be retired.
 package struct RemoveSigningKey: AppliedChange {
     static let kind = ChangeKind("remove_signing_key", event: "key-deleted")
+    var facts: ChangeFacts { .neutral }
 
     package var kid = ""
 

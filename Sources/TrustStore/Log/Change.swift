@@ -12,6 +12,13 @@ protocol AppliedChange: Change, Record {
     static var refusesFirst: Bool { get }
     /// True for a change that creates a credential and stores the trace of its actor with it.
     var recordsTrace: Bool { get }
+    var facts: ChangeFacts { get }
+
+    /// By default, the change is lost.
+    func repetition(in state: TrustState) -> Repetition
+
+    /// The record that keeps a credential identifiable after this change has deleted or redeemed it.
+    func remnant(in state: TrustState) -> TrustChangeRecord?
     /// The resource that the change affects, for events.
     func subject(_ result: CommandResult?) -> Subject
     /// Applies the change, or throws the reason for rejecting it. A rejected change is rolled back.
@@ -57,6 +64,8 @@ extension AppliedChange {
     static var refusesFirst: Bool { false }
 
     var recordsTrace: Bool { false }
+    func repetition(in state: TrustState) -> Repetition { Repetition(lost: self) }
+    func remnant(in state: TrustState) -> TrustChangeRecord? { nil }
 
     func summarize(to writer: inout RecordWriter) {}
     mutating func nameSubject(in state: TrustState) {}

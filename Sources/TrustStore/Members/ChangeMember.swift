@@ -4,6 +4,7 @@ package import Raft
 /// Updates a member's record. Nil fields are left unchanged.
 package struct ChangeMember: AppliedChange {
     static let kind = ChangeKind("change_member", event: "cluster-member-updated")
+    var facts: ChangeFacts { isLeaving == true ? .removal : .neutral }
 
     package var member = MemberID(high: 0, low: 0)
     /// The change is rejected if the record has a different version. Nil skips the check.
@@ -42,6 +43,8 @@ package struct ChangeMember: AppliedChange {
         visit("summary", &summary, .remark, shown: true)
         visit("failure_domain", &failureDomain, .text, shown: true)
     }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
 
@@ -95,6 +98,7 @@ package struct ChangeMember: AppliedChange {
 
 package struct ChangeMemberAddresses: AppliedChange {
     static let kind = ChangeKind("change_member_addresses", event: "cluster-member-updated")
+    var facts: ChangeFacts { .neutral }
 
     package var member = MemberID(high: 0, low: 0)
     package var addresses: [String] = []
@@ -126,6 +130,7 @@ package struct ChangeMemberAddresses: AppliedChange {
 /// Completes a removal that an operator requested, after the leader has ensured that the member is not a voter.
 package struct RemoveMember: AppliedChange {
     static let kind = ChangeKind("remove_member", event: "cluster-member-removed")
+    var facts: ChangeFacts { .removal }
 
     package var member = MemberID(high: 0, low: 0)
     /// The expiry of the member's certificate, in Unix seconds. The member is remembered as removed until then.
@@ -163,6 +168,7 @@ package struct RemoveMember: AppliedChange {
 /// Stores a new certificate for a member's existing key. The leader proposes it before the current certificate expires.
 package struct RenewMemberCertificate: AppliedChange {
     static let kind = ChangeKind("renew_member_certificate", event: "cluster-member-certificate-renewed")
+    var facts: ChangeFacts { .neutral }
 
     package var member = MemberID(high: 0, low: 0)
     /// The SPKI of the certificate's key. The change is rejected if the member has a different key.

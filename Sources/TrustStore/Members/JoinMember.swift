@@ -5,6 +5,7 @@ package import Raft
 /// derived from that name.
 package struct AddJoinToken: AppliedChange {
     static let kind = ChangeKind("add_join_token", event: "cluster-token-created")
+    var facts: ChangeFacts { .neutral }
     var recordsTrace: Bool { true }
 
     package var id = ""
@@ -125,6 +126,7 @@ extension JoinTokenRecord: TableRow {
 
 package struct RemoveJoinToken: AppliedChange {
     static let kind = ChangeKind("remove_join_token", event: "cluster-token-deleted")
+    var facts: ChangeFacts { .removal }
 
     package var id = ""
 
@@ -133,6 +135,8 @@ package struct RemoveJoinToken: AppliedChange {
     package init(id: String) { self.id = id }
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key) }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
@@ -181,6 +185,7 @@ package struct NewMember: Sendable, Equatable, Record {
 /// Redeems a join token. One log entry consumes the token and adds the member, so a failed join leaves nothing behind.
 package struct JoinMember: AppliedChange {
     static let kind = ChangeKind("join_member", event: "cluster-member-added")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .added) }
 
     package var tokenID = ""
     /// The SHA-256 of the secret that the joining machine presented, 32 bytes. The plaintext secret never enters the

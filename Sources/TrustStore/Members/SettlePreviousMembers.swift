@@ -4,6 +4,7 @@ package import Raft
 /// Records what is known about members that a restore or a recovery has left behind.
 package struct SettlePreviousMembers: AppliedChange {
     static let kind = ChangeKind("settle_previous_members", event: "cluster-previous-members-updated", since: 5)
+    var facts: ChangeFacts { .neutral }
 
     /// Member IDs. Those that are not previous members are ignored.
     package private(set) var members: [String] = []

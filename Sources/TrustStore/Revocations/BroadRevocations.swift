@@ -48,6 +48,7 @@ extension TrustState {
 
 package struct Revoke: AppliedChange {
     static let kind = ChangeKind("revoke", event: "revocation-created")
+    var facts: ChangeFacts { .removal }
 
     /// Like `RevocationTarget`, but the cutoff time is optional. Nil means the leader's timestamp.
     package enum Target: Sendable, Equatable {
@@ -145,6 +146,8 @@ package struct Revoke: AppliedChange {
         if keepsAPIKeys { writer.put("keeps_api_keys", true) }
     }
 
+    func repetition(in state: TrustState) -> Repetition { .implied }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations", result?.id) }
 
     /// Each target has at most one revocation, except for subjects. A second revocation that covers nothing more
@@ -210,6 +213,7 @@ package struct Revoke: AppliedChange {
 /// Undoes a revocation. See `RevocationTarget.canBeWithdrawn` for the kinds that allow it.
 package struct WithdrawRevocation: AppliedChange {
     static let kind = ChangeKind("withdraw_revocation", event: "revocation-deleted")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.revocation)) }
 
     package var id = ""
     /// For the audit log.

@@ -40,6 +40,7 @@ extension RevocationRecord: Row {
 
 package struct RevokeToken: AppliedChange {
     static let kind = ChangeKind("revoke_token", event: "token-revoked")
+    var facts: ChangeFacts { .removal }
     static let refusesFirst = true
 
     /// The token's `jti`, or the hash that is used in its place. Visible ASCII.
@@ -69,6 +70,10 @@ package struct RevokeToken: AppliedChange {
         visit("origin_role_id", &originRoleID, .key, since: RoleShare.featureLevel)
     }
 
+    func repetition(in state: TrustState) -> Repetition {
+        Repetition(changes: [RevokeToken(tokenID: tokenID, expiresAt: expiresAt, reason: reason)])
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", tokenID) }
 
     mutating func nameSubject(in state: TrustState) {
@@ -90,6 +95,7 @@ package struct RevokeToken: AppliedChange {
 /// Many tokens revoked in one entry, for one reason.
 package struct RevokeTokens: AppliedChange {
     static let kind = ChangeKind("revoke_tokens", event: "tokens-revoked")
+    var facts: ChangeFacts { .removal }
 
     /// This many IDs of the maximum length fit in one log entry, with room to spare.
     package static let countMax = 800
@@ -138,6 +144,8 @@ package struct RevokeTokens: AppliedChange {
         writer.put("reason", reason)
     }
 
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
     func tokenSubjects(in state: TrustState) -> [String] { tokens.compactMap { state.namedTokens[$0.id]?.subject } }
@@ -161,6 +169,7 @@ package struct RevokeTokens: AppliedChange {
 /// Prunes the revocations of expired tokens. The leader proposes it.
 package struct ForgetRevocations: AppliedChange {
     static let kind = ChangeKind("forget_revocations", event: "revocations-forgotten")
+    var facts: ChangeFacts { .removal }
 
     /// The maximum number of IDs in the audit summary. The log entry contains all of them.
     private static let idsShownMax = 16

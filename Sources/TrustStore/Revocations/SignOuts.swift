@@ -43,6 +43,7 @@ package enum SignOuts {
 package struct ForgetBroadRevocations: AppliedChange {
     static let kind = ChangeKind(
         "forget_broad_revocations", event: "revocations-forgotten", since: SignOuts.featureLevel)
+    var facts: ChangeFacts { .removal }
 
     /// The most entries of each type that one change removes. The next change removes the rest.
     package static let countMax = 5_000

@@ -4,6 +4,9 @@ package import Raft
 /// Creates a role, or replaces some of its limits. A limit that is nil stays as it is.
 package struct PutRole: AppliedChange {
     static let kind = ChangeKind("put_role", event: "role-changed", since: RoleRecord.featureLevel)
+    var facts: ChangeFacts {
+        ChangeFacts(access: newID == nil ? .edited(narrows: narrows) : .kept, trust: .recorded(.role))
+    }
     var recordsTrace: Bool { newID != nil }
 
     package var name: String = ""
@@ -45,6 +48,18 @@ package struct PutRole: AppliedChange {
         visit("audiences", &audiences, .rolePatterns, shown: true)
         visit("projects", &projects, .rolePatterns, shown: true)
         visit("expires_in_max", &secondsMax, .span, shown: true)
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let role = before.role(named: name), let new: RoleLimits = after.roles[role.id]?.limits else {
+            return false
+        }
+        let old: RoleLimits = role.limits
+        return [\RoleLimits.subjects, \.scopes, \.audiences, \.projects].contains {
+            new[keyPath: $0].lacksAny(of: old[keyPath: $0])
+        }
+            || !old.allow.allSatisfy(new.allow.contains)
+            || new.secondsMax != 0 && (old.secondsMax == 0 || new.secondsMax < old.secondsMax)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("roles", name) }
@@ -95,6 +110,7 @@ package struct PutRole: AppliedChange {
 /// Removes a role and its unused enrollment tokens. Its tokens are rejected from then on, and its certificates stay.
 package struct RemoveRole: AppliedChange {
     static let kind = ChangeKind("remove_role", event: "role-deleted", since: RoleRecord.featureLevel)
+    var facts: ChangeFacts { .removal }
 
     var name: String = ""
     var expectedVersion: LogIndex?
@@ -110,6 +126,8 @@ package struct RemoveRole: AppliedChange {
         visit("name", &name, .roleName, shown: true)
         visit("expected_version", &expectedVersion)
     }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("roles", name) }
 

@@ -20,7 +20,7 @@ package enum RoleQuota {
     package static func check(_ change: any Change, of roleID: String, in state: TrustState, at now: Int64)
         throws(CommandRefusal)
     {
-        for (table, count) in additions(of: change, in: state) where count > 0 {
+        for (table, count) in (change as? any DelegableChange)?.additions(in: state) ?? [] where count > 0 {
             try table.checkRoom(for: count, of: roleID, in: state, at: now)
         }
     }
@@ -75,29 +75,9 @@ package enum RoleQuota {
         return ids
     }
 
-    private static func additions(of change: any Change, in state: TrustState) -> [(Table, Int)] {
-        func revoking(_ ids: [String]) -> [(Table, Int)] {
-            let count: Int = ids.count { !state.revokedTokens.contains($0) }
-            return [(.revokedTokens, count), (.roleRevocations, count)]
-        }
-        switch change {
-        case is RecordToken: return [(.storedTokens, 1)]
-        case let change as SuspendSubject: return state.suspension(of: change.subject) == nil ? [(.suspensions, 1)] : []
-        case is IssueCertificate: return [(.certificates, 1), (.issuedCertificates, 1)]
-        case is NewAddToken: return [(.addTokens, 1)]
-        case let removal as RemoveCertificate: return removal.until == nil ? [] : [(.broadRevocations, 1)]
-        case let revocation as RevokeToken: return revoking([revocation.tokenID])
-        case let revocation as RevokeTokens: return revoking(revocation.tokens.map(\.id))
-        case let removal as RemoveNamedToken: return revoking([removal.id])
-        case let revocation as Revoke:
-            if StackedRevocations.applies(to: revocation.target(at: 0), in: state) { return [(.broadRevocations, 1)] }
-            guard state.broadRevocations[revocation.target(at: 0).name] == nil else { return [] }
-            if case .certificate(let fingerprint) = revocation.target, state.issuedCertificates[fingerprint] != nil {
-                return [(.broadRevocations, 1), (.clusterList, 1)]
-            }
-            return [(.broadRevocations, 1)]
-        default: return []
-        }
+    static func revoking(_ ids: [String], in state: TrustState) -> [(Table, Int)] {
+        let count: Int = ids.count { !state.revokedTokens.contains($0) }
+        return [(.revokedTokens, count), (.roleRevocations, count)]
     }
 }
 

@@ -1,6 +1,6 @@
 import HashTreeCollections
 
-/// Decides which changes a role may make. A kind of change that is not listed here is refused.
+/// Decides which changes a role may make.
 extension RoleRecord {
     /// A member dates a certificate with its own clock, and the log measures it with the leader's.
     private static let clockToleranceSeconds: Int64 = 5
@@ -11,70 +11,8 @@ extension RoleRecord {
     package func check(
         _ change: any Change, in state: TrustState, at now: Int64, by author: String
     ) throws(CommandRefusal) {
-        switch change {
-        case let token as RecordToken:
-            try checkToken(
-                subject: token.subject, scopes: token.scopes, audiences: token.audiences ?? [],
-                seconds: token.expiresAt - token.issuedAt)
-        case let rotation as RotateAPIKey:
-            try require(.tokens)
-            guard let key: NamedTokenRecord = state.namedTokens[rotation.id], key.roleID == id else {
-                throw refusal("only API keys that were issued through this role can be rotated")
-            }
-            try checkToken(key)
-        case let change as EditAPIKeys:
-            try require(.tokens)
-            // Applying an edit checks the new values against the key's role.
-            for edit in change.edits {
-                guard let key: NamedTokenRecord = state.namedTokens[edit.id], key.roleID == id else {
-                    throw refusal("only API keys that were issued through this role can be edited")
-                }
-                guard edit.roleID == nil, edit.newSubject == nil else {
-                    throw refusal("changing the role or the subject of a key requires the admin scope")
-                }
-                if edit.isDisabled == false, let hold: Hold = key.apiKey?.disabled, hold.roleID == nil {
-                    throw refusal("an administrator disabled this key, so enabling it requires the admin scope")
-                }
-            }
-        case let change as SuspendSubject:
-            try require(.revoke)
-            try check(change.subject, among: limits.subjects, "subject")
-        case let change as ResumeSubject:
-            try require(.revoke)
-            try check(change.subject, among: limits.subjects, "subject")
-            guard state.suspension(of: change.subject)?.holds.contains(where: { $0.roleID == id }) ?? true else {
-                throw refusal("an administrator or another role suspended this subject, so this role cannot resume it")
-            }
-        case let token as NoteIssuedToken:
-            try checkToken(subject: token.subject, scopes: token.scopes, audiences: token.audiences, seconds: 0)
-        case let issued as IssueCertificate:
-            try checkCertificate(issued.entry, expiresAt: issued.expiresAt, at: now)
-            // Older members would renew the certificate regardless of the role.
-            guard issued.renewsForSeconds == nil || state.featureLevel >= CertificateRenewalRules.termsLevel else {
-                throw refusal("a renewable certificate requires the admin scope")
-            }
-        case let token as NewAddToken:
-            try checkCertificate(name: token.name, isRestricted: token.isRestricted, projects: token.projects)
-        case let removal as RemoveAddToken:
-            try require(.certificates)
-            guard state.addTokens[removal.id]?.roleID == id else {
-                throw refusal("the enrollment token was not issued through this role")
-            }
-        case let removal as RemoveCertificate:
-            try require(.certificates)
-            // An administrator may have lifted the restriction since.
-            guard let entry = state.certificates[removal.fingerprint], entry.roleID == id, entry.isRestricted else {
-                throw refusal("only restricted certificates that were issued through this role can be removed")
-            }
-        case let revocation as RevokeToken:
-            try checkRevocation(ofToken: revocation.tokenID, verifiedSubject: revocation.verifiedSubject, in: state)
-        case let revocation as RevokeTokens:
-            for token in revocation.tokens { try checkRevocation(ofToken: token.id, in: state) }
-        case let removal as RemoveNamedToken: try checkRevocation(ofToken: removal.id, in: state)
-        case let revocation as Revoke: try checkRevocation(revocation, in: state, by: author)
-        case let backup as RecordBackup: try checkBackup(backup.keyProtection)
-        default: throw refusal("this change requires the admin scope")
-        }
+        guard let change = change as? any DelegableChange else { throw refusal("this change requires the admin scope") }
+        try change.check(against: self, in: state, (now, author))
     }
 
     /// Anyone who can decrypt a backup has every key of the cluster.
@@ -93,7 +31,7 @@ extension RoleRecord {
     }
 
     /// The refusal does not disclose whether a token with this ID is stored, or whose it is.
-    private func checkRevocation(
+    func checkRevocation(
         ofToken tokenID: String, verifiedSubject: String? = nil, in state: TrustState
     ) throws(CommandRefusal) {
         try require(.revoke)
@@ -107,7 +45,7 @@ extension RoleRecord {
         }
     }
 
-    private func checkRevocation(_ revocation: Revoke, in state: TrustState, by author: String) throws(CommandRefusal) {
+    func checkRevocation(_ revocation: Revoke, in state: TrustState, by author: String) throws(CommandRefusal) {
         // Removing a renewable entry revokes its certificates first.
         if case .certificate(let fingerprint) = revocation.target,
             let entry = state.certificateEntry(everNamed: fingerprint),

@@ -98,6 +98,7 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
 /// Changes API keys without changing their secrets. The issue time stays, so no edit escapes a revocation.
 package struct EditAPIKeys: AppliedChange {
     static let kind = ChangeKind("edit_api_keys", event: "tokens-updated", since: 5)
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
     var recordsTrace: Bool { true }
 
     private(set) var edits: [APIKeyEdit] = []
@@ -123,6 +124,14 @@ package struct EditAPIKeys: AppliedChange {
         edit.fields(&summary)
         writer = summary.writer
         if edit.metadata != nil { writer.put("metadata_changed", true) }
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        edits.contains { edit in
+            guard let old = before.namedTokens[edit.id], let new = after.namedTokens[edit.id] else { return false }
+            // A key that was widened may since have been revoked as a descendant of its editor.
+            return APIKeyEdit.widens(new, to: old) || after.revocation(covering: new.trace) != nil
+        }
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", edits.count == 1 ? edits[0].id : nil) }

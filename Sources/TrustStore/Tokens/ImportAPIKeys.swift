@@ -3,6 +3,7 @@ import HashTreeCollections
 /// Stores API keys that another system issued. Applying it again changes nothing.
 package struct ImportAPIKeys: AppliedChange {
     static let kind = ChangeKind("import_api_keys", event: "tokens-imported", since: StoredAPIKey.featureLevel)
+    var facts: ChangeFacts { .neutral }
     var recordsTrace: Bool { true }
 
     package struct Key: Sendable, Equatable, Record {

@@ -3,6 +3,7 @@ import HashTreeCollections
 /// Stores a named record of an issued token. The token itself is not in the command.
 package struct RecordToken: AppliedChange {
     static let kind = ChangeKind("record_token", event: "token-created")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .granting(scopes)) }
     var recordsTrace: Bool { true }
 
     /// The token's `jti`, visible ASCII.
@@ -165,6 +166,7 @@ extension NamedTokenRecord: Row {
 /// Deletes the record and revokes the token.
 package struct RemoveNamedToken: AppliedChange {
     static let kind = ChangeKind("remove_named_token", event: "token-revoked")
+    var facts: ChangeFacts { .removal }
 
     package var id = ""
     package var reason: String?
@@ -185,6 +187,20 @@ package struct RemoveNamedToken: AppliedChange {
     }
 
     mutating func nameSubject(in state: TrustState) { tokenSubject = state.namedTokens[id]?.subject }
+
+    func repetition(in state: TrustState) -> Repetition {
+        Repetition(changes: [
+            RevokeToken(tokenID: id, expiresAt: state.namedTokens[id]?.expiresAt, reason: reason),
+            RemoveNamedToken(id: id, reason: reason),
+        ])
+    }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        guard let token = state.namedTokens[id], token.scopes.contains(where: RoleScope.isNeverDelegated) else {
+            return nil
+        }
+        return TrustChangeRecord(kind: .deletedToken, id: id, name: token.name, subject: token.subject)
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
 

@@ -17,6 +17,7 @@ package enum OAuthClientID {
 /// Creates an OAuth client, which authenticates with an ID and a secret (RFC 6749 §2.3.1).
 package struct NewOAuthClient: AppliedChange {
     static let kind = ChangeKind("add_oauth_client", event: "client-created", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .granting(scopes)) }
     var recordsTrace: Bool { true }
 
     package var id = ""
@@ -133,6 +134,9 @@ extension OAuthClientRecord: TableRow {
 /// Updates an OAuth client. Nil fields are left unchanged.
 package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_oauth_client", event: "client-updated", since: 2)
+    var facts: ChangeFacts {
+        ChangeFacts(access: secret == nil ? .edited(narrows: narrows) : .removed, trust: .recorded(.client))
+    }
 
     /// A new secret, and how long the previous secret remains valid.
     package struct NewSecret: Sendable, Equatable, Record {
@@ -180,6 +184,20 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
     }
 
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let old = before.oauthClients[id], let new = after.oauthClients[id] else { return false }
+        return new.scopes.lacksAny(of: old.scopes) || new.audiences != old.audiences
+            || new.exchangeFrom != old.exchangeFrom
+    }
+
+    func repetition(in state: TrustState) -> Repetition {
+        guard let secret else { return Repetition(lost: self) }
+        var edit: ChangeOAuthClient = self
+        (edit.secret, edit.expectedVersion) = (nil, nil)
+        let rotation = ChangeOAuthClient(id: id, secret: NewSecret(hash: secret.hash, formerSeconds: 0))
+        return Repetition(changes: [rotation], lost: edit == ChangeOAuthClient(id: id) ? nil : edit)
+    }
+
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
     var recordsTrace: Bool { secret != nil }
@@ -224,6 +242,7 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
 
 package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_oauth_client", event: "client-deleted", since: 2)
+    var facts: ChangeFacts { .removal }
 
     package var id = ""
     package var expectedVersion: LogIndex?
@@ -235,6 +254,17 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .clientID, shown: "client")
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveOAuthClient(id: id)]) }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        guard let client = state.oauthClients[id] else { return nil }
+        if client.scopes.contains("admin") {
+            return TrustChangeRecord(kind: .deletedClient, id: id, name: client.name, trace: client.trace)
+        }
+        guard state.featureLevel >= 5, client.scopes.contains(where: RoleScope.isRole) else { return nil }
+        return TrustChangeRecord(kind: .deletedRoleClient, id: id, name: client.name)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }

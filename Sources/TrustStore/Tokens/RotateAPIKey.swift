@@ -3,6 +3,7 @@ import HashTreeCollections
 /// Gives an API key a new secret. With an overlap, earlier overlaps continue. Without one, all earlier secrets end.
 package struct RotateAPIKey: AppliedChange {
     static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: StoredAPIKey.featureLevel)
+    var facts: ChangeFacts { .removal }
     var recordsTrace: Bool { true }
 
     package private(set) var id: String = ""
@@ -21,10 +22,6 @@ package struct RotateAPIKey: AppliedChange {
         self.overlapSeconds = overlapSeconds
     }
 
-    package var withoutOverlap: RotateAPIKey {
-        RotateAPIKey(id: id, hash: hash, prefix: prefix, lastFour: lastFour, overlapSeconds: 0)
-    }
-
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "token_id")
         visit("hash", &hash)
@@ -35,6 +32,10 @@ package struct RotateAPIKey: AppliedChange {
     }
 
     mutating func nameSubject(in state: TrustState) { keySubject = state.namedTokens[id]?.subject }
+
+    func repetition(in state: TrustState) -> Repetition {
+        Repetition(changes: [RotateAPIKey(id: id, hash: hash, prefix: prefix, lastFour: lastFour, overlapSeconds: 0)])
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
 

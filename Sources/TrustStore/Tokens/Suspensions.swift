@@ -43,6 +43,11 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
 
 package struct SuspendSubject: AppliedChange {
     static let kind = ChangeKind("suspend_subject", event: "subject-suspended", since: 5)
+    var facts: ChangeFacts {
+        ChangeFacts(
+            access: .edited { $0.suspension(of: subject) == nil && $1.suspension(of: subject) != nil },
+            trust: .unchanged)
+    }
     private(set) var subject: String = ""
     private var reason: String?
 
@@ -54,6 +59,8 @@ package struct SuspendSubject: AppliedChange {
         visit("subject", &subject, .text, shown: true)
         visit("reason", &reason, .text, shown: true)
     }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("subjects/suspended") }
 
@@ -76,6 +83,7 @@ package struct SuspendSubject: AppliedChange {
 /// Lifts the hold of the acting role. An administrator lifts all holds.
 package struct ResumeSubject: AppliedChange {
     static let kind = ChangeKind("resume_subject", event: "subject-resumed", since: 5)
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.resumption)) }
     private(set) var subject: String = ""
     private var reason: String?
 

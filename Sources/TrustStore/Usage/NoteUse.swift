@@ -3,6 +3,7 @@ import HashTreeCollections
 /// Records that some credentials were used on a day. Unknown credentials are skipped, and a later day is kept.
 package struct NoteUse: AppliedChange {
     static let kind = ChangeKind("note_use", event: "credentials-used", since: UseTracking.featureLevel)
+    var facts: ChangeFacts { .neutral }
     static let refusesFirst: Bool = true
 
     /// This many IDs fit into one log entry, even if each has the maximum length.
