@@ -92,6 +92,20 @@ package enum PastedToken {
         guard text.utf8.count <= textBytesMax else { return nil }
         let trimmed = PlainText.trimmed(text)
         if isWhole(trimmed) { return trimmed }
+        let found: Set<String> = all(in: text, isWhole: isWhole)
+        guard found.count <= 1 else { throw .several(found.count) }
+        return found.first
+    }
+
+    /// The tokens of both kinds, even if they are wrapped. The number of attempts grows with the size of the text.
+    static func wrapped(in text: String) -> Set<String> {
+        guard text.utf8.contains("eyJ".utf8) else { return [] }
+        return all(in: text, triesMax: triesMax + text.utf8.count / 256) {
+            isWholeJWS($0) || !$0.utf8.contains(UInt8(ascii: ".")) && object(ofToken: $0) != nil
+        }
+    }
+
+    private static func all(in text: String, triesMax: Int = triesMax, isWhole: (String) -> Bool) -> Set<String> {
         // Quoted-printable email encodes `=` as `=3D`.
         let pieces = pieces(of: PlainText.visible(text).replacing("=3D", with: "="))
         var found: Set<String> = []
@@ -107,8 +121,7 @@ package enum PastedToken {
             found.insert(token)
             index = next
         }
-        guard found.count <= 1 else { throw .several(found.count) }
-        return found.first
+        return found
     }
 
     /// A run of token characters. `continues` is true if only whitespace or line-wrapping marks separate it from the
@@ -145,6 +158,7 @@ package enum PastedToken {
             triesLeft -= 1
             let piece = index == first ? pieces[index].text[start...] : pieces[index].text
             token += piece.filter { $0 != "=" }
+            guard token.utf8.count <= 2 * JWSCompact.bytesMax else { return nil }
             // Ignore a period that ends the sentence.
             let sentence = token.hasSuffix(".") ? String(token.dropLast()) : token
             if isWhole(sentence) { return (sentence, index + 1) }

@@ -91,7 +91,7 @@ struct RevokeTests {
                 try #require(served.member.view.state.signingKeys.keys.first), served.member.time.roughSeconds
             )
             try await withThrowingTaskGroup(of: Void.self) { group in
-                for number in 0..<RevocationAdvice.credentialsMax {
+                for number in 0..<TypedRevocation.credentialsMax {
                     if number >= 100 { try await group.next() }
                     let token = RecordToken(
                         id: "t\(number)", name: "n", subject: "fleet", scopes: ["app"], keyID: key, issuedAt: now,

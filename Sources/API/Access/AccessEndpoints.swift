@@ -1,6 +1,7 @@
 import Bodies
 import Cluster
 import JOSE
+import Raft
 import Tokens
 import TrustStore
 
@@ -10,10 +11,50 @@ enum AccessEndpoints {
         .getWaiting("/1.0/access", listing) { (exchange) async throws(Problem) in try await list(exchange) },
         .post("/1.0/access/revoke", revoking, reading: AccessRevocationRequestFields.self) {
             (exchange, request) async throws(Problem) in
-            var run = try AccessRevocationRun(request, exchange)
-            return .sync(try await run.perform().json)
+            .sync(try await revoke(request, exchange).json)
         },
     ]
+
+    private static func revoke(_ request: Body<AccessRevocationRequestFields>, _ exchange: Exchange)
+        async throws(Problem) -> Body<AccessRevocationResultFields>
+    {
+        let extent: AccessRevocation.Extent =
+            request.onlyDescendants ? .descendants : request.withDescendants ? .ownAndDescendants : .own
+        guard request.since == nil || extent != .own else {
+            throw request.problem(\.since, "requires with_descendants")
+        }
+        let (view, now): (TokenView, Int64) = (try await exchange.latestView(), exchange.member.time.roughSeconds)
+        let advice: [String] = try await exchange.offLoop {
+            extent == .descendants ? [] : Resolver(in: view, at: now).warnings(forSubject: request.of)
+        }
+        let run = try await RevocationRun(
+            AccessRevocation(
+                of: .holder(request.of), extent: extent, since: request.since ?? 0, reason: request.reason), exchange)
+        let (before, after): ([AccessItem], MemberView) = (run.before.graph.items, exchange.member.view)
+        let remaining: [AccessItem] = run.after.graph.items.filter { $0.standing == .works }
+        // Tokens that were revoked by subject or by trace had no change of their own.
+        let listed = Set((remaining + run.revoked).map(\.id))
+        let revoked: [AccessItem] =
+            run.revoked + before.filter { $0.standing == .works && $0.kind == .token && !listed.contains($0.id) }
+
+        var result = Body<AccessRevocationResultFields>()
+        result.effect = await RevocationEffect.report(
+            id: run.revocationID ?? String(after.index.rawValue), index: after.index,
+            waitsEverywhere: request.wait == "everywhere", at: exchange.member)
+        (result.of, result.complete) = (request.of, !remaining.contains(where: run.revocation.includes))
+        (result.revoked, result.revokedCount) = (
+            AccessReport.list(revoked.map(\.afterRevocation), in: after.state), revoked.total
+        )
+        (result.remaining, result.remainingCount) = (AccessReport.list(remaining, in: after.state), remaining.total)
+        let warnings: [String?] = [
+            extent != .descendants && before.allSatisfy(\.isMade) ? AccessReport.unknownHolderWarning(request.of) : nil,
+            extent == .own ? nil : AccessReport.untracedWarning(since: request.since ?? 0, in: after.tokens, at: now),
+            extent != .own && remaining.contains(where: \.kind.isShared) ? AccessReport.sharedItemsWarning : nil,
+        ]
+        result.warnings = warnings.compactMap(\.self) + advice + run.after.warnings
+        result.remainder = PlanReport.remainder(run.after.stillWorks)
+        return result
+    }
 
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
         guard let holder = try exchange.query.value("of"), !holder.isEmpty else {
@@ -34,7 +75,7 @@ enum AccessEndpoints {
             var access = Body<OwnerAccessFields>()
             access.of = holder
             access.items = AccessReport.list(items, in: view.state)
-            access.count = Int64(items.count)
+            access.count = items.total
             access.warnings = [warning].compactMap(\.self)
             return access.json
         }

@@ -12,11 +12,11 @@ enum PlanReport {
         let listed: [Body<PlanEntryFields>] = entries.prefix(PlanEntryFields.listedMax).map { entry in
             Body {
                 ($0.kind, $0.id, $0.summary, $0.command) = (
-                    entry.kind, entry.id.unlessEmpty, entry.summary, entry.command
+                    entry.kind, entry.id.unlessEmpty, entry.summary, entry.remedy?.command
                 )
             }
         }
-        return (listed, Int64(entries.count))
+        return (listed, entries.reduce(0) { $0 + Int64($1.count) })
     }
 
     static func describe(_ match: Match) -> Body<CredentialMatchFields> {
@@ -27,7 +27,8 @@ enum PlanReport {
             $0.subject = match.subject
             $0.matchedBy = match.way.rawValue
             $0.works = match.works
-            $0.command = PlanEntry.revokeCommand(match.kind, match.id, isUnseen: match.way == .format)
+            $0.command =
+                Remedy.revoke(match.id, kind: match.kind, options: match.way == .format ? ["--unseen"] : []).command
         }
     }
 }

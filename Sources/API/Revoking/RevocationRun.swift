@@ -2,21 +2,27 @@ import Cluster
 import Tokens
 import TrustStore
 
-/// Commits the changes of one revocation. It runs to its end even if it revokes the caller's own credential.
+/// Plans one revocation, commits its changes and checks the result. It runs to its end even if it revokes the caller's own credential.
 struct RevocationRun {
     /// Bounds the duration of one request. The client repeats the request for the rest.
     static let itemChangesMax: Int = 500
     private static let roundsMax: Int = 10
 
+    private typealias Round = (plan: RevocationPlan, actions: [AccessRevocation.Action], next: AccessRevocation)
+
     private let exchange: Exchange
-    private(set) var revocation: AccessRevocation
+    let revocation: AccessRevocation
+    /// The plans from before the first change and after the last one. In a dry run, they are the same.
+    let before: RevocationPlan
+    private(set) var after: RevocationPlan
+    private(set) var undoIDs: [String] = []
     /// The stored items that had a change of their own.
     private(set) var revoked: [AccessItem] = []
     /// The ID of the first revocation that is not of a stored item.
     private(set) var revocationID: String?
     private var itemChangesCount: Int = 0
 
-    init(_ revocation: AccessRevocation, _ exchange: Exchange) throws(Problem) {
+    init(_ revocation: AccessRevocation, isDryRun: Bool = false, _ exchange: Exchange) async throws(Problem) {
         guard revocation.since <= exchange.member.time.roughSeconds else {
             throw .field("since", "is in the future, so nothing was revoked")
         }
@@ -24,36 +30,28 @@ struct RevocationRun {
         guard revocation.holder.kind != .owner || !exchange.view.tokens.isAPIKey(revocation.holder.id) else {
             throw .badRequest("this is an API key and not an owner, so nothing was revoked; use `credence revoke KEY`")
         }
-        self.revocation = revocation
-        self.exchange = exchange
-    }
-
-    mutating func perform() async throws(Problem) {
-        for _ in 0..<Self.roundsMax where itemChangesCount < Self.itemChangesMax {
-            let (next, actions): (AccessRevocation, [AccessRevocation.Action]) = try await evaluate {
-                revocation, view, now in
-                var next: AccessRevocation = revocation
-                let actions: [AccessRevocation.Action] = next.nextRound(in: view, at: now)
-                return (next, actions)
-            }
-            revocation = next
-            if actions.isEmpty { break }
-            for action in actions where action.items.isEmpty || itemChangesCount < Self.itemChangesMax {
+        var round: Round = try await Self.round(of: revocation, isApplied: false, exchange)
+        (self.revocation, self.exchange, before, after) = (revocation, exchange, round.plan, round.plan)
+        for _ in 0..<Self.roundsMax where !isDryRun {
+            for action in round.actions where action.items.isEmpty || itemChangesCount < Self.itemChangesMax {
                 try await apply(action)
             }
+            round = try await Self.round(of: round.next, isApplied: true, exchange)
+            after = round.plan
+            if round.actions.isEmpty || itemChangesCount >= Self.itemChangesMax { break }
         }
     }
 
-    func plan(isApplied: Bool) async throws(Problem) -> RevocationPlan {
-        try await evaluate { RevocationPlan(of: $0, in: $1, at: $2, isApplied: isApplied) }
-    }
-
-    /// Computes a value from the member's newest view, off the request loop.
-    func evaluate<Value: Sendable>(_ work: @escaping @Sendable (AccessRevocation, TokenView, Int64) -> Value)
-        async throws(Problem) -> Value
+    /// Plans with the member's newest view, off the request loop.
+    private static func round(of revocation: AccessRevocation, isApplied: Bool, _ exchange: Exchange)
+        async throws(Problem) -> Round
     {
-        try await exchange.offLoop { [revocation, member = exchange.member] in
-            work(revocation, member.view.tokens, member.time.roughSeconds)
+        try await exchange.offLoop { [member = exchange.member] in
+            let (view, now): (TokenView, Int64) = (member.view.tokens, member.time.roughSeconds)
+            let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: isApplied)
+            var next: AccessRevocation = revocation
+            let actions: [AccessRevocation.Action] = next.nextRound(in: view, at: now, plan: plan)
+            return (plan, actions, next)
         }
     }
 
@@ -64,6 +62,7 @@ struct RevocationRun {
             let committed: Committed = try await exchange.member.propose(action.change, by: acting.actor)
             if action.items.isEmpty, revocationID == nil { revocationID = committed.result.id }
             revoked += action.items
+            if action.canBeUndone { undoIDs.append(committed.result.id) }
         } catch .refused(let refusal)
             where [.clientUnknown, .addTokenUnknown, .joinTokenUnknown].contains(refusal.code)
         {

@@ -33,59 +33,88 @@ enum RevokeEndpoint {
             throw request.problem(\.since, "requires with_descendants")
         }
         if request.withDescendants { try exchange.caller.require(.admin) }
-        do throws(ProposeError) { try await exchange.member.readBarrier() } catch { throw Problem(error) }
+        guard (request.text == nil) != (request.secrets == nil) else {
+            throw request.problem(\.text, "is required, unless secrets is given instead")
+        }
+        let view: TokenView = try await exchange.latestView()
         let roles: [RoleRecord]? = roles(of: exchange)
-        var (match, response): (Match?, Body<RevokeResultFields>) = try await exchange.offLoop {
-            [member = exchange.member] in
-            try resolve(request, with: Resolver(in: member.view.tokens, at: member.time.roughSeconds, roles: roles))
+        var (matches, response): ([Match], Body<RevokeResultFields>) = try await exchange.offLoop {
+            try resolve(request, in: view, at: exchange.member.time.roughSeconds, roles: roles)
         }
-        guard let match else { return response }
-        let revocation = AccessRevocation(
-            of: match, extent: request.withDescendants ? .ownAndDescendants : .own, since: request.since ?? 0,
-            reason: request.reason, roles: roles)
-        var run = try RevocationRun(revocation, exchange)
-        var plan: RevocationPlan = try await run.plan(isApplied: false)
-        response.warnings = plan.warnings
-        (response.stops, response.stopsCount) = PlanReport.list(plan.stops)
+        guard !matches.isEmpty else { return response }
+
+        var runs: [RevocationRun] = []
+        for match in matches {
+            let revocation = AccessRevocation(
+                of: match, extent: request.withDescendants ? .ownAndDescendants : .own, since: request.since ?? 0,
+                reason: request.reason, roles: roles)
+            runs.append(try await RevocationRun(revocation, isDryRun: request.dryRun, exchange))
+        }
+        let stops: [PlanEntry] = runs.flatMap(\.before.stops).distinct
+        let isEnforced: Bool = runs.allSatisfy(\.after.isEnforced)
+        // One match can end what the plan of another one leaves alone.
+        let ended = Set<[String]>(
+            runs.count > 1 && (isEnforced || request.dryRun) ? stops.map { [$0.kind, $0.id] } : [])
+        response.warnings =
+            runs.flatMap(\.before.warnings).reduce(into: []) { if !$0.contains($1) { $0.append($1) } } as [String]
+        (response.stops, response.stopsCount) = PlanReport.list(stops)
         if !request.dryRun {
-            try await run.perform()
-            let effect: Body<RevocationEffectFields> = await RevocationEffect.report(
-                id: "", index: exchange.member.view.index, waitsEverywhere: request.wait == "everywhere",
-                at: exchange.member)
-            (response.index, response.effect.effectiveEverywhere, response.effect.members) = (
-                effect.index, effect.effectiveEverywhere, effect.members
+            response.index = Int64(clamping: exchange.member.view.index.rawValue)
+            response.effect = await exchange.effect(wait: request.wait)
+            (response.outcome, response.undoIDs) = (
+                isEnforced ? .revoked : .incomplete, runs.flatMap(\.undoIDs).unlessEmpty
             )
-            plan = try await run.plan(isApplied: true)
-            response.outcome = plan.isEnforced ? "revoked" : "incomplete"
         }
-        response.remainder = PlanReport.remainder(plan.stillWorks)
+        response.remainder = PlanReport.remainder(
+            runs.flatMap(\.after.stillWorks).distinct.filter { !ended.contains([$0.kind, $0.id]) })
         return response
     }
 
-    /// Returns the only match, if there is one, and the beginning of the response.
-    private static func resolve(_ request: Body<RevokeRequestFields>, with resolver: Resolver) throws(Problem) -> (
-        Match?, Body<RevokeResultFields>
-    ) {
-        let matches: [Match] = resolver.resolve(
-            request.text, kind: request.kind.flatMap(Match.Kind.init), acceptsUnseen: request.unseen,
-            withDescendants: request.withDescendants)
+    /// Returns what to revoke, and the beginning of the response.
+    private static func resolve(
+        _ request: Body<RevokeRequestFields>, in view: TokenView, at now: Int64, roles: [RoleRecord]?
+    ) throws(Problem) -> ([Match], Body<RevokeResultFields>) {
+        let (resolver, kind): (Resolver, Match.Kind?) = (
+            Resolver(in: view, at: now, roles: roles), request.kind.flatMap(Match.Kind.init)
+        )
+        func secrets(_ resolver: Resolver) -> [Match] {
+            resolver.secrets(among: request.secrets ?? Resolver.candidates(in: request.text ?? "")).filter {
+                $0.kind == kind ?? $0.kind
+            }
+        }
+        let matches: [Match] =
+            request.text.map {
+                resolver.resolve(
+                    $0, kind: kind, acceptsUnseen: request.unseen, withDescendants: request.withDescendants)
+            } ?? secrets(resolver)
+        if roles != nil, !matches.isEmpty,
+            secrets(Resolver(in: view, at: now)).count(where: \.works) > secrets(resolver).count(where: \.works)
+        {
+            throw Problem(
+                roleRefusal:
+                    "the text also contains a secret that your role cannot revoke, so nothing was revoked; ask an administrator, or pass one secret at a time"
+            )
+        }
         var response = Body<RevokeResultFields>()
-        response.outcome = "planned"
-        response.matches = matches.prefix(matchesMax).map(PlanReport.describe)
-        if matches.count == 1 { return (matches[0], response) }
+        response.outcome = .planned
+        response.matches = matches.prefix(matches.isAmbiguous ? matchesMax : PlanEntryFields.listedMax).map(
+            PlanReport.describe)
+        if !matches.isEmpty, !matches.isAmbiguous { return (matches, response) }
         let message: String
         if matches.isEmpty {
-            message = "No credential matches, so nothing was revoked. " + resolver.advice(forUnmatched: request.text)
+            message =
+                "No credential matches, so nothing was revoked. "
+                + (request.text.map(resolver.advice) ?? "The input has no current secret of this cluster.")
             guard request.dryRun else { throw .notFound(message) }
-            response.nearMatches = resolver.nearMatches(of: request.text)
+            response.nearMatches = request.text.map(resolver.nearMatches)
         } else {
             message = "The text has \(matches.count) possible meanings, so nothing was revoked."
             let choices: String = matches.prefix(matchesMax).map { "\($0.kind.rawValue) \($0.id)" }.joined(
                 separator: ", ")
             guard request.dryRun else { throw .conflict("\(message) Give one kind and ID: \(choices)") }
         }
-        response.outcome = matches.isEmpty ? "no_match" : "ambiguous"
+        response.outcome = matches.isEmpty ? .noMatch : .ambiguous
         response.message = message
-        return (nil, response)
+        return ([], response)
     }
 }

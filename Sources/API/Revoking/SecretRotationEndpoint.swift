@@ -37,7 +37,7 @@ enum SecretRotationEndpoint {
         try await requireReachableKeyHolders(member)
         let before: TrustState = member.view.state
         let replaced: [EncryptedSecret] = before.encryptedSecrets.filter { SecretRotation.canReplace($0, in: before) }
-        var response = Body<SecretRotationResultFields> { ($0.outcome, $0.warnings) = ("planned", [diskWarning]) }
+        var response = Body<SecretRotationResultFields> { ($0.outcome, $0.warnings) = (.planned, [diskWarning]) }
         (response.stops, response.stopsCount) = PlanReport.list(
             replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) })
         if !request.dryRun {
@@ -54,7 +54,7 @@ enum SecretRotationEndpoint {
                 $0.index > before.lastCommandIndex && ($0.kind == .backup || $0.kind == .member)
             }
             response.outcome =
-                !wasCopied && Set(replaced).isDisjoint(with: after.encryptedSecrets) ? "rotated" : "incomplete"
+                !wasCopied && Set(replaced).isDisjoint(with: after.encryptedSecrets) ? .rotated : .incomplete
         }
         let recent: [PlanEntry] = try await exchange.offLoop {
             TrustChangeReview(in: member.view.tokens, at: member.time.roughSeconds, since: request.since).everything
@@ -96,8 +96,8 @@ enum SecretRotationEndpoint {
         var entries: [PlanEntry] = state.encryptedSecrets.filter { !SecretRotation.canReplace($0, in: state) }.map {
             PlanEntry(
                 kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0) + ", which the cluster cannot replace",
-                command: $0.kind == .importedKey
-                    ? PlanEntry.revokeCommand(.key, $0.id) : "credence cluster update-certificate CERTIFICATE KEY")
+                remedy: $0.kind == .importedKey
+                    ? .revoke($0.id, kind: .key) : .uploadServerCertificate)
         }
         if exchange.settings.bootstrap != nil {
             entries.append(

@@ -43,6 +43,14 @@ struct FieldKind<Value: Sendable>: Sendable {
         return copy
     }
 
+    /// One case of an enumeration. A response with another word is rejected, so it cannot be mistaken for a success.
+    static func cases(_: Value.Type) -> FieldKind where Value: CaseIterable & RawRepresentable<String> {
+        let words: FieldForm = FieldKind<String>.values(Value.self).form
+        return FieldKind(
+            words.schema, read: { $0.stringValue.flatMap(Value.init) }, write: { .string($0.rawValue) },
+            check: words.checkRequest)
+    }
+
     var nullable: FieldKind<Value?> {
         FieldKind<Value?>(
             .nullable(form.schema), read: { $0 == .null ? .some(nil) : read($0).map(Optional.some) },

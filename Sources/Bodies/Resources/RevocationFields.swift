@@ -127,3 +127,13 @@ package struct ChangeEffectFields: Fields {
 
     package init() {}
 }
+
+package struct WithdrawalResultFields: Fields {
+    package static let summary: String = "The result of undoing a revocation."
+
+    package let undone = OptionalField("undone", .object(RevocationFields.self))
+    package let warnings = OptionalField("warnings", .strings, "What still rejects the subject or the certificate.")
+    package let effect = Included<ChangeEffectFields>()
+
+    package init() {}
+}

@@ -2,9 +2,16 @@ import JOSE
 import Tokens
 
 package struct RevokeRequestFields: Fields {
-    package let text = Field(
+    package static let secretsMax: Int = 10_000
+
+    package let secrets = OptionalField(
+        "secrets", .strings(max: Self.secretsMax, each: JWSCompact.bytesMax),
+        "Instead of text: strings from a leak. Each one that is a secret of this cluster is revoked, and the others are ignored."
+    )
+    package let text = OptionalField(
         "text", .string(min: 1, max: JWSCompact.bytesMax),
-        "A token, a client secret, a subject, or the name, ID or fingerprint of a credential, a key or an issuer.")
+        "Text that contains secrets, a certificate in PEM, a subject, or the name, ID, hash or fingerprint of a credential, a key or an issuer."
+    )
     package let kind = OptionalField(
         "kind", .values(Match.Kind.self),
         "Match only this kind: \(Match.Kind.allCases.map(\.rawValue).joined(separator: ", ")).")
@@ -32,8 +39,14 @@ package struct RevokeRequestFields: Fields {
 package struct RevokeResultFields: Fields {
     package static let summary: String = "The plan or the result of revoking what a text identifies."
 
+    package enum Outcome: String, Sendable, CaseIterable {
+        case planned
+        case noMatch = "no_match"
+        case ambiguous, revoked, incomplete
+    }
+
     package let outcome = Field(
-        "outcome", .values(["planned", "no_match", "ambiguous", "revoked", "incomplete"]),
+        "outcome", .cases(Outcome.self),
         "revoked means that a check after the revocation found everything in the plan rejected. After incomplete, repeat the request."
     )
     package let matches = Field("matches", .objects(CredentialMatchFields.self))
@@ -45,6 +58,7 @@ package struct RevokeResultFields: Fields {
     package let stopsCount = OptionalField("stops_count", .integer)
     package let remainder = Included<StillWorksFields>()
     package let index = OptionalField("index", .integer, "The log index of the revocation.")
+    package let undoIDs = OptionalField("undo_ids", .strings, "The IDs of the new revocations that can be undone.")
     package let effect = Included<ChangeEffectFields>()
 
     package init() {}
@@ -101,8 +115,10 @@ package struct SecretRotationRequestFields: Fields {
 package struct SecretRotationResultFields: Fields {
     package static let summary: String = "The plan or the result of replacing the cluster's secrets."
 
+    package enum Outcome: String, Sendable, CaseIterable { case planned, rotated, incomplete }
+
     package let outcome = Field(
-        "outcome", .values(["planned", "rotated", "incomplete"]),
+        "outcome", .cases(Outcome.self),
         "incomplete means that an old secret remains, or that the new ones were copied during the rotation. Repeat the request."
     )
     package let token = OptionalField("token", .string, "A new admin token. It is returned only once.")

@@ -144,7 +144,7 @@ enum AddSecret {
     static let bytes = 32
 
     static func hash(of secret: String) -> [UInt8] {
-        SHA256.hash(Array("credence add secret\0\(secret)".utf8))
+        TokenSecretHash.ofEnrollment(secret)
     }
 
     static func tokenID(of secret: String) -> String {

@@ -2,6 +2,7 @@ import Crypto
 package import Intake
 import JOSE
 import Notation
+import Tokens
 
 extension JoinToken {
     package init(text: String) throws(StartError) {
@@ -33,7 +34,7 @@ extension JoinToken {
 /// What the cluster keeps of a join secret: enough to recognise it, nothing to redeem it with.
 package enum JoinSecret {
     package static func hash(of secret: String) -> [UInt8] {
-        SHA256.hash(Array("credence join secret\0\(secret)".utf8))
+        TokenSecretHash.ofJoin(secret)
     }
 
     /// The token's id is a hash of the secret too. A member that repeats its join after the token

@@ -1,4 +1,5 @@
 import Intake
+import TrustStore
 
 /// Reads the token IDs that a user wants to revoke, and rejects text that cannot identify a token.
 enum TokenIDList {
@@ -50,12 +51,12 @@ enum TokenIDList {
 
     /// The description never repeats the text, which may be a secret.
     private static func flaw(of id: String, anyFormat: Bool) -> String? {
-        if TokenIDText.isStandard(id) { return nil }
+        if TokenIDText.isStandard(id) || APIKeyHash.parsing(id) != nil { return nil }
         if id.contains("eyJ"), TokenArgument.looksLikeToken(id) {
-            return "contains a whole token. Pass its ID, or revoke it with `credence revoke token`."
+            return "contains a whole token. Pass its ID, or revoke it with `credence revoke`."
         }
         if !APIKeyText.all(in: id).isEmpty {
-            return "contains an API key. Pass its ID, or revoke it with `credence revoke token`."
+            return "contains an API key. Pass its ID, or revoke it with `credence revoke`."
         }
         let isOneWord = !id.isEmpty && id.utf8.allSatisfy { (0x21...0x7E).contains($0) && !",;|".utf8.contains($0) }
         if !isOneWord || TokenIDText.hasSurroundingText(id) {

@@ -9,6 +9,8 @@ struct TokenDocument {
     /// Nil if the file has no token yet.
     var claims: JWTClaims? { Self.claims(of: Array(bytes[range])) }
 
+    var token: String? { claims == nil ? nil : String(decoding: bytes[range], as: UTF8.self) }
+
     /// Nil if it is unclear where the token belongs. Without a token, the file may only have a placeholder of one line.
     init?(_ bytes: [UInt8]) {
         let tokens: [ArraySlice<UInt8>] = bytes.split { !Self.isOfToken($0) }.filter {

@@ -10,7 +10,7 @@ struct TokenRenewCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "renew", abstract: "Keep a valid token for an OAuth client in a file.",
         discussion: """
-            If the token in --out has more than a third of its lifetime left, the command does nothing and exits with \
+            If the token in --out has more than a third of its lifetime left and is not rejected, the command exits with \
             code 0. Otherwise it requests a token with the client credentials grant, replaces the file atomically and \
             runs --then. The client authenticates with --secret-file or with --cert. Run the command from a timer, such \
             as credence-token@.timer.
@@ -35,7 +35,7 @@ struct TokenRenewCommand: Verb {
         help: "Token lifetime, in seconds or with a unit (30m, 12h). It can only shorten the cluster's default.")
     var expiresIn: String?
     @Flag(help: "Bind the token to the certificate in --cert.") var certificateBound = false
-    @Flag(help: "Request a new token even if the current one is not due, for example after it was revoked.")
+    @Flag(help: "Request a new token even if the current one is not due.")
     var force = false
     @OptionGroup var hook: RenewalHook
     @OptionGroup var connection: ConnectionOptions
@@ -49,13 +49,14 @@ struct TokenRenewCommand: Verb {
         let client = try client()
         let file: FileLocation = try tokenFile()
         let pending: FileLocation = file.appending(".pending")
-        if let outcome = current(of: client, in: file), pending.status == nil {
+        let rejected: String? = current(of: client, in: file) == nil ? nil : try await rejectedToken(in: file)
+        if rejected == nil, let outcome = current(of: client, in: file), pending.status == nil {
             return outcome.show(as: connection.format)
         }
         let lock = try RenewalLock(for: out)
         defer { lock.release() }
         var outcome: RenewalOutcome
-        if let current = current(of: client, in: file) {
+        if rejected == nil || rejected != (try? document(in: file).token), let current = current(of: client, in: file) {
             outcome = current
         } else {
             outcome = try await replace(file, marking: pending, as: client)
@@ -101,6 +102,31 @@ struct TokenRenewCommand: Verb {
             (claims.object["cnf"] != nil) == certificateBound, let outcome = outcome(claims)
         else { return nil }
         return WallClock.nowSeconds() < outcome.dueAt ? outcome : nil
+    }
+
+    /// The token in the file, if a member rejects it. A member that cannot decide is no reason to replace it.
+    private func rejectedToken(in file: FileLocation) async throws(CommandFailure) -> String? {
+        guard let token: String = try document(in: file).token else { return nil }
+        let request = ClientRequest(method: .get, target: "/auth/verify", fields: [.authorization: "Bearer " + token])
+        let response: ClientResponse
+        do throws(CommandFailure) {
+            response = try await connection.anonymous(presentingCertificate: certificateBound).remote.send(request)
+        } catch {
+            // The cluster has a new CA, or this is another cluster. The next renewal would fail too.
+            if error.isServerUntrusted { throw error }
+            Terminal.error("WARNING: the token was not checked: \(error.message)")
+            return nil
+        }
+        if response.status == .unauthorized {
+            guard !response.body.contains("subject_suspended".utf8) else {
+                throw .refused("the client is suspended, so a new token would be rejected too")
+            }
+            return token
+        }
+        if response.status != .ok {
+            Terminal.error("WARNING: the token was not checked: HTTP status \(response.status.code)")
+        }
+        return nil
     }
 
     private func replace(_ file: FileLocation, marking pending: FileLocation, as client: TokenClient)

@@ -6,7 +6,7 @@ import JOSE
 
 struct AccessCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "access", abstract: "List or revoke all credentials of one person or service.",
+        commandName: "access", abstract: "List all credentials of one person or service.",
         subcommands: [List.self, Revoke.self])
 
     fileprivate static var holderHelp: ArgumentHelp {
@@ -47,12 +47,7 @@ extension AccessCommand {
     struct Revoke: Verb {
         static let configuration = CommandConfiguration(
             abstract: "Revoke an owner's certificates, OAuth clients and tokens.",
-            discussion: """
-                Use this command when a person leaves or a laptop is lost. Credentials that the owner issued to others stay valid, unless you pass --with-descendants. It is safe to run the command again.
-
-                Example:
-                    credence access revoke alice --with-descendants --since 2d --wait everywhere
-                """)
+            shouldDisplay: false)
         @Argument(help: AccessCommand.holderHelp, completion: Completion.names("certificates")) var holder: String
         @Flag(help: "Also revoke everything that the owner issued, at any depth, including unnamed tokens.")
         var withDescendants = false

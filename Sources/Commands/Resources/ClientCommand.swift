@@ -175,7 +175,7 @@ extension ClientCommand {
             try ClientCommand.show(response, connection)
             let grant: Body<OAuthClientSecretFields> = try response.decoded(as: OAuthClientSecretFields.self)
             Terminal.error(
-                "Tokens that the client has obtained stay valid. After a leak, end them with `credence revoke --kind owner --unseen \(Table.printable(grant.clientID))`."
+                "Tokens that the client has obtained stay valid. After a leak, end its own tokens with `credence revoke --kind owner --unseen \(Table.printable(grant.clientID))`, or remove the client to end exchanged ones too."
             )
             try grant.rotation.report()
         }

@@ -143,7 +143,7 @@ extension ClusterCommand {
             discussion: """
                 Run this after removing a member whose disk may be compromised. That disk cannot decrypt \
                 anything that is encrypted from now on. It still contains the existing signing keys, so also \
-                replace them with `credence key rotate` and `credence revoke key`.
+                replace them with `credence key rotate` and `credence revoke`.
                 """)
         @OptionGroup var connection: ConnectionOptions
 

@@ -8,7 +8,7 @@ enum RevocationCheck {
         guard let confirmed = response.confirmed, confirmed < count else { return }
         throw .refused(
             "the revocation was committed, but a check afterwards found only \(confirmed) of \(count) tokens revoked. "
-                + "Run the command again.")
+                + Table.printable(response.warnings?.first ?? "Run the command again."))
     }
 
     /// The closing message for a list of IDs.

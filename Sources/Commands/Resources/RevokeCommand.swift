@@ -1,5 +1,6 @@
 import ArgumentParser
 import Bodies
+import Crypto
 import EventLoop
 import HTTP
 import Intake
@@ -18,9 +19,9 @@ struct RevokeCommand: Noun {
               credence revoke alice --with-descendants --since 2d
             """,
         subcommands: [
-            RevokeCredentialCommand.self, Subject.self, RevocationCommand.List.self, Undo.self, Tokens.self, Everything.self,
+            RevokeCredentialCommand.self, RevocationCommand.List.self, Undo.self, Tokens.self, Everything.self,
+            Subject.self, Token.self, Issuer.self, Key.self, Certificate.self,
         ],
-        groupedSubcommands: [CommandGroup(name: "Revoke one kind, without a plan", subcommands: [Token.self, Issuer.self, Key.self, Certificate.self])],
         defaultSubcommand: RevokeCredentialCommand.self)
 
     struct Undo: Verb {
@@ -33,11 +34,7 @@ struct RevokeCommand: Noun {
 
     struct Token: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Revoke a token.",
-            discussion: """
-                Example:
-                  credence revoke token ci-deploy --reason leaked --wait everywhere
-                """)
+            abstract: "Revoke a token.", shouldDisplay: false)
         @OptionGroup var revocation: TokenRevocation
 
         func perform() async throws(CommandFailure) {
@@ -47,11 +44,7 @@ struct RevokeCommand: Noun {
 
     struct Subject: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Revoke all tokens issued to a subject so far.",
-            discussion: """
-                Example:
-                  credence revoke subject alice --reason 'lost laptop'
-                """)
+            abstract: "Revoke all tokens issued to a subject so far.", shouldDisplay: false)
         @Argument(help: "Subject (sub) of the tokens.") var subject: String
         @Option(help: "Revoke only tokens issued at or before this time: a timestamp, a date (includes the whole day), or an age such as 12h.") var before: String?
         @Flag(help: "Also revoke the certificates, tokens, join tokens and enrollment tokens that this subject created for others.") var withDescendants = false
@@ -65,7 +58,7 @@ struct RevokeCommand: Noun {
     }
 
     struct Issuer: Verb {
-        static let configuration = CommandConfiguration(abstract: "Revoke all tokens that an external issuer has issued so far.")
+        static let configuration = CommandConfiguration(abstract: "Revoke all tokens that an external issuer has issued so far.", shouldDisplay: false)
         @Argument(help: "Name of the issuer, as shown by `credence issuer list`.", completion: Completion.names("issuers")) var name: String
         @Option(help: "Revoke only tokens issued at or before this time: a timestamp, a date (includes the whole day), or an age such as 12h.") var before: String?
         @OptionGroup var options: RevocationOptions
@@ -78,7 +71,7 @@ struct RevokeCommand: Noun {
     }
 
     struct Key: Verb {
-        static let configuration = CommandConfiguration(abstract: "Revoke a signing key. All tokens it signed are rejected immediately and permanently.")
+        static let configuration = CommandConfiguration(abstract: "Revoke a signing key. All tokens it signed are rejected immediately and permanently.", shouldDisplay: false)
         @Argument(help: "Key ID (kid).", completion: Completion.names("keys")) var id: String
         @OptionGroup var options: RevocationOptions
 
@@ -90,31 +83,28 @@ struct RevokeCommand: Noun {
     struct Certificate: Verb {
         static let configuration = CommandConfiguration(
             abstract: "Revoke a client certificate.",
-            discussion: "This applies to connections that use the certificate, tokens signed with its key, and tokens bound to it.")
+            discussion: "This applies to connections that use the certificate, tokens signed with its key, and tokens bound to it.", shouldDisplay: false)
         @Argument(help: "Name, fingerprint or file of the certificate.", completion: Completion.names("certificates")) var certificate: String
         @Flag(help: "Also revoke the certificates, tokens, join tokens and enrollment tokens that were created with this certificate.") var withDescendants = false
         @OptionGroup var options: RevocationOptions
 
         func perform() async throws(CommandFailure) {
             let remote = try options.connection.remote()
-            // The lookup below remains for files, short prefixes and members before 0.4.0.
-            let dryRun = Body<RevokeRequestFields> { ($0.text, $0.kind, $0.dryRun) = (certificate, "certificate", true) }
-            if !PrivateFile.exists(certificate), FingerprintText.whole(certificate) == nil,
-                let plan = try? await remote.post(RevokeCredentialCommand.path, dryRun.object).decoded(as: RevokeResultFields.self),
-                plan.outcome == "planned", let match = plan.matches.first, match.matchedBy != "name" || TrustArgument.beginning(certificate) == nil
-            {
-                return try await AccessRemoval(options: options).revoke(Body { $0.certificate = match.id }, of: match.id, withDescendants: withDescendants)
+            let isFile = certificate.contains("/") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
+            let isName = !PrivateFile.exists(certificate) && TrustArgument.beginning(certificate) == nil
+            var (target, holder): (String, String?) = (certificate, nil)
+            if isName, let matches = try await remote.matches(of: certificate, kind: "certificate"), matches.count == 1 {
+                target = matches[0].id
+            } else if isFile {
+                target = try FileArgument.client(certificate)
+                holder = (try? await remote.matches(of: target, kind: "certificate"))?.first?.id ?? (try? Crypto.Certificate(pem: target))?.fingerprint
+            } else if let matches = try await remote.matches(of: certificate, kind: "certificate"), matches.map(\.matchedBy) == ["fingerprint_prefix"] {
+                target = matches[0].id
+            } else {
+                // As for the `trust` commands. This handles short prefixes and members before 0.4.0.
+                target = try await TrustArgument.whole(certificate, remote)
             }
-            var isFile = certificate.contains("/") || FingerprintText.whole(certificate) == nil && PrivateFile.exists(certificate)
-            // A name may have a dot, as a file that is not there has.
-            if !isFile, certificate.contains(".") { isFile = (try? await TrustArgument.fingerprint(certificate, remote)) == nil }
-            var fingerprint = isFile ? try FileArgument.fingerprint(certificate) : try await TrustArgument.whole(certificate, remote)
-            if isFile, let entry = try await LostRenewal(file: certificate, at: remote) {
-                try await entry.revokeFile(reason: options.reason, at: remote)
-                fingerprint = entry.entryFingerprint
-            }
-            try await AccessRemoval(options: options).revoke(
-                Body { $0.certificate = fingerprint }, of: fingerprint, withDescendants: withDescendants)
+            try await AccessRemoval(options: options).revoke(Body { $0.certificate = target }, of: holder ?? target, withDescendants: withDescendants)
         }
     }
 
@@ -157,35 +147,28 @@ struct TokenRevocation: ParsableArguments {
         let text = try TokenArgument.read(token)
         if TokenArgument.looksLikeToken(text) { return try await options.revoke(Body { $0.token = text }, of: TokenArgument.claims(text)) }
         let remote = try options.connection.remote()
-        if await Self.isAPIKey(text, remote) { return try await options.revoke(Body { $0.token = text }) }
-        let known: Body<TokenFields>?
-        do throws(CommandFailure) {
-            known = try await Self.known(text, remote)
-        } catch {
-            // A role may allow revoking without listing. The member then checks that the ID is stored.
-            guard error.code == .missingScope, let id = try? TokenIDList.id(in: text, anyFormat: anyFormat) else { throw error }
-            return try await options.revoke(Body { $0.tokenID = id })
+        guard let matches = try await remote.matches(of: text, kind: "token") else {
+            return try await revoke(text, stored: Self.known(text, remote).map { ($0.id, $0.json) })
         }
-        if let known, known.id != text, TokenIDText.isStandard(text) {
-            // The name could hide the ID of an unnamed token, so both are revoked. Roles cannot revoke such an ID.
-            do throws(CommandFailure) { _ = try await remote.post("/1.0/revocations", Body<RevocationRequestFields> { $0.tokenID = text }.object) } catch {
-                if unseen { throw error }
-            }
+        if matches.first?.matchedBy == "secret" || !APIKeyText.all(in: text).isEmpty { return try await options.revoke(Body { $0.token = text }) }
+        let stored = matches.filter { $0.matchedBy != "format" }
+        guard stored.count <= 1 else {
+            throw .refused("\(stored.count) tokens have this name; pass one of these IDs: \(stored.map(\.id).joined(separator: ", "))")
         }
-        if let known { return try await options.revoke(Body { $0.tokenID = known.id }, of: known.json) }
+        // The name could hide the ID of an unnamed token, so both are revoked.
+        for match in matches where match.matchedBy == "format" {
+            _ = try await remote.post("/1.0/revocations", Body<RevocationRequestFields> { $0.tokenID = match.id }.object)
+        }
+        try await revoke(text, stored: stored.first.map { ($0.id, $0.json) })
+    }
+
+    private func revoke(_ text: String, stored: (id: String, details: JSON)?) async throws(CommandFailure) {
+        if let stored { return try await options.revoke(Body { $0.tokenID = stored.id }, of: stored.details) }
         guard unseen else {
             throw .refused("no stored token has this name or ID, so nothing was revoked. To revoke an unnamed token, pass the token itself, or its ID with --unseen")
         }
         let id = try TokenIDList.id(in: text, anyFormat: anyFormat)
         try await options.revoke(Body { $0.tokenID = id })
-    }
-
-    /// An imported key has no format of its own, so only a member can recognize it.
-    private static func isAPIKey(_ text: String, _ remote: Remote) async -> Bool {
-        guard APIKeyText.all(in: text).isEmpty else { return true }
-        let check = Body<TokenCheckFields> { $0.token = text }
-        guard text.utf8.count >= 16, let verdict = try? await remote.post("/1.0/tokens/verify", check.object).decoded(as: TokenVerificationFields.self) else { return false }
-        return verdict.tokenID != nil
     }
 
     /// By its id, or by its name.
@@ -196,7 +179,7 @@ struct TokenRevocation: ParsableArguments {
         if let token = tokens.first(where: { $0.id == text }) { return token }
         let named = tokens.filter { $0.name == text }
         guard named.count <= 1 else {
-            throw .refused("\(named.count) tokens have this name; pass one of these IDs: \(named.map(\.id).joined(separator: ", "))")
+            throw .refused("\(named.count) tokens have this name; pass one of these IDs: \(named.prefix(20).map(\.id).joined(separator: ", "))")
         }
         let id = TokenIDText.unwrapped(text)
         guard named.isEmpty, id != text else { return named.first }
@@ -226,6 +209,7 @@ struct RevocationOptions: ParsableArguments {
         try RevocationCheck.require(revocation, count: 1)
         let until = what.before.map { "tokens issued up to \(RFC3339.text($0))" }
         show(revocation.json, effect: revocation.effect, of: Self.described(token) ?? until, isUnstored: revocation.stored == 0)
+        if what.subject ?? what.certificate != nil, connection.format == .table { Terminal.error(PlanText.undoing([revocation.effect.id])[0]) }
         return revocation
     }
 
@@ -261,10 +245,15 @@ extension RevocationOptions {
 
 struct RevocationCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "revocation", abstract: "List and undo revocations.", subcommands: [List.self, Remove.self])
+        commandName: "revocation", abstract: "List and undo revocations.", shouldDisplay: false, subcommands: [List.self, Remove.self])
 
     static func undo(_ id: String, _ connection: ConnectionOptions) async throws(CommandFailure) {
-        _ = try await connection.remote().delete("/1.0/revocations/\(PercentEncoding.encode(id))")
+        let result = try await connection.remote().delete("/1.0/revocations/\(PercentEncoding.encode(id))?wait=everywhere").decoded(as: WithdrawalResultFields.self)
+        if let text = connection.format.text(of: result.json) { Terminal.out(text) }
+        let target: String = (result.undone?.subject ?? result.undone?.certificate).map { " of \(Table.printable($0))" } ?? ""
+        let reach: String = result.effect.effectiveEverywhere == true ? " on every member" : ", but not every member has confirmed that"
+        Terminal.error("Revocation \(Table.printable(id))\(target) is undone\(reach).")
+        for warning in result.warnings ?? [] { Terminal.error("WARNING: \(Table.printable(warning))") }
     }
 
     struct List: Verb {

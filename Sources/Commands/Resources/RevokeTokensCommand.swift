@@ -8,11 +8,12 @@ import JOSE
 extension RevokeCommand {
     struct Tokens: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Revoke many tokens from a file of token IDs.",
+            abstract: "Revoke many tokens from a file of IDs or key hashes.",
             discussion:
                 "If the command is interrupted, it is safe to run it again. Tokens that are already revoked stay revoked."
         )
-        @Argument(help: "File with one token ID (jti) per line.", completion: .file()) var file: String
+        @Argument(help: "File with one token ID (jti) or hash of an API key per line.", completion: .file()) var file:
+            String
         @Option(
             help:
                 "Time by which all of these tokens have expired: a timestamp, a date, or a duration from now. The revocations are deleted at that time. Default: keep them permanently."
@@ -37,7 +38,7 @@ extension RevokeCommand {
             let foreignCount = ids.count { !TokenIDText.isStandard($0) }
             if foreignCount > 0, !anyFormat {
                 Terminal.error(
-                    "WARNING: \(foreignCount) of the IDs are not in Credence's format. They match only tokens that were signed elsewhere with an imported key."
+                    "WARNING: \(foreignCount) of the IDs are not in Credence's format. They match only names or hashes of stored tokens, and tokens that were signed elsewhere."
                 )
             }
             // Members store revocations by ID. In any other order, almost every ID would make them rewrite a database

@@ -62,7 +62,7 @@ struct RoleCommand: Noun {
     fileprivate static func show(remaining certificates: [Body<RoleCertificateFields>], _ format: OutputFormat) {
         guard !certificates.isEmpty else { return }
         Terminal.error(
-            "these certificates were issued through the role and stay trusted; see `credence revoke certificate`")
+            "these certificates were issued through the role and stay trusted; see `credence revoke`")
         format.show(certificates, columns: [.init("NAME", \.name), .init("FINGERPRINT", \.fingerprint)])
     }
 

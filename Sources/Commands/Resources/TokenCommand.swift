@@ -195,11 +195,7 @@ extension TokenCommand {
 
     struct Revoke: Verb {
         static let configuration = CommandConfiguration(
-            abstract: "Revoke a token. Alias for `credence revoke token`.",
-            discussion: """
-                Example:
-                  credence token revoke ci-deploy --reason leaked --wait everywhere
-                """)
+            abstract: "Revoke a token.", shouldDisplay: false)
         @OptionGroup var revocation: TokenRevocation
 
         func perform() async throws(CommandFailure) {

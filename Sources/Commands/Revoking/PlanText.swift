@@ -15,6 +15,13 @@ enum PlanText {
             + (warnings ?? []).map { "WARNING: \(Table.printable($0))" }
     }
 
+    static func undoing(_ ids: [String]) -> [String] {
+        guard ids.count <= stopsShownMax else {
+            return ["To undo this, find the revocations with `credence revoke list`."]
+        }
+        return ids.map { "To undo this: credence revoke undo \(Table.printable($0))" }
+    }
+
     /// For example: `token "deploy" of ci (ID)`.
     static func description(of match: Body<CredentialMatchFields>) -> String {
         var words: [String] = [match.kind.replacing("add_", with: "enrollment ").replacing("_", with: " ")]

@@ -4,6 +4,7 @@ import EventLoop
 import Intake
 import JOSE
 import Notation
+import Tokens
 
 /// `credence revoke TEXT`. The member resolves the text and decides what to revoke.
 struct RevokeCredentialCommand: Verb {
@@ -18,7 +19,7 @@ struct RevokeCredentialCommand: Verb {
 
     @Argument(
         help:
-            "A token, a client secret, a subject, a certificate file, or the name, ID or fingerprint of a credential, key or issuer. Use - to read it from standard input.",
+            "A secret, a subject, a certificate file, or the name, ID, hash or fingerprint of a credential, key or issuer. Use - to revoke every secret in up to 4 MiB of standard input.",
         completion: Completion.names("tokens"))
     var text: String
     @Flag(help: "Show the plan and change nothing.") var dryRun: Bool = false
@@ -35,7 +36,7 @@ struct RevokeCredentialCommand: Verb {
     var kind: String?
     @Flag(
         help:
-            "Accept the ID of an unnamed token, or the fingerprint of a certificate from a trusted CA. The cluster does not store these."
+            "Accept the ID of an unnamed token, the fingerprint of a certificate from a trusted CA, or with --kind owner any subject. The cluster does not store these."
     )
     var unseen: Bool = false
     @Option(help: "Reason to store with the revocation.") var reason: String?
@@ -45,8 +46,6 @@ struct RevokeCredentialCommand: Verb {
     private typealias Request = Body<RevokeRequestFields>
     private typealias Plan = Body<RevokeResultFields>
 
-    static let path: String = "/1.0/revoke"
-
     func perform() async throws(CommandFailure) {
         guard since == nil || withDescendants else { throw .usage("--since requires --with-descendants") }
         guard wait ?? "everywhere" == "everywhere" else {
@@ -55,79 +54,73 @@ struct RevokeCredentialCommand: Verb {
         let remote: Remote = try connection.remote()
         try await remote.requireVersion(
             minor: 4, alternative: "use `credence access revoke` or `credence token revoke`")
-        var (body, plan): (Request, Plan) = try await plan(remote)
-        let match: Body<CredentialMatchFields> = try onlyMatch(in: plan)
-        show(["Matched: " + PlanText.description(of: match)] + PlanText.stops(plan.stops, count: plan.stopsCount))
-        guard !dryRun else { return finish(plan, "This was a dry run, so nothing was revoked.") }
-
-        // The text could match something else by now. A whole token is sent again, because it may not be stored.
-        if match.kind != "token" || match.matchedBy != "secret" { (body.text, body.unseen) = (match.id, true) }
-        (body.kind, body.dryRun) = (match.kind, false)
-        var result: Plan = plan
-        for _ in 0..<AccessRemoval.requestsMax where result.outcome != "revoked" {
-            result = try await send(body, remote)
-        }
-        let failure: String? = failure(of: result)
-        finish(result, failure == nil ? "Revoked, and in effect on every member." : nil)
-        if let failure { throw .refused(failure) }
-    }
-
-    /// Returns the request and its plan. A certificate file is replaced with its fingerprint.
-    private func plan(_ remote: Remote) async throws(CommandFailure) -> (Request, Plan) {
-        var body = Request {
+        var request = Request {
             ($0.withDescendants, $0.unseen, $0.dryRun, $0.kind, $0.reason) = (
-                withDescendants, unseen, true, kind, reason
+                withDescendants, unseen, dryRun, kind, reason
             )
         }
-        body.text = try TokenArgument.readAsGiven(text)
-        body.since = try await Moment.since(since, at: connection)
-        let plan: Plan = try await send(body, remote)
-        guard kind ?? "certificate" == "certificate", text != "-", PrivateFile.exists(text),
-            let fingerprint = try? FileArgument.fingerprint(text)
-        else { return (body, plan) }
-        guard plan.outcome == "no_match" else {
+        request.since = try await Moment.since(since, at: connection)
+        request = try await RevocationInput(remote: remote, base: request).request(for: text)
+        var result: Plan = try await send(request, remote)
+        show(
+            result.matches.map { "Matched: " + PlanText.description(of: $0) }
+                + PlanText.stops(result.stops, count: result.stopsCount))
+        guard !dryRun else { return finish(result, "This was a dry run, so nothing was revoked.") }
+
+        var undoIDs: [String] = result.undoIDs ?? []
+        for match in result.outcome == .incomplete ? result.matches : [] {
+            // The text could match something else by now. Secrets of tokens are sent again, because they may not be stored.
+            var next: Request = request
+            if match.kind != "token" || match.matchedBy != "secret" {
+                (next.text, next.secrets, next.unseen) = (match.id, nil, true)
+            }
+            next.kind = match.kind
+            for _ in 0..<AccessRemoval.requestsMax {
+                result = try await remote.revoke(next)
+                undoIDs += result.undoIDs ?? []
+                if result.outcome == .revoked { break }
+            }
+            if result.outcome != .revoked { break }
+        }
+        var conclusion: String?
+        defer { finish(result, conclusion) }
+        for line in PlanText.undoing(undoIDs) where connection.format == .table { Terminal.error(line) }
+        guard result.outcome == .revoked else {
+            throw .refused("some credentials in the plan still work; run this command again")
+        }
+        try result.effect.requireEverywhere("revocation")
+        guard !withDescendants || acceptRemaining || result.remainder.stillWorksCount == 0 else {
             throw .refused(
-                "this is both a certificate file and a name in the cluster, so nothing was revoked; for the file, pass its fingerprint \(fingerprint)"
+                "the revocation is in effect, but related access still works; end it with the listed commands, or pass --accept-remaining"
             )
         }
-        let lost: LostRenewal? = try await LostRenewal(file: text, at: remote)
-        if !dryRun { try await lost?.revokeFile(reason: reason, at: remote) }
-        (body.text, body.kind, body.unseen) = (lost?.entryFingerprint ?? fingerprint, "certificate", true)
-        return (body, try await send(body, remote))
+        conclusion = "Revoked, and in effect on every member."
     }
 
+    /// If the text is unknown or ambiguous, prints the choices and throws.
     private func send(_ request: Request, _ remote: Remote) async throws(CommandFailure) -> Plan {
-        try await remote.postLong(Self.path, request.object).decoded(as: RevokeResultFields.self)
-    }
-
-    private func onlyMatch(in plan: Plan) throws(CommandFailure) -> Body<CredentialMatchFields> {
-        if plan.outcome == "planned", let match = plan.matches.first { return match }
+        var plan: Plan
+        do throws(CommandFailure) { plan = try await remote.revoke(request) } catch {
+            // Only a dry run returns the choices as data.
+            guard error.status == .refused, error.code == nil, let found = try? await remote.plan(request),
+                found.outcome != .planned
+            else { throw error }
+            plan = found
+        }
+        guard plan.outcome == .noMatch || plan.outcome == .ambiguous else { return plan }
         if let text = connection.format.text(of: plan.json) { Terminal.out(text) }
         // A copied command must not lose the options that decide what it revokes.
-        let options: String =
-            (dryRun ? " --dry-run" : "") + (withDescendants ? " --with-descendants" : "")
-            + (since.map { " --since \(ShellWord.quoted($0))" } ?? "")
+        let options: [String] =
+            (dryRun ? ["--dry-run"] : []) + (withDescendants ? ["--with-descendants"] : [])
+            + (since.map { ["--since", $0] } ?? [])
         for match in plan.matches {
-            let command: String = Table.printable(match.command).replacing(
-                " --kind", with: options + " --kind", maxReplacements: 1)
-            Terminal.error("\(PlanText.description(of: match))\n    \(command)")
+            let choice: Remedy = .revoke(
+                match.id, kind: Match.Kind(rawValue: match.kind),
+                options: options + (match.matchedBy == "format" ? ["--unseen"] : []))
+            Terminal.error("\(PlanText.description(of: match))\n    \(Table.printable(choice.command))")
         }
         for name in plan.nearMatches ?? [] { Terminal.error("Did you mean \(Table.printable(name))?") }
         throw .refused(Table.cell(plan[\.message]))
-    }
-
-    private func failure(of result: Plan) -> String? {
-        guard result.outcome == "revoked" else {
-            return "some credentials in the plan still work; run this command again"
-        }
-        guard result.effect.effectiveEverywhere == true else {
-            let names: [String] = (result.effect.members ?? []).filter { $0.reason == "unknown" }.map(\.name)
-            return
-                "the revocation is committed, but \(names.isEmpty ? "some members" : Table.cell(.strings(names))) may not enforce it yet; check `credence cluster status` and `credence doctor`"
-        }
-        guard withDescendants, !acceptRemaining, result.remainder.stillWorksCount != 0 else { return nil }
-        return
-            "the revocation is in effect, but related access still works; end it with the listed commands, or pass --accept-remaining"
     }
 
     private func show(_ lines: [String]) {

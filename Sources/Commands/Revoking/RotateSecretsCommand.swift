@@ -43,7 +43,7 @@ struct RotateSecretsCommand: Verb {
         Terminal.error(
             (["Give your clients the new cluster CA:"] + pem.map { Table.printable(String($0)) }).joined(
                 separator: "\n"))
-        guard result.outcome == "rotated" else {
+        guard result.outcome == .rotated else {
             throw .refused(
                 "a backup, a join or another change interfered with the rotation; check `credence audit list`, and run this command again"
             )

@@ -14,32 +14,45 @@ package struct AccessGraph: Sendable {
     /// The principals whose descendants count, by digest.
     private(set) var sources: [String: RevokeDescendants.Source]
 
+    /// The caller's roles, or nil for an administrator.
+    private let roles: [RoleRecord]?
+    /// For each class of API keys, how many are listed, and the position of the last one.
+    private var listedKeys: [[Bool]: (count: Int, last: Int)] = [:]
+
+    /// Further keys are only counted. They cannot issue anything, and a revocation reaches them by subject or by trace.
+    static let listedKeysMax: Int = 1_000
     /// Members' clocks differ by less than this.
     private static let clockToleranceSeconds: Int64 = 2
 
     /// - Parameter since: what the holder issued before this second does not count.
     package init(of holder: Match, since: Int64 = 0, in view: TokenView, at now: Int64) {
-        self.init(of: holder, since: since, knowing: [:], in: view, at: now)
+        self.init(of: holder, since: since, knowing: [:], roles: nil, in: view, at: now)
     }
 
     /// - Parameter known: the sources of an earlier graph, whose records may have been removed since.
     init(
-        of holder: Match, since: Int64, knowing known: [String: RevokeDescendants.Source], in view: TokenView,
+        of holder: Match, since: Int64, knowing known: [String: RevokeDescendants.Source], roles: [RoleRecord]?,
+        in view: TokenView,
         at now: Int64
     ) {
         spellings = [holder.principal(in: view.state)].compactMap(\.self)
-        sources = known
+        (sources, self.roles) = (known, roles)
         fingerprint =
             holder.kind == .certificate || holder.kind == .owner && holder.way == .id
             ? FingerprintText.whole(holder.id) : nil
         let isOwn: (AccessItem) -> Bool = holder.owns(in: view.state)
         var others: [AccessItem] = []
-        for item in view.accessItems(at: now) + holder.candidateTokens(in: view.state).map(view.item).filter(isOwn) {
+        // A leak can have thousands of tokens that are related to nothing else.
+        for item in holder.token != nil && spellings.isEmpty ? [] : view.accessItems(at: now) {
             if isOwn(item) {
                 addOwn(view.judged(item, at: now), of: holder.id, since: since, in: view.state)
             } else {
                 others.append(item)
             }
+        }
+        for record in holder.candidateTokens(in: view.state) where isOwn(view.item(of: record)) {
+            addOwn(view.judged(view.item(of: record), at: now), of: holder.id, since: since, in: view.state)
+            if record.apiKey != nil { foldLastKey(in: view.state) }
         }
         for name in spellings + [fingerprint].compactMap(\.self) { addSource(name, since: since) }
         for position in items.indices { items[position].isSelfIssued = covers(items[position].trace) }
@@ -59,6 +72,18 @@ package struct AccessGraph: Sendable {
         let firstName: String = Identifier.names(ofID: item.id, in: state).first ?? item.name
         if Principal.isTracedByName(firstName, trace: item.trace) {
             addSource(firstName, since: max(since, item.createdAt - Self.clockToleranceSeconds))
+        }
+    }
+
+    private mutating func foldLastKey(in state: TrustState) {
+        guard let key: AccessItem = items.last else { return }
+        let kind: [Bool] = [key.isMade, key.standing == .works, Resolver.isVisible(key, to: roles, in: state)]
+        let listed: (count: Int, last: Int) = listedKeys[kind] ?? (0, 0)
+        if listed.count < Self.listedKeysMax {
+            listedKeys[kind] = (listed.count + 1, items.count - 1)
+        } else {
+            items.removeLast()
+            items[listed.last].count += 1
         }
     }
 
@@ -82,13 +107,17 @@ package struct AccessGraph: Sendable {
         // An admin token that expired before traces began issued only untraced items. Others may share its subject, so
         // only its own lifetime counts.
         var lifetimes: [String: [ClosedRange<Int64>]] = [:]
+        var reachedGroups: [NamedTokenRecord] = []
         var countBefore: Int
         repeat {
             let start: Int = tokenGroups.partition { [sources, lifetimes] in
                 $0.principals.contains { sources[$0] != nil || lifetimes[$0] != nil }
             }
             for group in tokenGroups[start...] {
-                rest += state.tokens(withIssuerOf: group.token).map(view.item).filter { !isOwn($0) }.map(candidate)
+                reachedGroups.append(group.token)
+                rest += state.tokens(withIssuerOf: group.token).filter { $0.apiKey == nil || $0.trace.isEmpty }.map(
+                    view.item
+                ).filter { !isOwn($0) }.map(candidate)
             }
             tokenGroups.removeSubrange(start...)
             countBefore = rest.count
@@ -118,6 +147,14 @@ package struct AccessGraph: Sendable {
             }
             rest = unrelated
         } while rest.count < countBefore
+        for record in reachedGroups.map(state.tokens(withIssuerOf:)).joined()
+        where record.apiKey != nil && covers(record.trace) {
+            var key: AccessItem = view.item(of: record)
+            guard !isOwn(key) else { continue }
+            key.isMade = true
+            items.append(view.judged(key, at: now))
+            foldLastKey(in: state)
+        }
     }
 
     private func counts(_ principal: String, at seconds: Int64) -> Bool {

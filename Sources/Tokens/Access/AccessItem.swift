@@ -37,6 +37,9 @@ package struct AccessItem: Sendable, Equatable {
     package var isDeleted: Bool = false
     /// The fingerprint of a deleted certificate before its first renewal.
     var firstFingerprint: String?
+    var isVerifier: Bool = false
+    /// More than 1 for an API key that also stands for similar keys, which were too many to list.
+    package internal(set) var count: Int = 1
 
     /// The name that a role's patterns are matched against.
     var owner: String { subject ?? name }
@@ -46,4 +49,9 @@ package struct AccessItem: Sendable, Equatable {
         item.standing = .revoked
         return item
     }
+}
+
+extension [AccessItem] {
+    /// The number of credentials, including those that are not listed.
+    package var total: Int64 { reduce(0) { $0 + Int64($1.count) } }
 }

@@ -14,6 +14,7 @@ package struct AccessRevocation: Sendable {
         package let change: any Change
         /// The stored items that this change revokes by their ids.
         package var items: [AccessItem] = []
+        package var canBeUndone: Bool = false
     }
 
     package let holder: Match
@@ -37,7 +38,7 @@ package struct AccessRevocation: Sendable {
 
     /// Includes the descendants of credentials that an earlier round removed.
     package func graph(in view: TokenView, at now: Int64) -> AccessGraph {
-        AccessGraph(of: holder, since: since, knowing: sources, in: view, at: now)
+        AccessGraph(of: holder, since: since, knowing: sources, roles: roles, in: view, at: now)
     }
 
     /// Whether this revocation is meant to revoke the item.
@@ -45,8 +46,9 @@ package struct AccessRevocation: Sendable {
         !item.kind.isShared && (item.isMade ? extent != .own : extent != .descendants || item.isSelfIssued)
     }
 
-    package mutating func nextRound(in view: TokenView, at now: Int64) -> [Action] {
-        let graph = graph(in: view, at: now)
+    /// - Parameter plan: the plan for the same view, if the caller has it.
+    package mutating func nextRound(in view: TokenView, at now: Int64, plan: RevocationPlan? = nil) -> [Action] {
+        let graph: AccessGraph = plan?.graph ?? graph(in: view, at: now)
         let working = graph.items.filter {
             $0.standing == .works && includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
         }
@@ -94,7 +96,10 @@ package struct AccessRevocation: Sendable {
         {
             targets.append(.certificate(fingerprint: fingerprint))
         }
-        return targets.map { Action(change: Revoke($0, reason: reason)) }
+        return targets.map {
+            Action(
+                change: Revoke($0, reason: reason), canBeUndone: holder.kind == .owner || holder.kind == .certificate)
+        }
     }
 
     private func revocations(ofDescendants sources: [String: RevokeDescendants.Source]) -> [Action] {
@@ -110,7 +115,7 @@ package struct AccessRevocation: Sendable {
     }
 
     private func revocation(ofCertificate item: AccessItem) -> Action {
-        Action(change: Revoke(.certificate(fingerprint: item.id), reason: reason), items: [item])
+        Action(change: Revoke(.certificate(fingerprint: item.id), reason: reason), items: [item], canBeUndone: true)
     }
 
     private func removal(of item: AccessItem) -> Action? {

@@ -49,7 +49,7 @@ extension TokenView {
         let members = state.members.values.filter { !$0.trace.isEmpty }.map { record in
             AccessItem(
                 kind: .member, id: record.id.description, name: record.name, standing: .works,
-                createdAt: record.joinedAt, createdBy: "", trace: record.trace)
+                createdAt: record.joinedAt, createdBy: "", trace: record.trace, isVerifier: record.isVerifier)
         }
         let roles = state.roles.values.map { record in
             AccessItem(

@@ -205,22 +205,22 @@ struct RuleWords: CheckListener {
         case .keyDisabled?:
             failHeld(
                 .keyDisabled, "the key was disabled", view.state.namedTokens[token.tokenID]?.apiKey?.disabled,
-                remedy: "token edit --enable", token.tokenID)
+                remedy: .enable(key: token.tokenID))
         case .subjectSuspended?:
             failHeld(
                 .subjectSuspended, "its subject was suspended", view.state.suspension(of: token.subject)?.hold,
-                remedy: "subject resume", token.subject)
+                remedy: .resume(subject: token.subject))
         case .some: failBroadly(.tokenRevoked, revocations[RevocationTarget.nameOfEverything])
         }
     }
 
     private mutating func failHeld(
-        _ reason: RejectionReason, _ what: String, _ hold: Hold?, remedy: String, _ operand: String
+        _ reason: RejectionReason, _ what: String, _ hold: Hold?, remedy: Remedy
     ) {
         let cause: String = hold.map { walk.cause(at: $0.createdAt, by: $0.createdBy, reason: $0.reason) } ?? ""
         walk.fail(
             .revocation, reason, "\(what) \(cause)",
-            hint: "to reverse this, run `\(PlanEntry.command(remedy, operand))`")
+            hint: "to reverse this, run `\(remedy.command)`")
     }
 
     private mutating func failBroadly(_ reason: RejectionReason, _ record: BroadRevocationRecord?) {

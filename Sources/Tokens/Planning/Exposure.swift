@@ -71,11 +71,11 @@ struct Exposure {
                 return PlanEntry(
                     kind: "enrollment",
                     summary: "Certificates that were enrolled with tokens that the owner could read",
-                    command: PlanEntry.auditCommand(kind: "redeem_add_token", since: start))
+                    remedy: .review(kind: "redeem_add_token", since: start))
             case .member where isAdministrator:
                 return PlanEntry(
                     kind: "join", summary: "Members that joined with tokens that the owner could read",
-                    command: PlanEntry.auditCommand(kind: "join_member", since: start))
+                    remedy: .review(kind: "join_member", since: start))
             default: return nil
             }
         }

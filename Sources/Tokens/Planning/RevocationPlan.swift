@@ -9,11 +9,12 @@ package struct RevocationPlan: Sendable {
     package private(set) var warnings: [String] = []
     /// Whether this view already rejects everything that the revocation is meant to stop.
     package let isEnforced: Bool
+    package let graph: AccessGraph
 
     /// - Parameter isApplied: true after the revocation. Everything that works is then listed in `stillWorks`.
     package init(of revocation: AccessRevocation, in view: TokenView, at now: Int64, isApplied: Bool = false) {
         let holder: Match = revocation.holder
-        let graph: AccessGraph = revocation.graph(in: view, at: now)
+        graph = revocation.graph(in: view, at: now)
         func isVisible(_ item: AccessItem) -> Bool { Resolver.isVisible(item, to: revocation.roles, in: view.state) }
         let working: [AccessItem] = graph.items.filter { $0.standing == .works && isVisible($0) }
         let included: [AccessItem] = working.filter(revocation.includes)
@@ -23,18 +24,28 @@ package struct RevocationPlan: Sendable {
         stops =
             (Self.unnamedTokens(of: revocation, graph, stopping, in: view.state) + stopping.map { PlanEntry($0) })
             .distinct
-        for position in stops.indices { stops[position].command = nil }
+        for position in stops.indices { stops[position].remedy = nil }
         if revocation.roles == nil {
             stillWorks = Self.limits(of: revocation, in: view, at: now)
             stillWorks += Exposure(of: revocation, graph: graph, in: view, at: now).entries
         }
+        if graph.items.contains(where: { $0.standing == .works && !isVisible($0) }) {
+            stillWorks.append(
+                PlanEntry(
+                    kind: "outside_role",
+                    summary:
+                        "Related credentials that your role cannot revoke. Ask an administrator to repeat this revocation"
+                ))
+        }
+        let others = OtherIdentities(of: revocation, in: view, at: now)
+        stillWorks += others.entries
         // Tokens come last, because there can be very many.
         stillWorks += (working.filter { $0.kind != .token } + working.filter { $0.kind == .token }).map {
             PlanEntry($0)
         }
         let stopped = Set(stopping.map { [$0.kind.rawValue, $0.id] })
         stillWorks = stillWorks.distinct.filter { !stopped.contains([$0.kind, $0.id]) }
-        warnings = Self.warnings(about: holder, in: view, at: now)
+        warnings = Self.warnings(about: holder, in: view, at: now) + others.warnings
     }
 
     private static func isRevoked(_ holder: Match, in view: TokenView, at now: Int64) -> Bool {
@@ -111,7 +122,7 @@ package struct RevocationPlan: Sendable {
             entries.append(
                 PlanEntry(
                     kind: "issuer", id: holder.id, summary: "New tokens of the issuer \(holder.id)",
-                    command: PlanEntry.command("issuer remove", holder.id)))
+                    remedy: .remove(.issuer, holder.id)))
         }
         if holder.kind == .owner, holder.id.hasPrefix("uid:") {
             entries.append(
@@ -125,7 +136,7 @@ package struct RevocationPlan: Sendable {
                 PlanEntry(
                     kind: "unknown_descendants",
                     summary: "Anything that was issued with a revoked token whose subject is not stored",
-                    command: "credence revoke subject SUBJECT --with-descendants"))
+                    remedy: .revoke("SUBJECT", kind: .owner, options: ["--unseen", "--with-descendants"])))
         }
         if let until = view.untracedTokensIssuedUntil(at: now), revocation.since <= until,
             view.mayHaveDescendants(holder)
@@ -134,7 +145,7 @@ package struct RevocationPlan: Sendable {
                 PlanEntry(
                     kind: "untraced_tokens",
                     summary: "Any unnamed tokens that the owner issued before all members ran version 0.3.0",
-                    command: "credence revoke everything --before \(until == .max ? "now" : RFC3339.text(until))"))
+                    remedy: .revokeEverything(before: until == .max ? nil : until)))
         }
         return entries
     }
@@ -150,7 +161,7 @@ package struct RevocationPlan: Sendable {
                 "No other \(key.algorithm.rawValue) key is active. To issue such tokens again, run `credence key rotate --algorithm \(key.algorithm.rawValue)`."
             ]
         }
-        if holder.way == .format {
+        if holder.way == .format, !holder.isJoint {
             return ["The cluster has no record of this credential, so it cannot detect a typing error."]
         }
         guard holder.kind == .owner else {

@@ -39,15 +39,19 @@ package struct TrustChangeReview {
                 StatusList.isGood(record, in: view, at: now)
             else { continue }
             if entries.count < Self.listedKeysMax {
-                entries.append(PlanEntry(view.item(of: record), note: ", an API key whose secret is from this period"))
+                entries.append(
+                    PlanEntry(
+                        view.item(of: record), note: ", an API key that was created, rotated or widened in this period")
+                )
             } else {
                 othersCount += 1
             }
         }
         guard othersCount > 0 else { return entries }
         let others = PlanEntry(
-            kind: "api_keys", summary: "\(othersCount) older API keys whose secrets are from this period",
-            command: PlanEntry.auditCommand(since: since))
+            kind: "api_keys",
+            summary: "\(othersCount) older API keys that were created, rotated or widened in this period",
+            remedy: .review(since: since))
         return [others] + entries
     }
 
@@ -59,7 +63,7 @@ package struct TrustChangeReview {
             PlanEntry(
                 kind: "unrecorded",
                 summary: "Any changes to issuers, CAs, roles or keys \(period), which appear only in the audit log",
-                command: PlanEntry.auditCommand(since: since))
+                remedy: .review(since: since))
         ]
     }
 
@@ -82,34 +86,34 @@ package struct TrustChangeReview {
 
     private func entry(withoutItem change: TrustChangeRecord) -> PlanEntry? {
         let time: String = RFC3339.text(change.changedAt)
-        func entry(_ summary: String, _ command: String) -> PlanEntry {
-            PlanEntry(kind: change.kind.rawValue, id: change.id, summary: summary, command: command)
+        func entry(_ summary: String, _ remedy: Remedy) -> PlanEntry {
+            PlanEntry(kind: change.kind.rawValue, id: change.id, summary: summary, remedy: remedy)
         }
         switch change.kind {
         case .key where view.state.signingKeys[change.id]?.isRetired(at: now) == false:
-            return entry("Signing key \(change.id), added at \(time)", PlanEntry.revokeCommand(.key, change.id))
+            return entry("Signing key \(change.id), added at \(time)", .revoke(change.id, kind: .key))
         case .key, .authority, .issuer:
             return entry(
                 "Any credentials that were obtained through the removed \(change.kind.rawValue) \(change.id)",
-                PlanEntry.auditCommand(since: since))
+                .review(since: since))
         case .backup, .member:
             guard !wereSecretsReplaced(after: change.changedAt) else { return nil }
             let copy: String = change.kind == .backup ? "in a backup" : "on the removed member \"\(change.name)\""
-            return entry("The cluster's keys \(copy), copied at \(time)", PlanEntry.rotateCommand)
+            return entry("The cluster's keys \(copy), copied at \(time)", .rotateSecrets)
         case .serverCertificate:
             guard view.state.cluster?.isServerCertificateOperators == true else { return nil }
-            return entry("The server certificate, uploaded at \(time)", "credence cluster update-certificate --reset")
+            return entry("The server certificate, uploaded at \(time)", .resetServerCertificate)
         case .settings:
             return entry(
-                "Settings that were changed at \(time)", PlanEntry.auditCommand(kind: "change_settings", since: since))
+                "Settings that were changed at \(time)", .review(kind: "change_settings", since: since))
         case .revocation:
             return entry(
                 "The credentials of revocation \(change.id), which was undone at \(time)",
-                PlanEntry.auditCommand(kind: "revoke", since: 0))
+                .review(kind: "revoke", since: 0))
         case .resumption:
             return entry(
                 "Suspended subjects that were resumed, last at \(time)",
-                PlanEntry.auditCommand(kind: "resume_subject", since: since))
+                .review(kind: "resume_subject", since: since))
         case .role, .client, .certificate, .enrollment, .deletedToken, .deletedCertificate, .deletedClient,
             .deletedRoleClient, .gap:
             return nil

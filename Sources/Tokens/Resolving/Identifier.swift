@@ -25,6 +25,21 @@ package struct Identifier: Sendable {
 
     var fingerprint: String? { digits.flatMap { Fingerprint.isValid($0) ? $0 : nil } }
 
+    /// The stored token with this ID, or the API key with this hash.
+    func token(in state: TrustState) -> NamedTokenRecord? {
+        state.namedTokens[id]
+            ?? (APIKeyHash.parsing(text) ?? APIKeyHash.parsing(id)).flatMap { state.apiKey(withHash: $0.hash) }
+    }
+
+    /// The IDs of the deleted clients and certificates that had this name.
+    package func deletedActors(in state: TrustState) -> Set<String> {
+        let kinds: [TrustChangeRecord.Kind] = [.deletedClient, .deletedRoleClient, .deletedCertificate]
+        return Set(
+            state.trustChanges.filter { kinds.contains($0.kind) && $0.name == text }.flatMap {
+                [$0.id, $0.firstFingerprint ?? $0.id]
+            })
+    }
+
     func isOwner(of item: AccessItem, in state: TrustState) -> Bool {
         switch item.kind {
         case .token, .addToken: item.owner == text

@@ -15,6 +15,7 @@ package struct Match: Sendable {
     package enum Way: String, Sendable, CaseIterable {
         /// The text is the token or the secret itself.
         case secret
+        /// The ID, or the hash of an API key.
         case id
         case earlierFingerprint = "earlier_fingerprint"
         case fingerprintPrefix = "fingerprint_prefix"
@@ -36,6 +37,8 @@ package struct Match: Sendable {
     package internal(set) var works: Bool = true
     /// The subject of a token, if it is known.
     package internal(set) var subject: String?
+    /// True if the text has all of its matches as its meaning, and not just one of them.
+    var isJoint: Bool = false
     /// Set if the text was a whole token.
     package internal(set) var token: VerifiedToken?
 
@@ -73,13 +76,12 @@ package struct Match: Sendable {
     }
 
     /// The stored tokens among which `owns` can find one.
-    func candidateTokens(in state: TrustState) -> [NamedTokenRecord] {
+    func candidateTokens(in state: TrustState) -> AnySequence<NamedTokenRecord> {
         switch kind {
-        case .owner, .certificate, .client: Array(state.tokens(ofSubject: id))
-        case .token: state.namedTokens[id].map { [$0] } ?? []
-        case .key: state.signedTokens().filter { $0.keyID == id }
-        case .issuer: state.signedTokens().filter { $0.originClaims != nil }
-        case .addToken, .joinToken: []
+        case .owner, .certificate, .client: state.tokens(ofSubject: id)
+        case .token: AnySequence(state.namedTokens[id].map { [$0] } ?? [])
+        case .key, .issuer: state.signedTokens()
+        case .addToken, .joinToken: AnySequence([])
         }
     }
 
@@ -112,4 +114,8 @@ extension TokenView {
     package func mayHaveDescendants(_ match: Match) -> Bool {
         match.kind != .token || match.principal(in: state) != nil
     }
+}
+
+extension [Match] {
+    package var isAmbiguous: Bool { count > 1 && !allSatisfy { $0.isJoint || $0.way == .secret } }
 }

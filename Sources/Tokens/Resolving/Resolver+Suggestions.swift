@@ -14,17 +14,20 @@ extension Resolver {
     /// Identifiers that differ from the text only in case, punctuation or encoding, or that begin with it.
     package func nearMatches(of text: String) -> [String] {
         let wanted: [UInt8] = Self.folded(text)
-        func near(_ names: [String]) -> [String] {
-            Set(names).filter { name in
-                guard name != text else { return false }
-                return [name[...], name.drop { $0 != ":" }].map(Self.folded).contains {
+        func isNear(_ name: String) -> Bool {
+            name != text
+                && [name[...], name.drop { $0 != ":" }].map(Self.folded).contains {
                     !$0.isEmpty && ($0 == wanted || wanted.count >= Self.prefixLengthMin && $0.starts(with: wanted))
                 }
-            }.sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
+        }
+        func near(_ names: [String]) -> [String] {
+            Set(names).filter(isNear).sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
+        }
+        let tokens = view.state.tokensByCreation(newestFirst: true).prefix(Self.comparedTokensMax).lazy.filter {
+            isVisible($0.subject) && [$0.subject, $0.name, $0.id].contains(where: isNear)
         }
         let credentials: [AccessItem] =
-            items.filter { !$0.kind.isShared && !$0.isDeleted }
-            + visibleItems(of: view.state.tokensByCreation(newestFirst: true).prefix(Self.comparedTokensMax))
+            items.filter { !$0.kind.isShared && !$0.isDeleted } + tokens.prefix(Self.namesakesMax).map(view.item)
         let names: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
         let owners: [String] = near(names + (roles == nil ? Array(view.state.issuers.keys) : []))
         // A token's name reaches only that token, so it is suggested only if no owner is similar.
@@ -45,7 +48,7 @@ extension Resolver {
             return "Run `credence token explain` to see why this token is not recognized."
         }
         let subject: String = view.state.issuers.isEmpty ? "SUBJECT" : "[ISSUER:]SUBJECT"
-        return "For a subject that has only unnamed tokens, use `credence revoke subject \(subject)`."
+        return "For a subject that has only unnamed tokens, use `credence revoke --kind owner --unseen \(subject)`."
             + (view.state.authorities.isEmpty
                 ? "" : " For a certificate that a trusted CA issued, use its fingerprint.")
     }
@@ -56,7 +59,7 @@ extension Resolver {
         guard !found.contains(where: { $0.kind == .owner && $0.way == .name }) else { return [] }
         var warnings: [String] = found.filter { $0.works && $0.kind != .certificate && $0.kind != .client }
             .prefix(Self.suggestionsMax).map {
-                "This text also identifies a credential that was not revoked. To revoke it, run `\(PlanEntry.revokeCommand($0.kind, $0.id))`."
+                "This text also identifies a credential that was not revoked. To revoke it, run `\(Remedy.revoke($0.id, kind: $0.kind).command)`."
             }
         let near: [String] = found.isEmpty ? nearMatches(of: text) : []
         if !near.isEmpty {

@@ -12,6 +12,9 @@ package struct Resolver: Sendable {
     /// Every item that the caller may see, except for stored tokens.
     let items: [AccessItem]
 
+    /// The most stored tokens that one name matches.
+    static let namesakesMax: Int = 1_000
+
     package init(in view: TokenView, at now: Int64, roles: [RoleRecord]? = nil) {
         self.view = view
         self.now = now
@@ -19,7 +22,7 @@ package struct Resolver: Sendable {
         items = view.accessItems(at: now).filter { Self.isVisible($0, to: roles, in: view.state) }
     }
 
-    /// Applies the rules for ambiguity. The text is ambiguous if more than one match remains.
+    /// Applies the rules for ambiguity. See `[Match].isAmbiguous` for the result.
     ///
     /// - Parameters:
     ///   - kind: restricts the result to one kind.
@@ -28,13 +31,12 @@ package struct Resolver: Sendable {
     package func resolve(
         _ text: String, kind: Match.Kind? = nil, acceptsUnseen: Bool = false, withDescendants: Bool = false
     ) -> [Match] {
-        if kind == .certificate, let certificate = try? Certificate(pem: text) {
-            let entry: TrustedCertificateRecord? = RenewalPermit.entry(ofLostRenewal: certificate, in: view.state)
-            return resolve(
-                entry?.fingerprint ?? certificate.fingerprint, kind: kind, acceptsUnseen: acceptsUnseen,
-                withDescendants: withDescendants)
+        if !LeakedText.certificates(in: text).isEmpty {
+            return secrets(among: Self.candidates(in: text)).filter { $0.kind == kind ?? $0.kind }
         }
         var found: [Match] = matches(of: text, kind: kind)
+        // A leak can have revoked secrets beside valid ones, and some revocations can be undone.
+        if case let secrets = found.filter({ $0.way == .secret }), secrets.count > 1 { return secrets }
         if !found.contains(where: \.way.isUnique), let unseen = unseen(Identifier(text), kind: kind) {
             // A name must not hide the ID of a token or certificate that is not stored.
             return acceptsUnseen ? [unseen] : found.isEmpty ? [] : found + [unseen]
@@ -45,30 +47,51 @@ package struct Resolver: Sendable {
                 return [Match(kind: .owner, id: text, name: text, way: .format)]
             }
         }
-        let preferred: [Match] = Self.preferred(found) { $0.works || withDescendants && canIssue($0) }
-        // An owner includes the tokens that have its name as both their name and their subject.
-        let owners: [String] = preferred.filter { $0.kind == .owner }.map(\.id)
+        // An owner can have unnamed tokens, so it counts even if none of its stored credentials works.
+        let preferred: [Match] = Self.preferred(found) {
+            $0.works || $0.kind == .owner || withDescendants && canIssue($0)
+        }
+        // If an owner's only token has the owner's name, both meanings end the same stored tokens.
+        let owners: [String] = preferred.filter {
+            $0.kind == .owner && Self.working(view.state.tokens(ofSubject: $0.id), view, now).count <= 1
+        }.map(\.id)
         return preferred.filter { $0.subject.map(owners.contains) != true }
+    }
+
+    /// If a restore lost the renewal that issued this certificate, its entry has another fingerprint. Both are meant.
+    private func resolve(_ certificate: Certificate) -> [Match] {
+        let entry: TrustedCertificateRecord? = RenewalPermit.entry(ofLostRenewal: certificate, in: view.state)
+        var found: [Match] = [entry?.fingerprint, certificate.fingerprint].compactMap(\.self).flatMap {
+            resolve($0, kind: .certificate, acceptsUnseen: true)
+        }
+        for position in found.indices { found[position].isJoint = true }
+        return found
+    }
+
+    /// A million keys can have the same name, so the result is limited.
+    private static func working(_ tokens: some Sequence<NamedTokenRecord>, _ view: TokenView, _ now: Int64)
+        -> [NamedTokenRecord]
+    {
+        Array(tokens.lazy.filter { StatusList.isGood($0, in: view, at: now) }.prefix(namesakesMax))
     }
 
     /// The stored tokens that a text identifies. This uses indexes, and needs no scan.
     package static func storedTokens(
         _ text: String, in view: TokenView, at now: Int64, where isVisible: (NamedTokenRecord) -> Bool
     ) -> [NamedTokenRecord] {
-        let identifier = Identifier(text)
-        let records: [NamedTokenRecord] =
-            view.state.namedTokens[identifier.id].map { [$0] } ?? Array(view.state.tokens(withNameOrID: text))
-        let found: [Match] = records.filter(isVisible).compactMap { record in
-            let item: AccessItem = view.judged(view.item(of: record), at: now)
-            return Match(item, way: identifier.wayByID(to: item, in: view.state) ?? .name)
+        if let record: NamedTokenRecord = Identifier(text).token(in: view.state) { return [record].filter(isVisible) }
+        return withoutActuallyEscaping(isVisible) { isVisible in
+            let named = view.state.tokens(withNameOrID: text).lazy.filter(isVisible)
+            let active: [NamedTokenRecord] = working(named, view, now)
+            return active.isEmpty ? Array(named.prefix(namesakesMax)) : active
         }
-        return preferred(found, isActive: \.works).compactMap { view.state.namedTokens[$0.id] }
     }
 
     /// Everything that the text identifies, sorted by kind and ID.
     func matches(of text: String, kind: Match.Kind? = nil) -> [Match] {
         let identifier = Identifier(text)
-        var found: [Match] = secrets(identifier) + credentials(identifier, kind: kind) + signers(identifier)
+        var found: [Match] =
+            secrets(among: Self.candidates(in: text)) + credentials(identifier, kind: kind) + signers(identifier)
         if found.allSatisfy({ !$0.way.isUnique }) { found += tracedClient(identifier) }
         let subjects: [String] = [text] + view.state.issuers.keys.map { "\($0):\(text)" }
         found += subjects.compactMap { owner($0, way: $0 == text ? .name : .subjectWithoutIssuer) }
@@ -89,24 +112,47 @@ package struct Resolver: Sendable {
 
     // MARK: Kinds of identifier
 
-    private func secrets(_ identifier: Identifier) -> [Match] {
-        let bytes = Array(((try? PastedToken.jws(in: identifier.text)) ?? identifier.text).utf8)
-        let verdict: Verdict = TokenVerifier.verify(bytes.span, in: view, now: now)
+    package static func candidates(in text: String) -> [String] {
+        (text.contains("-----BEGIN") ? [] : [PlainText.trimmed(text)]) + LeakedText.candidates(in: text)
+            + LeakedText.certificates(in: text)
+    }
+
+    /// The credentials whose secrets are among the strings. No string is treated as a name or an ID.
+    package func secrets(among candidates: [String]) -> [Match] {
+        var hashed: [[UInt8]: AccessItem] = [:]
+        for item in items where item.kind != .certificate {
+            let client: OAuthClientRecord? = view.state.oauthClients[item.id]
+            let hashes: [[UInt8]?] = [
+                client?.secretHash, view.state.addTokens[item.id]?.secretHash,
+                view.state.joinTokens[item.id]?.secretHash,
+            ]
+            for hash in hashes.compactMap(\.self) + (client?.secretHashes(at: now) ?? []) where !item.kind.isShared {
+                hashed[hash] = item
+            }
+        }
+        var seen: Set<String> = []
+        return candidates.flatMap { (text: String) -> [Match] in
+            if text.hasPrefix("-----BEGIN"), let certificate = try? Certificate(pem: text) {
+                return resolve(certificate)
+            }
+            let hashes: [[UInt8]] = [
+                ClientSecretHash.of(text), TokenSecretHash.ofEnrollment(text), TokenSecretHash.ofJoin(text),
+            ]
+            return (hashes.map { hashed[$0].flatMap { Match($0, way: .secret) } } + [token(withSecret: text)])
+                .compactMap(\.self)
+        }.filter { seen.insert($0.id).inserted }
+    }
+
+    private func token(withSecret text: String) -> Match? {
+        let verdict: Verdict = TokenVerifier.verify(text.utf8.span, in: view, now: now)
         switch verdict {
         case .accepted(let token), .rejected(_, let token?):
-            guard isVisible(token.subject) else { return [] }
-            var match = Match(
+            guard isVisible(token.subject) else { return nil }
+            return Match(
                 kind: .token, id: token.tokenID, name: view.state.namedTokens[token.tokenID]?.name ?? "", way: .secret,
-                subject: token.subject, token: token)
-            if case .rejected(let reason, _) = verdict {
-                match.works = ![.tokenRevoked, .subjectRevoked, .expired].contains(reason)
-            }
-            return [match]
-        case .rejected(_, nil):
-            let hash: [UInt8] = ClientSecretHash.of(identifier.id)
-            return items.filter {
-                $0.kind == .oauthClient && view.state.oauthClients[$0.id]?.secretHashes(at: now).contains(hash) == true
-            }.compactMap { Match($0, way: .secret) }
+                works: ![.tokenRevoked, .subjectRevoked, .expired].contains(verdict.reason), subject: token.subject,
+                token: token)
+        case .rejected(_, nil): return nil
         }
     }
 
@@ -117,11 +163,15 @@ package struct Resolver: Sendable {
         }
         let hasEntry: Bool = certificates.contains { !$0.isDeleted }
         let superseded: [String?] = certificates.filter { $0.firstFingerprint != $0.id }.map(\.firstFingerprint)
-        let withID: [NamedTokenRecord] = [view.state.namedTokens[identifier.id]].compactMap(\.self)
-        let named: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).filter {
-            $0.id != identifier.id
-        }
-        return (items + visibleItems(of: withID + named)).compactMap { item in
+        let tokenID: String? = identifier.token(in: view.state)?.id
+        let tokens: [NamedTokenRecord] = Self.storedTokens(identifier.text, in: view, at: now) { isVisible($0.subject) }
+        // A revoked token can have descendants that still work.
+        let ended: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).prefix(Self.namesakesMax)
+            .filter { record in
+                isVisible(record.subject) && !tokens.contains { $0.id == record.id }
+            }
+        return (items + (tokens + ended).map(view.item)).compactMap { item in
+            if item.kind == .token, item.id == tokenID { return Match(view.judged(item, at: now), way: .id) }
             if let way = identifier.wayByID(to: item, in: view.state) {
                 return item.isDeleted && (hasEntry || superseded.contains(item.id))
                     ? nil : Match(view.judged(item, at: now), way: way)
@@ -162,12 +212,24 @@ package struct Resolver: Sendable {
         let identifier = Identifier(name)
         let own: [AccessItem] =
             items.filter { identifier.isOwner(of: $0, in: view.state) }
-            + visibleItems(of: view.state.tokens(ofSubject: name))
+            + (view.state.tokens(ofSubject: name).prefix(1)
+            + Self.working(view.state.tokens(ofSubject: name), view, now).prefix(1)).map(view.item)
         let works: Bool =
             own.contains { view.judged($0, at: now).standing == .works }
             || view.state.importedKeys.keys.contains { VerifiedToken.importedSubject(keyID: $0) == name }
             || own.isEmpty && identifier.fingerprint == nil && isTraced(name)
         return own.isEmpty && !works ? nil : Match(kind: .owner, id: name, name: name, way: way, works: works)
+    }
+
+    /// Whether the cluster knows this owner, and the owner has a working credential or was never revoked.
+    func hasAccess(owner name: String) -> Bool {
+        guard owner(name, way: .name) != nil else { return false }
+        let identifier = Identifier(name)
+        return view.state.broadRevocations[RevocationTarget.name(ofSubject: name)] == nil
+            || !Self.working(view.state.tokens(ofSubject: name), view, now).isEmpty
+            || items.contains {
+                identifier.isOwner(of: $0, in: view.state) && view.judged($0, at: now).standing == .works
+            }
     }
 
     /// A client that was removed. A fingerprint is not matched in this way, because its entry may have been renewed since.
@@ -195,11 +257,7 @@ package struct Resolver: Sendable {
 
     // MARK: Roles
 
-    func visibleItems(of tokens: some Sequence<NamedTokenRecord>) -> [AccessItem] {
-        tokens.map(view.item).filter { Self.isVisible($0, to: roles, in: view.state) }
-    }
-
-    private func isVisible(_ owner: String) -> Bool {
+    func isVisible(_ owner: String) -> Bool {
         roles?.contains { RolePattern.matches(owner, anyOf: $0.limits.subjects) } ?? true
     }
 

@@ -239,8 +239,8 @@ package struct JoinMember: AppliedChange {
         }
         var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
         token.admission.restrict(&record)
-        // A verifier gets no secret, so it gives no access.
-        if !record.isVerifier { record.trace = token.trace }
+        // A verifier gets no secret, but it receives all records.
+        if !record.isVerifier || state.featureLevel >= 5 { record.trace = token.trace }
         if !record.isVerifier, state.featureLevel >= TrustChangeRecord.featureLevel {
             step.store(
                 TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))

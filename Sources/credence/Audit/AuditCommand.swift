@@ -33,11 +33,15 @@ extension AuditCommand {
             // Without a filter the newest are known by their index.
             if query.isEmpty { pages.after = max(0, try await pages.head().index - Int64(limit)) }
             var newest: [Body<AuditEntryFields>] = []
+            var isCut: Bool = pages.after > 0
             while let page = try await pages.next() {
                 newest += page.entries
+                isCut = isCut || newest.count > limit
                 newest.removeFirst(max(0, newest.count - limit))
             }
             connection.format.show(newest, columns: AuditTable.columns)
+            if isCut { Terminal.error("Only the newest \(newest.count) entries are shown. Raise --limit to see more.") }
+            if newest.isEmpty, filter.actor != nil { Terminal.error("No entry has this actor. If it was renamed or deleted, try its ID or fingerprint.") }
         }
     }
 

@@ -5,12 +5,14 @@ import EventLoop
 import JOSE
 import Notation
 import Raft
+import Tokens
 import TrustStore
 
 enum AuditEndpoints {
     static let all: [Endpoint] = [
         .getWaiting("/1.0/audit", listing) { (exchange) async throws(Problem) in
-            let query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
+            var query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
+            if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
             if let before = query.before { return try await AuditBackwards(query, before: before, exchange).answer() }
             return try await AuditPage(query, exchange).answer()
         },

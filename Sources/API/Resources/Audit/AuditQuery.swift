@@ -33,6 +33,7 @@ struct AuditQuery: Sendable {
     let subject: String?
     let limit: Int
     let actor: Identifier?
+    var deletedActors: Set<String> = []
     let kind: String?
     /// Unix seconds.
     let since: Int64?
@@ -87,7 +88,8 @@ struct AuditQuery: Sendable {
     /// - Parameter state: Resolves names, such as a certificate's name, to actors.
     func takes(_ item: AuditItem, _ state: TrustState) -> Bool {
         if let actor {
-            guard let id = item.command?.actor.id, actor.matches(actor: id, in: state) else { return false }
+            guard let id = item.command?.actor.id, deletedActors.contains(id) || actor.matches(actor: id, in: state)
+            else { return false }
         }
         // The raw form is for verifying the hash chain, which needs every entry.
         if kind == nil, !isRaw, item.kind == NoteUse.kindName { return false }

@@ -46,13 +46,13 @@ struct AuthorityRemover {
         if let successor = named(removal.successors) {
             throw .conflict(
                 "if this CA is removed, its clients may be trusted through the CA \(successor) instead, with more rights or without this CRL. First revoke this CA's "
-                    + "certificate (POST /1.0/revocations, credence revoke certificate), or restrict the other CA (PATCH, credence authority edit), \(anyway)"
+                    + "certificate (POST /1.0/revocations, credence revoke), or restrict the other CA (PATCH, credence authority edit), \(anyway)"
             )
         }
         if let freed = named(removal.freed) {
             throw .conflict(
                 "this CA's restrictions and revocations also apply to the CA \(freed), and removing it would lift them. First remove or revoke that CA "
-                    + "(credence authority remove, credence revoke certificate), \(anyway)")
+                    + "(credence authority remove, credence revoke), \(anyway)")
         }
         if let first = removal.overdueEntries.first {
             throw .conflict(

@@ -25,22 +25,8 @@ enum RevocationEndpoints {
                 return Array(RevocationDescription.all(in: state, past: place).lazy.filter(visible.includes).prefix(page.limit)).map { $0.body(in: state) }.json()
             }
         },
-        Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting {
-            (received) async throws(Problem) in
-            let request = try await Revoker(exchange: received).revocationRequest()
-            let change = try request.command(received)
-            let entry = request.certificate.flatMap { RenewalPermit.entry(ofLostRenewal: $0, in: received.state) }
-            let related: [any Change] = entry.map { [Revoke(.certificate(fingerprint: $0.fingerprint), reason: request.reason)] } ?? []
-            let exchange = try await RoleAccess(exchange: received).acting(.revoke, making: related + [change])
-            for part in related { _ = try await exchange.propose(part: part) }
-            if case .many(let ids) = request.subject { return try await Revoker(exchange: exchange).revoke(ids, request) }
-            let committed = try await exchange.propose(change)
-            let answer = await RevocationConfirmation.adding(
-                to: await Revoker(exchange: exchange).answer(committed, waitsEverywhere: request.waitsEverywhere), of: request, exchange)
-            return .created(
-                await RevocationAdvice.adding(to: answer, after: change, token: request.verifiedToken(received), received).json,
-                location: "/1.0/revocations/\(committed.result.id)")
-        }).acceptingLongBodies(RevocationRequest.bodyBytesMax),
+        Endpoint(method: .post, path: PathPattern("/1.0/revocations"), document: creation, work: .waiting(TypedRevocation.respond))
+            .acceptingLongBodies(RevocationRequest.bodyBytesMax),
         .getWaiting("/1.0/revocations/{id}", EndpointDocument(
             id: "getRevocation", tag: .revocations, access: .read, role: .credentials, result: RevocationStatusFields.schema,
             summary: "Get a revocation, and whether each member enforces it yet")) {
@@ -48,8 +34,7 @@ enum RevocationEndpoints {
             try await standing(exchange)
         },
         .delete("/1.0/revocations/{id}", withdrawal) { (exchange) async throws(Problem) in
-            _ = try await exchange.propose(WithdrawRevocation(id: exchange.parameter("id")))
-            return .sync(.object([:]))
+            .sync(try await Withdrawal.perform(exchange).json)
         },
     ]
 
@@ -61,8 +46,9 @@ enum RevocationEndpoints {
         ])
 
     private static let withdrawal = EndpointDocument(
-        id: "deleteRevocation", tag: .revocations, access: .admin, result: .empty,
-        summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn", statuses: [200, 409])
+        id: "deleteRevocation", tag: .revocations, access: .admin, result: WithdrawalResultFields.schema,
+        summary: "Withdraw the revocation of a subject or a certificate. Token revocations cannot be withdrawn",
+        query: [.init(name: "wait", summary: "Set to everywhere to wait for every member.")], statuses: [200, 409])
 
     private static let creation = EndpointDocument(
         id: "createRevocation", tag: .revocations, access: .admin, role: .revoke, result: RevocationResultFields.schema,
@@ -142,9 +128,9 @@ struct RevocationRequest: Sendable {
 
     let subject: Subject
     let reason: String?
-    var waitsEverywhere: Bool
+    let waitsEverywhere: Bool
     /// When what is revoked by id is over anyway: the revocation is forgotten then, and stays for good where nobody says it.
-    var expiresAt: Int64?
+    let expiresAt: Int64?
     let keepsAPIKeys: Bool
     /// Set if the request has a whole certificate.
     let certificate: Certificate?
@@ -214,47 +200,6 @@ struct RevocationRequest: Sendable {
             throw .badRequest("the request contains an API key instead of an ID or a subject, so nothing was revoked; send the key in the token field")
         }
     }
-
-    func command(_ exchange: Exchange) throws(Problem) -> any Change {
-        switch subject {
-        case .many(let ids):
-            return RevokeTokens(ids.map { RevokeTokens.Token(id: $0, expiresAt: expiresAt) }, reason: reason)
-        case .tokenID(let id): return RevokeToken(tokenID: id, expiresAt: expiresAt, reason: reason)
-        case .token(let bytes):
-            let verified = try genuine(bytes, exchange)
-            return RoleAccess(exchange: exchange).revocation(of: verified, reason: reason)
-        case .keyID(let id):
-            // An imported key may have any kid, one that looks like a fingerprint too.
-            let certificate = exchange.state.signingKeys[id] == nil ? FingerprintText.whole(id) : nil
-            return Revoke(certificate.map { Self.target(ofCertificate: $0, in: exchange.state) } ?? .key(kid: id), reason: reason)
-        case .broad(.certificate(let fingerprint)): return Revoke(Self.target(ofCertificate: fingerprint, in: exchange.state), reason: reason)
-        case .broad(let target): return Revoke(target, reason: reason, keepsAPIKeys: keepsAPIKeys)
-        }
-    }
-
-    /// Verification does not know the older fingerprints of a renewed certificate, so the current one is revoked for them.
-    private static func target(ofCertificate fingerprint: String, in state: TrustState) -> Revoke.Target {
-        guard state.certificateEntry(everNamed: fingerprint) == nil, let entry = Identifier(fingerprint).certificateEntry(in: state),
-            entry.renewal?.former.contains(fingerprint) != true
-        else { return .certificate(fingerprint: fingerprint) }
-        return .certificate(fingerprint: entry.fingerprint)
-    }
-
-    func verifiedToken(_ exchange: Exchange) -> VerifiedToken? {
-        guard case .token(let bytes) = subject else { return nil }
-        return try? genuine(bytes, exchange)
-    }
-
-    /// A token that is not genuine has no id to revoke: what stands in it is anybody's writing.
-    private func genuine(_ token: [UInt8], _ exchange: Exchange) throws(Problem) -> VerifiedToken {
-        let verdict = exchange.member.verify(
-            token.span, in: exchange.view, expecting: Expectation(), cache: exchange.workspace.value.signatures, isUse: false)
-        switch verdict {
-        case .accepted(let verified), .rejected(_, let verified?): return verified
-        case .rejected(let reason, nil):
-            throw .field("token", "is not a valid token of this cluster (\(reason.rawValue)); use token_id to revoke by ID")
-        }
-    }
 }
 
 extension Problem {
@@ -264,64 +209,5 @@ extension Problem {
         var problem = self
         problem.message += "; of the \(all) token_ids, the first \(count) were revoked and stay revoked; send the whole list again to continue"
         return problem
-    }
-}
-
-/// Reads a revocation request and commits it.
-private struct Revoker {
-    let exchange: Exchange
-
-    /// Shorter bodies are read sooner than a thread takes them over.
-    private static let inlineBytesMax = 64 << 10
-
-    private func checkedRequest() throws(Problem) -> RevocationRequest {
-        let request = try RevocationRequest(exchange.body(RevocationRequestFields.self))
-        try request.requireNoAPIKey(in: exchange.view.tokens)
-        return request
-    }
-
-    func revocationRequest() async throws(Problem) -> RevocationRequest {
-        var revocation =
-            if exchange.request.body.count > Self.inlineBytesMax {
-                try await exchange.offLoop { try checkedRequest() }
-            } else {
-                try checkedRequest()
-            }
-        if let end = revocation.expiresAt, end <= exchange.member.time.roughSeconds {
-            throw .field("expires_at", "is in the past (\(RFC3339.text(end))), so nothing was revoked; give the tokens' expiry time, or omit the field")
-        }
-        if revocation.expiresAt != nil, !exchange.state.correctsTokenEnds { revocation.expiresAt = nil }
-        // Other values are no error here: 0.1.0 ignored them, and a refusal would leave the token good.
-        if exchange.query.isGiven("wait", as: "everywhere") { revocation.waitsEverywhere = true }
-        return revocation
-    }
-
-    /// A bounded stream of entries, one after the other: heartbeats and the changes of others go between them. What was
-    /// committed before a failure stays so, and is told; asking again is harmless.
-    func revoke(_ ids: [String], _ request: RevocationRequest) async throws(Problem) -> Answer {
-        var last: Committed?
-        var revokedCount: Int64 = 0
-        for start in stride(from: 0, to: ids.count, by: RevokeTokens.countMax) {
-            let part = ids[start..<min(start + RevokeTokens.countMax, ids.count)].map { RevokeTokens.Token(id: $0, expiresAt: request.expiresAt) }
-            let committed: Committed
-            do throws(Problem) {
-                let change = RevokeTokens(part, reason: request.reason)
-                committed = try await part.count == ids.count ? exchange.proposeNext(change) : exchange.propose(part: change)
-            } catch {
-                throw error.afterPart(start, of: ids.count)
-            }
-            revokedCount += Int64(committed.result.id) ?? 0
-            last = committed
-        }
-        guard let last else { throw .field("token_ids", "must not be empty") }
-        var answer = await answer(last, waitsEverywhere: request.waitsEverywhere)
-        answer.effect.id = String(last.index.rawValue)
-        answer.count = revokedCount
-        return .created(await RevocationConfirmation.adding(to: answer, of: request, exchange).json, location: "/1.0/revocations")
-    }
-
-    func answer(_ committed: Committed, waitsEverywhere: Bool) async -> Body<RevocationResultFields> {
-        let effect = await RevocationEffect.report(id: committed.result.id, index: committed.index, waitsEverywhere: waitsEverywhere, at: exchange.member)
-        return Body { $0.effect = effect }
     }
 }

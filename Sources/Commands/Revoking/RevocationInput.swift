@@ -1,0 +1,81 @@
+import Bodies
+import EventLoop
+import Intake
+import JOSE
+
+/// Turns the argument of `credence revoke` into the text or the secrets of a request.
+struct RevocationInput {
+    typealias Request = Body<RevokeRequestFields>
+    /// Below the limit of a request body.
+    private static let secretsBytesMax: Int = 900_000
+    private static let nameBytesMax: Int = 1_024
+
+    let remote: Remote
+    /// The request with its options.
+    let base: Request
+
+    func request(for argument: String) async throws(CommandFailure) -> Request {
+        guard !StreamArgument.isStandardInput(argument) else { return try await fromStandardInput() }
+        guard base.kind ?? "certificate" == "certificate", PrivateFile.exists(argument),
+            let pem = try? FileArgument.client(argument)
+        else { return with(text: argument) }
+        guard try await remote.plan(with(text: argument)).outcome == .noMatch else {
+            throw .refused(
+                "this is both a certificate file and a name in the cluster, so nothing was revoked; for the file, run `credence revoke - < FILE`"
+            )
+        }
+        let isOld: Bool = try await remote.olderVersion(than: 5) != nil
+        var request: Request = with(
+            text: isOld || pem.utf8.count > JWSCompact.bytesMax ? try FileArgument.fingerprint(argument) : pem)
+        (request.kind, request.unseen) = ("certificate", true)
+        return request
+    }
+
+    private func fromStandardInput() async throws(CommandFailure) -> Request {
+        if Terminal.isInputTerminal { Terminal.error("Paste the text, and press Enter and Ctrl-D.") }
+        let bytes: [UInt8] = try Terminal.readInput(bytesMax: LeakedText.bytesMax)
+        let text: String = PlainText.trimmed(PlainText.visible(PlainText.of(bytes)))
+        guard !text.isEmpty else { throw .usage("no token on standard input") }
+        let candidates: [String] = LeakedText.candidates(in: text) + LeakedText.certificates(in: text)
+        let mayBeName: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
+        if candidates == [text] || mayBeName && candidates.isEmpty { return with(text: text) }
+        guard candidates.count <= RevokeRequestFields.secretsMax,
+            JSON.strings(candidates).encoded().count <= Self.secretsBytesMax
+        else {
+            throw .usage(
+                "the input has \(candidates.count) strings that could be secrets, which is too many for one plan, so nothing was revoked; split it into smaller parts"
+            )
+        }
+        try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time")
+        var request: Request = base
+        request.secrets = candidates
+        guard mayBeName, try await remote.plan(request).outcome == .noMatch else { return request }
+        return with(text: text)
+    }
+
+    private func with(text: String) -> Request {
+        var request: Request = base
+        request.text = text
+        return request
+    }
+}
+
+extension Remote {
+    func revoke(_ request: Body<RevokeRequestFields>) async throws(CommandFailure) -> Body<RevokeResultFields> {
+        try await postLong("/1.0/revoke", request.object).decoded(as: RevokeResultFields.self)
+    }
+
+    func plan(_ request: Body<RevokeRequestFields>) async throws(CommandFailure) -> Body<RevokeResultFields> {
+        var dryRun: Body<RevokeRequestFields> = request
+        dryRun.dryRun = true
+        return try await revoke(dryRun)
+    }
+
+    /// The credentials of one kind that a text identifies. Nil if the member runs a version before 0.4.0.
+    func matches(of text: String, kind: String) async throws(CommandFailure) -> [Body<CredentialMatchFields>]? {
+        do throws(CommandFailure) { return try await plan(Body { ($0.text, $0.kind) = (text, kind) }).matches } catch {
+            guard error.code == .unknownRoute else { throw error }
+            return nil
+        }
+    }
+}

@@ -1,0 +1,39 @@
+internal import Intake
+package import TrustStore
+
+/// Resolves a list of token IDs in which some entries may be the hashes or names of stored tokens. It uses only indexes.
+package struct TokenList: Sendable {
+    /// The IDs to revoke. They begin with one for each entry, in the same order.
+    package private(set) var ids: [String] = []
+    /// The positions of the entries that identify several working tokens, or an owner. Those tokens stay valid.
+    package private(set) var ambiguous: [Int] = []
+
+    /// - Parameter roles: the caller's roles, or nil for an administrator.
+    package init(_ entries: [String], in view: TokenView, at now: Int64, roles: [RoleRecord]?) {
+        func isVisible(_ record: NamedTokenRecord) -> Bool {
+            Resolver.isVisible(view.item(of: record), to: roles, in: view.state)
+        }
+        var literal: [String] = []
+        ids = entries
+        // Users choose names, so a name never takes the place of an ID that Credence assigned.
+        for (position, text) in entries.enumerated() where text.utf8.count != 22 || !TokenIDText.isStandard(text) {
+            let found: [NamedTokenRecord] = Resolver.storedTokens(text, in: view, at: now, where: isVisible)
+            if found.count == 1 {
+                ids[position] = found[0].id
+                // The text can also be the ID of a token that was signed elsewhere. A role cannot revoke such a token by its ID.
+                if roles == nil, found[0].id != text,
+                    (try? RevokeToken(tokenID: text, expiresAt: nil, reason: nil).check()) != nil
+                {
+                    literal.append(text)
+                }
+            }
+            let others = [AnySequence(found), view.state.tokens(ofSubject: text)].joined()
+            if others.contains(where: {
+                $0.id != ids[position] && isVisible($0) && StatusList.isGood($0, in: view, at: now)
+            }) {
+                ambiguous.append(position)
+            }
+        }
+        ids += literal
+    }
+}
