@@ -164,7 +164,22 @@ def api_key(desk, cluster):
     second = page.run("document.querySelector('.secret').innerText")
     assert second != first and verify(cluster, first)["valid"] and verify(cluster, second)["valid"]
     page.press("Done")
-    page.sees("Previous secret ends")
+    page.sees(f"…{first[-4:]}")
+    page.open_dialog("Edit")
+    page.submit("Save", {"Scopes": "orders reports", "Expires in": "1 month and 1.5h"})
+    claims = verify(cluster, second)["claims"]
+    assert claims["scope"] == "orders reports" and claims["metadata"] == {"plan": "pro"} and 0 <= claims["exp"] - claims["iat"] - 2_597_400 < 1_000, claims
+    for opener, button, reason in (("Suspend subject", "Suspend", "subject_suspended"), ("Resume subject", "Resume", None),
+                                   ("Disable", "Disable key", "key_disabled"), ("Enable", "Enable key", None)):
+        page.sees(opener)
+        page.open_dialog(opener)
+        page.submit(button, {"Reason": "ticket 7"})
+        assert verify(cluster, second).get("reason") == reason
+        page.sees("ticket 7" if reason else "Active")
+    desk.go(page, "audit?subject=customer/42")
+    page.sees("disabled API key")
+    desk.go(page, f"tokens?about={second[-4:]}")
+    page.sees("orders-42")
     desk.go(page, "debugger")
     page.run(f"(box => {{ box.value = 'Bearer {second}'; box.dispatchEvent(new Event('change')) }})(document.getElementById('token'))")
     page.sees("Subject: customer/42")

@@ -17,7 +17,7 @@ const roundsMax = 50;
 
 const matchName = match => match.name || shortId(match.id);
 const plan = body => post('/revoke', { ...body, dry_run: true });
-const couldBeSecret = text => /eyJ|[0-9a-f]{64}/i.test(text);
+const couldBeSecret = text => /eyJ|[0-9a-z]{32}/i.test(text);
 
 function entryList(title, entries, total) {
   return total > 0 && h('section', h('h3', title), h('ul.bullets',
@@ -85,9 +85,9 @@ function choose(body, { matches }, options) {
 }
 
 function confirm(body, found, options) {
-  const [match] = found.matches;
+  const [match] = found.matches, isLeak = found.matches.length > 1, name = isLeak ? `${found.matches.length} credentials` : matchName(match);
   openDialog({
-    title: `Revoke ${matchName(match)}?`,
+    title: `Revoke ${name}?`,
     description: [
       found.near_matches?.length > 0 && notice('warn', `Did you mean ${list(found.near_matches, 'or')}?`),
       entryList('Stops working', found.stops.slice(0, stopsListedMax), found.stops_count),
@@ -95,10 +95,10 @@ function confirm(body, found, options) {
     ],
     fields: [reasonField],
     confirmation: () => (match.kind === 'key' ? match.id : null),
-    command: ({ reason }) => command(match, { ...options, reason }),
+    command: ({ reason }) => (isLeak ? cli('revoke', { ...options, reason }, 'TEXT') : command(match, { ...options, reason })),
     button: 'Revoke access', isDestructive: true,
-    submit: ({ reason }) => revokeUntilComplete({ ...exactly(body, match), reason: optional(reason) }),
-    then: result => presentResult(`Revoked ${matchName(match)}`, remainder(result), propagation(result)),
+    submit: ({ reason }) => revokeUntilComplete({ ...(isLeak ? body : exactly(body, match)), reason: optional(reason) }),
+    then: result => presentResult(`Revoked ${name}`, remainder(result), propagation(result)),
   });
 }
 

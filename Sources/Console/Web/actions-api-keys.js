@@ -1,14 +1,17 @@
-// The dialogs that create and rotate an API key.
+// The dialogs that create, edit and rotate an API key, and that suspend its subject.
 
 import { grantFields } from './actions-tokens.js';
-import { path, post } from './api.js';
+import { patch, path, post } from './api.js';
 import { openDialog } from './dialog.js';
 import { h } from './dom.js';
+import { reasonField } from './fields.js';
 import { durationText, optional, seconds, words } from './input.js';
 import { lifetimeMax } from './permissions.js';
 import { presentSecret } from './secret.js';
-import { cli } from './shell.js';
+import { hasScope } from './session.js';
+import { cleared, cli } from './shell.js';
 import { dateTime } from './text.js';
+import { notice } from './widgets.js';
 
 /** The API reports the end of the year 9999 for a key that does not expire. */
 export const keyExpiry = time => (time?.startsWith('9999-') ? null : time);
@@ -22,8 +25,20 @@ function parseMetadata(text) {
   }
 }
 
-const presentKey = (title, { token, id, expires_at: expiresAt }) =>
-  presentSecret(title, token, h('p.small.muted', `ID: ${id}. ${keyExpiry(expiresAt) ? `Expires ${dateTime(expiresAt)} UTC.` : 'It does not expire.'}`));
+const unconfirmed = 'The change is stored, but not every member has confirmed it. Check the Members page.';
+
+async function everywhere(request) {
+  if (!(await request).effective_everywhere) throw new Error(unconfirmed);
+}
+
+export const previousSecrets = secrets => secrets?.map(({ last_four: end, expires_at: expiresAt, last_used_on: day }) =>
+  h('p', end ? ['The secret ', h('code', `…${end}`)] : 'A previous secret', ` expires ${dateTime(expiresAt)} UTC. `, day ? `Last used on ${day}.` : 'No use has been reported.'));
+
+export const rotationReport = result => [previousSecrets(result.previous_secrets), result.effective_everywhere === false && notice('warn', unconfirmed)];
+
+const presentKey = (title, { token, id, expires_at: expiresAt, ...rotation }) =>
+  presentSecret(title, token, h('p.small.muted', `ID: ${id}. ${keyExpiry(expiresAt) ? `Expires ${dateTime(expiresAt)} UTC.` : 'It does not expire.'}`),
+    rotationReport(rotation));
 
 export const createAPIKey = () => openDialog({
   title: 'Create an API key',
@@ -54,10 +69,50 @@ export const rotateAPIKey = ({ id, name }) => openDialog({
   description: 'The key gets a new secret, and keeps its ID, scopes and expiry.',
   fields: [{
     name: 'overlap', label: 'Overlap',
-    hint: 'How long the old secret keeps working, for example 7d. If this is empty, it stops working immediately.',
+    hint: 'How long the old secret keeps working, for example 7d. If this is empty, all earlier secrets stop working immediately.',
   }],
   command: ({ overlap }) => cli('token rotate', { overlap }, id),
   button: 'Rotate key',
   submit: ({ overlap }, key) => post(path`/tokens/${id}/rotate`, { overlap_seconds: seconds(overlap) }, key),
   then: rotated => presentKey(`API key ${name} rotated`, rotated),
 });
+
+export const editAPIKey = token => openDialog({
+  title: `Edit the API key ${token.name}`,
+  description: 'The secret stays the same.',
+  fields: [
+    ...grantFields(token, true).filter(field => field.name !== 'subject').map(field => (field.name === 'name' ? { ...field, value: token.name } : field)),
+    { name: 'lifetime', label: 'Expires in', hint: 'For example 90d, or never. If this is empty, the expiry stays the same.' },
+    { name: 'metadata', label: 'Metadata', value: token.metadata && JSON.stringify(token.metadata) },
+    { name: 'role', label: 'Role', value: token.role ?? '', when: () => hasScope('admin'), hint: 'Holders of this role can manage the key.' },
+  ],
+  command: (_, { name, scopes, audience, lifetime, metadata, role }) => cli('token edit', {
+    name, scope: words(scopes)?.join(','), audience: words(audience), 'expires-at': lifetime, metadata: metadata === '' ? '{}' : metadata, role: cleared(role),
+  }, token.id),
+  button: 'Save', isEdit: true,
+  submit: (_, key, { name, scopes, audience, lifetime, metadata, role }) => everywhere(patch(path`/tokens/${token.id}`, {
+    name, scopes: words(scopes), audience: words(audience), role, metadata: metadata === '' ? {} : parseMetadata(metadata),
+    ...(lifetime === 'never' ? { expires_at: null } : { expires_in: seconds(lifetime) }),
+  }, key)),
+});
+
+export const toggleAPIKey = ({ id, name, disabled }) => openDialog({
+  title: `${disabled ? 'Enable' : 'Disable'} the API key ${name}?`,
+  description: !disabled && 'Every member rejects the key until it is enabled again.',
+  fields: [reasonField],
+  command: ({ reason }) => cli('token edit', { enable: disabled, disable: !disabled, reason }, id),
+  button: disabled ? 'Enable key' : 'Disable key', isDestructive: !disabled,
+  submit: ({ reason }, key) => everywhere(patch(path`/tokens/${id}`, { disabled: !disabled, reason: optional(reason) }, key)),
+});
+
+export function toggleSuspension(subject, isSuspended) {
+  const button = isSuspended ? 'Resume' : 'Suspend', verb = button.toLowerCase();
+  openDialog({
+    title: `${button} ${subject}?`,
+    description: !isSuspended && 'Every member rejects all of its tokens and API keys, including later ones, until it is resumed.',
+    fields: [reasonField],
+    command: ({ reason }) => cli(`subject ${verb}`, { reason }, subject),
+    button, isDestructive: !isSuspended,
+    submit: ({ reason }, key) => everywhere(post(`/subjects/${verb}`, { subject, reason: optional(reason) }, key)),
+  });
+}

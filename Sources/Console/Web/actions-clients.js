@@ -1,5 +1,6 @@
 // The dialogs that manage OAuth clients.
 
+import { rotationReport } from './actions-api-keys.js';
 import { patch, path, post, remove } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
@@ -27,8 +28,8 @@ const clientFields = (client = {}) => [
 /** The option for a list of an edit dialog. */
 const repeated = text => (text === '' ? cleared(text) : lines(text));
 
-const presentClientSecret = ({ client_id: id, client_secret: secret, notices }) =>
-  presentSecret('Client secret', secret, h('p', 'Client ID: ', h('code', id)), notices);
+const presentClientSecret = ({ client_id: id, client_secret: secret, notices, ...rotation }) =>
+  presentSecret('Client secret', secret, h('p', 'Client ID: ', h('code', id)), notices, rotationReport(rotation));
 
 export const createClient = () => openDialog({
   title: 'Create a client',
@@ -59,9 +60,10 @@ export const editClient = client => openDialog({
 
 export const rotateClientSecret = ({ client_id: id, name }) => openDialog({
   title: `Rotate the secret of ${name}`,
+  description: 'Tokens that the client has already obtained stay valid. After a leak, also revoke its ID as a subject.',
   fields: [{
     name: 'overlap', label: 'Overlap',
-    hint: 'How long the old secret keeps working, for example 1h. If this is empty, it stops working immediately.',
+    hint: 'How long the old secret keeps working, for example 1h. If this is empty, all earlier secrets stop working immediately.',
   }],
   command: ({ overlap }) => cli('client rotate', { overlap }, id),
   button: 'Rotate secret',

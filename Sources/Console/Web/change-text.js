@@ -37,6 +37,9 @@ const sentences = {
 
   record_token: 'created token {name} for {subject}',
   rotate_api_key: 'rotated API key {token_id}',
+  edit_api_keys: 'corrected {count} API keys',
+  suspend_subject: 'suspended {subject}',
+  resume_subject: 'resumed {subject}',
   import_api_keys: 'imported {count} API keys',
   note_issued_token: 'issued token {token_id} for {subject}',
   note_use: 'recorded the credentials that were used on {day}',
@@ -114,9 +117,12 @@ function templateOf(entry) {
   return template ?? `made a change (${humanize(entry.kind)})`;
 }
 
+const editTemplate = ({ disabled, scopes }) =>
+  `${{ true: 'disabled', false: 'enabled' }[disabled] ?? 'edited'} API key {token_id} of {subject}${scopes ? ', which now has the scopes {scopes}' : ''}`;
+
 /** @param {Map<string, string>} names from `memberNames` */
 export function describeEntry(entry, names) {
-  const summary = entry.summary ?? {}, template = templateOf(entry);
+  const summary = entry.summary ?? {}, template = entry.kind === 'edit_api_keys' && summary.token_id ? editTemplate(summary) : templateOf(entry);
   const format = value => {
     if (Array.isArray(value)) return list(value.map(format));
     if (value && typeof value === 'object') return list(Object.entries(value).map(([name, inner]) => `${name}=${format(inner)}`));

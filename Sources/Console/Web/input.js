@@ -11,12 +11,25 @@ export const lines = text => text?.split('\n').map(line => line.trim()).filter(B
 /** Leaves an empty field out of a request. */
 export const optional = value => (value?.length ? value : undefined);
 
-/** Parses `90`, `30m`, `8h` or `7d` into seconds. An empty field is undefined. */
+const unitNames = [
+  [/^s(ec(ond)?s?)?$/, 1], [/^m(in(ute)?s?)?$/, 60], [/^h((ou)?rs?)?$/, 3_600], [/^d(ays?)?$/, 86_400], [/^w((ee)?ks?)?$/, 7 * 86_400],
+  [/^mo(nths?)?$/, 30 * 86_400], [/^y((ea)?rs?)?$/, 365 * 86_400],
+];
+
+/** Parses the durations of the CLI, such as `90`, `1h30m`, `1.5h`, `2 months` and `P30D`, into seconds. An empty field is undefined. */
 export function seconds(text) {
   if (!text) return undefined;
-  const [, amount, unit] = /^(\d+)([smhdw]?)$/.exec(text) ?? [];
-  if (!amount) throw new Error(`“${text}” is not a valid duration. Use a number with a unit, such as 30m, 8h or 7d.`);
-  return amount * unitSeconds[unit || 's'];
+  if (/^\d+$/.test(text)) return Number(text);
+  const iso = /^p([\d.ymwd]*)(?:t([\d.hms]+))?$/.exec(text.toLowerCase());
+  let total = 0;
+  const plain = iso ? iso[1].replaceAll('m', 'mo') + (iso[2] ?? '') : text.trim();
+  const rest = plain.replace(/(\d+(?:\.\d+)?) *([a-z]+)[ ,]*(?:and )?/giy, (_, amount, unit) => {
+    if (unit === 'M') throw new Error('The unit M is ambiguous. Write min or months.');
+    total += amount * unitNames.find(([pattern]) => pattern.test(unit.toLowerCase()))?.[1];
+    return '';
+  });
+  if (rest || !plain || !Number.isFinite(total)) throw new Error(`“${text}” is not a valid duration. Use a number with a unit, such as 30m, 8h or 7d.`);
+  return Math.floor(total + 1e-6);
 }
 
 /** The inverse of `seconds`, in the largest unit up to days that is exact. */

@@ -20,9 +20,9 @@ const kinds = [
 export default async view => {
   const { query, state } = view;
   if (!may('audit')) return [pageHeader(view.title), panel(null, null, empty('Sign in with the admin scope to read the audit log.'))];
-  const [actor, kind, since] = ['actor', 'kind', 'since'].map(name => query.get(name) || null);
+  const [subject, actor, kind, since] = ['subject', 'actor', 'kind', 'since'].map(name => query.get(name) || null);
   const [page, status] = await Promise.all([
-    get('/audit', { before: query.get('before') ?? '', limit: rowsMax, actor, kind, since }), hasScope('read') ? clusterStatus() : {},
+    get('/audit', { before: query.get('before') ?? '', limit: rowsMax, subject, actor, kind, since }), hasScope('read') ? clusterStatus() : {},
   ]);
   const names = memberNames(status);
   return [
@@ -30,7 +30,7 @@ export default async view => {
       h('button', { onclick: () => verify(view), disabled: state.isVerifying }, 'Verify integrity')),
     h('div', { role: 'status', hidden: !state.report }, state.report?.()),
     panel(null, null,
-      searchForm(view, { name: 'actor', label: 'Actor' }, { name: 'kind', label: 'Type', options: kinds },
+      searchForm(view, { name: 'actor', label: 'Actor' }, { name: 'subject', label: 'Subject' }, { name: 'kind', label: 'Type', options: kinds },
         { name: 'since', label: 'Since', placeholder: '12h, yesterday or 2026-01-31' }),
       table(page.entries, {
         'Time (UTC)': entry => timestamp(entry.time) || none('Unknown'),

@@ -61,13 +61,13 @@ function inputForm({ state, refresh }) {
         id: 'token', rows: 4, spellcheck: 'false', autocomplete: 'off', 'aria-describedby': 'token-hint',
         onchange: readToken, onpaste: ({ target }) => target.select(), oninput: event => isBulkInput(event) && readToken(event),
       }),
-      h('p.small.muted', { id: 'token-hint' }, 'Paste a token or an API key, or any text that contains one. The secret part is checked but never displayed.')),
+      h('p.small.muted', { id: 'token-hint' }, 'Paste a token, an API key or the ID of a key. The secret part is checked but never displayed.')),
     expectation('scope', 'Required scope'), expectation('audience', 'Expected audience'));
 }
 
 async function report({ token, scope, audience }) {
   const [result, status] = await Promise.all([
-    post('/tokens/explain', { token, scope: optional(scope), audience: optional(audience) })
+    post('/tokens/explain', { token, accept_id: true, scope: optional(scope), audience: optional(audience) })
       .catch(error => (/limits of the role/.test(error.challenge) ? error : Promise.reject(error))),
     hasScope('read') ? clusterStatus() : { members: [] },
   ]);
@@ -75,10 +75,12 @@ async function report({ token, scope, audience }) {
   const failure = result.steps.find(step => step.outcome === 'fail');
   const revocation = await findRevocation(failure);
   // The subject, scopes and ID of an external issuer's token differ from its claims.
-  const verified = result.valid ? await post('/tokens/verify', { token }) : {};
+  const isID = !result.steps.some(step => step.check === 'size');
+  const verified = result.valid && !isID ? await post('/tokens/verify', { token }) : {};
   const claims = { ...verified.claims, ...claimsOf(token) };
   const verdict = result.valid ? 'Accepted' : `Rejected: ${describeReason(result.reason)}`;
-  const explanation = verified.valid ? describeGrant(verified, claims, audience) : describeFailure(result, failure, revocation);
+  const explanation = isID && result.valid ? 'The current secret of the key with this ID is accepted.'
+    : verified.valid ? describeGrant(verified, claims, audience) : describeFailure(result, failure, revocation);
   const opinions = status.members.map(peer => ({ name: peer.name, ...opinionOf(peer, result, status, revocation) }));
   const template = {
     subject: verified.subject ?? claims.sub, scopes: verified.scopes ?? scopesOf(claims), audience: audiencesOf(claims),

@@ -19,6 +19,8 @@ const descriptions = {
   crl_overdue: 'CRL overdue',
   token_revoked: 'token revoked',
   subject_revoked: 'subject revoked',
+  subject_suspended: 'subject suspended',
+  key_disabled: 'key disabled',
   role_changed: 'issuing role narrowed or removed',
   issuer_mismatch: 'wrong issuer',
   audience_mismatch: 'wrong audience',
