@@ -8,6 +8,17 @@ import Testing
 struct CPULimitTests {
     private func count(_ files: [String: String]) -> Int { ProcessLimits { files[$0] }.cpuCount(online: 64) }
 
+    @Test("the memory limit is the lowest of the machine and of all cgroups above the process")
+    func memory() {
+        let files = [
+            "/proc/meminfo": "MemTotal:   8 kB\n", "/proc/self/cgroup": "0::/a/b\n",
+            "/sys/fs/cgroup/a/b/memory.max": "max\n",
+        ]
+        #expect(ProcessLimits { files[$0] }.memoryBytes == 8_192)
+        #expect(ProcessLimits { $0 == "/sys/fs/cgroup/a/memory.max" ? "500\n" : files[$0] }.memoryBytes == 500)
+        #expect(ProcessLimits.current.residentBytes ?? 0 > 1 << 20)
+    }
+
     @Test("follows the CPU affinity", arguments: [("5", 1), ("0-3,8,10-11", 7), ("0-255", 64), ("3-1", 64), ("x", 64)])
     func affinity(list: String, expected: Int) {
         #expect(

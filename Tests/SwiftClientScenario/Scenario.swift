@@ -197,6 +197,16 @@ struct Scenario {
         try expect(stored?.apiKey?.metadata, metadata)
         try expect(stored?.apiKey?.previousExpiresAt != nil, true)
 
+        try expect(second.previousSecrets.map(\.lastFour), [String(first.key.suffix(4))])
+        try await admin.editAPIKey(id: first.id, expiresAt: Date() + 600, isDisabled: true)
+        try await expect(verify(second.key, by: admin).reason, .keyDisabled)
+        try await expect(
+            admin.editAPIKey(id: first.id, expiresAt: .distantFuture, isDisabled: false).expiresAt, .distantFuture)
+        try await admin.suspend(subject: "customer/42")
+        try await expect(verify(second.key, by: admin).reason, .subjectSuspended)
+        try await expect(all(admin.storedTokens(of: "customer/42")).map(\.isSuspended), [true])
+        try await admin.resume(subject: "customer/42")
+
         let third = try await admin.rotateAPIKey(id: first.id)
         try await expect(verify(second.key, by: admin).reason, .invalidToken)
         try await expect(verify(third.key, by: admin).caller?.subject, "customer/42")

@@ -14,7 +14,10 @@ struct APIKeyFileTests {
     private static let hex = Hex.encode(digest)
 
     private static func keys(_ bytes: [UInt8], secondsMax: Int64 = 0) throws -> [ImportAPIKeys.Key] {
-        var batches = try APIKeyFile(bytes, defaults: ["audience": ["api"]]).check(secondsMax: secondsMax, now: now)
+        var file = APIKeyFile(defaults: ["audience": ["api"]], secondsMax: secondsMax, now: now)
+        let size = bytes.count > 10_000 ? 4_099 : 3
+        for start in stride(from: 0, to: bytes.count, by: size) { try file.read(Array(bytes[start...].prefix(size))) }
+        var batches = try file.finish()
         var entries: [JSON] = []
         while case let batch = batches.next(countMax: 7, bytesMax: 500), !batch.isEmpty { entries += batch }
         #expect(entries.count == batches.count)
@@ -26,6 +29,10 @@ struct APIKeyFileTests {
         #"\#r\#n{"sha256":"\#(Base64.encode(digest))","subject":"Zoë","name":null,"audience":null,"scopes":["a","b"],"expires_at":1893456000,"metadata":{"p":1}}\#r\#n"#,
         // PostgreSQL's COPY in CSV format.
         #"sha256,subject,scopes,expires_at,metadata\#n\x\#(hex),Zoë,"{a,b}",2030-01-01 01:00:00.5+01,"{""p"": 1}"\#n"#,
+        // sqlite3 -json, after jq -c '.[]'.
+        #"{"sha256":"\#(hex)","subject":"Zoë","scopes":"[\"a\",\"b\"]","expires_at":1893456000,"metadata":"{\"p\":1}"}"#,
+        // PostgreSQL's COPY in text format.
+        #"sha256\#tsubject\#tscopes\#texpires_at\#tmetadata\#n\\x\#(hex)\#tZoë\#t{a,b}\#t2030-01-01 00:00:00+00\#t{"p": 1}\#n"#,
         // Excel in a German locale.
         #"\#u{FEFF}SHA256;Subject;Name;Scopes;Expires_At;Metadata;\#r\#n;;;;;;\#r\#n\#(hex.uppercased());Zoë ;;a,b;2030-01-01;"{""p"":1}";\#r\#n"#,
         #"sha256\#tsubject\#tname\#tscopes\#texpires_at\#tmetadata\#r\#(Base64URL.encode(digest))\#tZoë\#t\N\#ta b\#t1893456000\#t{"p":1}"#,
@@ -48,6 +55,15 @@ struct APIKeyFileTests {
         arguments: [
             ("sha256,subject\n\n\(key),a", 3, "sha256"),
             ("\(key),a\n", 1, "column 1"),
+            ("sha256\tsubject\n\(hex)\tCORP\\\\bob", 2, "doubled"),
+            (#"{"sha256":"\#(hex)","subject":"CORP\\\\bob"}"#, 1, "doubled"),
+            (#"{"sha256":"\#(hex)","subject":"a","metadata":{"o":"M\\u00fcller"}}"#, 1, "doubled"),
+            (#"sha256,subject,scopes\#n\#(hex),a,"{""files"":[""view""]}""#, 2, "objects"),
+            ("sha256|subject|scopes\n\(hex)|a|{a,NULL}", 2, "nulls"),
+            ("sha256|subject|scopes\n\(hex)|a|{\"x y\"}", 2, "spaces"),
+            ("sha256|subject\n\(hex)|a\n(1 row)", 3, "psql --csv"),
+            ("sha256,subject\n\(hex + hex),a", 2, "sha512"),
+            ("sha256,subject\n$2b$12$abc,a", 2, "salted"),
             ("sha256,subject,revoked\n\(hex),a,t", 1, "column 3"),
             ("sha256,subject\n\(hex),a\n\(hex),b", 3, "line 2"),
             ("sha256,subject\n\(hex),a,b", 2, "3 values"),
@@ -75,6 +91,18 @@ struct APIKeyFileTests {
         }
         let text = "sha256,subject\n" + hashes.map { "\($0.text),a\n" }.joined()
         #expect(try Self.keys(Array(text.utf8)).map(\.hash.tokenID) == hashes.map(\.tokenID).sorted())
+    }
+
+    @Test("rows and characters that span two pieces of a long file stay whole")
+    func pieces() throws {
+        let text =
+            "sha256,subject\r\n"
+            + (0..<2_000).map { "\(Hex.encode(SHA256.hash(Array("\($0)".utf8)))),\"🔑🔑,\($0)\"\r\n" }.joined()
+        for bytes in [Array(text.utf8), text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }] {
+            #expect(Set(try Self.keys(bytes).map(\.subject)) == Set((0..<2_000).map { "🔑🔑,\($0)" }))
+        }
+        var file = APIKeyFile(secondsMax: 0, now: Self.now)
+        #expect(throws: APIKeyFile.Flaw.self) { try file.read(Array(repeating: 0, count: 1 << 17)) }
     }
 
     @Test("a subject in a legacy encoding is an error, because it would become another subject")

@@ -1,5 +1,6 @@
 import HashTreeCollections
 import Raft
+import TestTraits
 import Testing
 
 @testable import TrustStore
@@ -8,6 +9,17 @@ import Testing
 struct APIKeyCommandTests {
     /// `Fixtures.allBodies` includes them, so the golden file records their format. Each is granted, in this order.
     static let changes: [any Change] = [created(1), rotation(of: 1, to: 2, overlap: 60), importing([key(3)])]
+
+    /// Changes of feature level 5 that are granted after `changes`.
+    static let edits: [any Change] = {
+        var edit = APIKeyEdit(of: NamedTokenRecord(token: created(1)))
+        (edit.name, edit.scopes, edit.audiences, edit.metadata, edit.lastFour) = ("new", ["reports"], ["b"], [], "1234")
+        (edit.newSubject, edit.expiresAt, edit.isDisabled, edit.roleID) = ("anna", 4_000_000_000, true, "")
+        return [
+            EditAPIKeys([edit], reason: "plan"), SuspendSubject("ann", reason: nil),
+            SuspendSubject("bob", reason: "unpaid"), ResumeSubject("ann", reason: "paid"),
+        ]
+    }()
 
     private static func hash(_ number: Int) -> APIKeyHash {
         let bytes = (0..<32).map { UInt8(truncatingIfNeeded: number >> ($0 % 4 * 8)) }
@@ -46,7 +58,7 @@ struct APIKeyCommandTests {
 
     @Test("keys and the larger table need feature level 4")
     func featureLevel() {
-        #expect(Self.changes.map(\.featureLevel) == [4, 4, 4])
+        #expect(Self.changes.map(\.featureLevel) == [4, 4, 4] && Self.edits.allSatisfy { $0.featureLevel == 5 })
         #expect(Log.founded().state.namedTokensMax == 100_000 && Self.log().state.namedTokensMax == 1_000_000)
     }
 
@@ -72,6 +84,40 @@ struct APIKeyCommandTests {
         #expect((2...4).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [false, true, true])
         log.apply(Self.rotation(of: 1, to: 5, overlap: 0))
         #expect((3...5).map { log.state.apiKey(withHash: Self.hash($0)) != nil } == [false, false, true])
+    }
+
+    @Test("an overlap never shortens an earlier one, up to a limit, and each secret has its own last use")
+    func overlaps() throws {
+        var log = Self.log()
+        log.apply(RaiseFeatureLevel(5))
+        log.apply(Self.created(1))
+        let last = StateLimits.previousSecretsMax + 1
+        for next in 2...last {
+            #expect(log.apply(Self.rotation(of: 1, to: next, overlap: next == 2 ? 9_000 : 60)).refusal == nil)
+        }
+        #expect(log.apply(Self.rotation(of: 1, to: 99, overlap: 60)).refusal == .overlapsFull)
+        #expect((1...last).allSatisfy { log.state.apiKey(withHash: Self.hash($0)) != nil })
+        log.apply(Self.rotation(of: 1, to: 99, overlap: 60), after: 100_000)
+        let day = UTCDay(containing: Fixtures.startSeconds)
+        log.apply(NoteUse([UsedCredential(apiKey: Self.hash(1).tokenID, previousSecret: Self.hash(1))], on: day))
+        let secrets = try #require(log.state.apiKey(withHash: Self.hash(99))?.apiKey?.previousSecrets)
+        #expect(secrets.map(\.hash) == [Self.hash(last), Self.hash(1)] && secrets.map(\.lastUsedOn) == [nil, day])
+        #expect(try log.reloaded() == log.state)
+    }
+
+    @Test("a table that is full of keys still has room for an admin token", .long)
+    func fullTable() {
+        var log = Self.log()
+        log.apply(RaiseFeatureLevel(5))
+        var record = NamedTokenRecord(token: Self.created(0))
+        record.token.apiKey?.prefix = nil
+        for number in 0..<StateLimits.namedTokensMax {
+            (record.token.id, record.createdAt) = (String(number), Int64(number))
+            record.put(into: &log.state)
+        }
+        var admin = Fixtures.named("admin")
+        admin.scopes = ["admin"]
+        #expect(log.apply(Self.created(1)).refusal == .limitReached && log.apply(admin).refusal == nil)
     }
 
     @Test("a rotation does not move a key out of a revocation of its issuer's descendants")

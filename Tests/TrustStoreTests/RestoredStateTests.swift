@@ -30,7 +30,8 @@ struct RestoredStateTests {
             if seed.isMultiple(of: 4) {
                 changes =
                     [changes[0], RaiseFeatureLevel(TrustState.featureLevel)] + Fixtures.renewals
-                    + APIKeyCommandTests.changes + [Fixtures.rotation(signing: ["k0"])] + changes[1..<10]
+                    + APIKeyCommandTests.changes + APIKeyCommandTests.edits + [Fixtures.rotation(signing: ["k0"])]
+                    + changes[1..<10]
             }
             self.init(changes)
         }
@@ -74,8 +75,9 @@ struct RestoredStateTests {
     private func validTokens(in state: TrustState) -> Set<String> {
         let view = TokenView(state: state, keys: KeyRing())
         return Set(
-            state.namedTokens.values.filter { StatusList.isGood($0, in: view, at: Fixtures.startSeconds + 60) }.map(
-                \.id))
+            state.namedTokens.values.filter { TokenStatus(of: $0, in: view, at: Fixtures.startSeconds + 60) == .active }
+                .map(
+                    \.id))
     }
 
     @Test("a random backup and limit give the original's state at that entry, with every kind of change")
@@ -127,6 +129,16 @@ struct RestoredStateTests {
         let replayed = try History(Self.start + changes).replayed(after: 2, until: .index(4))
         #expect(replayed.grants.map(\.index) == [4])
         #expect(replayed.undone.map(\.index) == [7, 8])
+    }
+
+    @Test("a restore that grants nothing repeats lasting suspensions, and reports a narrowed key")
+    func laterEdits() throws {
+        let history = History(Self.start + APIKeyCommandTests.changes + APIKeyCommandTests.edits)
+        var later = LaterEntries(after: 5, chain: history.chains[5])
+        try history.export(into: &later)
+        let found = try LaterRevocations(later, after: history.logs[5].state, now: Fixtures.startSeconds)
+        #expect(found.changes.map { ($0 as? SuspendSubject)?.subject } == ["bob"])
+        #expect(found.omittedRestrictions.map(\.index) == [6])
     }
 
     @Test("a limit outside the export, a gap and an oversized export are refused")

@@ -16,7 +16,7 @@ struct TableIndexTests {
             var record = NamedTokenRecord(token: Fixtures.named(id), createdAt: .random(in: 0..<50, using: &random))
             record.token.name = "t\(Int.random(in: 0..<9, using: &random))"
             record.token.expiresAt = .random(in: 0..<50, using: &random)
-            state.set(Int.random(in: 0..<4, using: &random) == 0 ? nil : record, for: id)
+            state.namedTokens.set(Int.random(in: 0..<4, using: &random) == 0 ? nil : record, for: id)
         }
         let sorted: [NamedTokenRecord] = state.namedTokens.values.sorted {
             ($0.createdAt, $0.id) < ($1.createdAt, $1.id)
@@ -31,7 +31,7 @@ struct TableIndexTests {
         }
         let byExpiry: [NamedTokenRecord] = sorted.sorted { ($0.expiresAt, $0.id) < ($1.expiresAt, $1.id) }
         #expect(Array(state.tokensByExpiry(after: 20)) == byExpiry.filter { $0.expiresAt > 20 })
-        #expect(Array(state.records(NamedTokenRecord.byExpiry, below: 20)) == byExpiry.filter { $0.expiresAt < 20 })
+        #expect(Array(state.namedTokens.records(.expiry, in: .min...19)) == byExpiry.filter { $0.expiresAt < 20 })
     }
 
     @Test("obsolete tokens are those that have expired or whose role is gone")

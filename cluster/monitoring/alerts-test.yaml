@@ -231,3 +231,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations: { summary: "a cannot load a key or certificate of the cluster", alarm: a-member-cannot-load-a-key }
+  - name: CredenceMemoryLow compares each member with its own limit
+    interval: 1m
+    input_series:
+      - { series: 'credence_memory_bytes{instance="a"}', values: "300x90" }
+      - { series: 'credence_memory_limit_bytes{instance="a"}', values: "512x90" }
+      - { series: 'credence_memory_bytes{instance="b"}', values: "300x90" }
+      - { series: 'credence_memory_limit_bytes{instance="b"}', values: "1024x90" }
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: CredenceMemoryLow
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a uses more than half of its memory limit", alarm: a-member-is-short-of-memory }

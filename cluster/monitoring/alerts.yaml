@@ -126,3 +126,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot load a key or certificate of the cluster"
           alarm: a-member-cannot-load-a-key
+      - alert: CredenceMemoryLow
+        expr: credence_memory_bytes > credence_memory_limit_bytes / 2
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses more than half of its memory limit"
+          alarm: a-member-is-short-of-memory

@@ -115,6 +115,18 @@ final class ModelCaller {
         return try await describe(token: rotated?["token"]?.stringValue)
     }
 
+    /// The thief is also a customer, and gives that key another scope.
+    func widenedKey() async throws -> [ModelCredential] {
+        let created = try await served.operate(
+            "POST", "/1.0/tokens", ["api_key": true, "subject": "customer", "scopes": [], "audience": "shop.example"])
+        let key = try await describe(token: created["token"]?.stringValue)
+        guard
+            try await send(
+                "PATCH", "/1.0/tokens/\(key[0].id)", ["scopes": ["shop:all"], "disabled": pick([true, false])]) != nil
+        else { return [] }
+        return key
+    }
+
     func certificate() async throws -> [ModelCredential] {
         let name = pick(pool)
         let body: JSON = [

@@ -29,7 +29,11 @@ struct ModelCredential {
     func works(at served: ServedMember) async throws -> Bool {
         let state = served.member.view.state
         switch secret {
-        case .token(let token): return try await MockTokenIssuer.verdict(token, served)["valid"] == true
+        case .token(let token):
+            // A suspended or disabled credential can work again.
+            let verdict = try await MockTokenIssuer.verdict(token, served)
+            return verdict["valid"] == true || verdict["reason"] == "subject_suspended"
+                || verdict["reason"] == "key_disabled"
         case .certificate(let certificate):
             if try await served.send("GET", "/1.0", over: .tlsWith(certificate)).metadata["auth"] == "trusted" {
                 return true

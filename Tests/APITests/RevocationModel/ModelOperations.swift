@@ -13,6 +13,7 @@ enum ModelOperations {
     private static let issuing: [String: Operation] = [
         "POST /1.0/tokens": { try await $0.token() },
         "POST /1.0/tokens/{id}/rotate": { try await $0.rotatedKey() },
+        "PATCH /1.0/tokens/{id}": { try await $0.widenedKey() },
         "POST /1.0/tokens/import": { try await $0.importedKey() },
         "POST /1.0/certificates/issue": { try await $0.certificate() },
         "POST /1.0/clients": { try await $0.client() },
@@ -57,6 +58,10 @@ enum ModelOperations {
 
     private static let trusting: [String: Operation] = [
         "POST /1.0/authorities": { try await $0.authority() },
+        "POST /1.0/subjects/resume": { caller in
+            _ = try await caller.served.operate("POST", "/1.0/subjects/suspend", ["subject": "shop/unpaid"])
+            return try await caller.lasting("resumption", "POST", "/1.0/subjects/resume", ["subject": "shop/unpaid"])
+        },
         "POST /1.0/keys/import": { try await $0.importedSecret() },
         "POST /1.0/keys": { caller in
             let id = try await caller.send("POST", "/1.0/keys", ["algorithm": "EdDSA", "activate_in": 600])?["id"]?
@@ -99,6 +104,14 @@ enum ModelOperations {
     ]
 
     private static let hiding: [String: Operation] = [
+        "POST /1.0/subjects/suspend": { caller in
+            let issued = try await caller.send(
+                "POST", "/1.0/tokens",
+                ["subject": "shop/hidden", "name": "hidden", "scopes": ["shop:read"], "audience": "shop.example"])
+            let hidden = try await caller.describe(token: issued?["token"]?.stringValue)
+            _ = try await caller.send("POST", "/1.0/subjects/suspend", ["subject": "shop/hidden"])
+            return hidden
+        },
         "DELETE /1.0/tokens/{id}": { try await $0.hide("DELETE", "tokens") },
         "DELETE /1.0/certificates/{fingerprint}": { try await $0.hide("DELETE", "certificates") },
         "DELETE /1.0/clients/{id}": { try await $0.hide("DELETE", "clients") },

@@ -102,7 +102,7 @@ struct RevocationModelTests {
         return Set(history.filter(\.isProductive).map(\.route))
     }
 
-    private static func setUp(_ caller: ModelCaller) async throws -> [ModelCredential] {
+    static func setUp(_ caller: ModelCaller) async throws -> [ModelCredential] {
         _ = try await RoleKit(served: caller.served).holder(
             of: RoleKit.shop, ["allow": ["tokens", "certificates", "revoke"]])
         try await caller.issuer.add(to: caller.served, match: ["sub": "alice"], scopes: ["admin"])

@@ -55,7 +55,8 @@ enum FileTargets {
 
     /// The import checks the whole file before it sends anything, so a checked file must give all of its entries.
     static func apiKeys(_ input: [UInt8]) {
-        guard var keys: APIKeyBatches = try? APIKeyFile(input).check(secondsMax: 86_400_000, now: now) else { return }
+        var file = APIKeyFile(secondsMax: 86_400_000, now: now)
+        guard (try? file.read(input)) != nil, var keys: APIKeyBatches = try? file.finish() else { return }
         var remaining: Int = keys.count
         while case let batch = keys.next(countMax: 2, bytesMax: 256), !batch.isEmpty {
             remaining -= batch.count { $0 != .null }
