@@ -1,4 +1,5 @@
 import HashTreeCollections
+import JOSE
 import Notation
 import Testing
 import Tokens

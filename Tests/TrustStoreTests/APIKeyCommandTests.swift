@@ -110,14 +110,21 @@ struct APIKeyCommandTests {
         var log = Self.log()
         log.apply(RaiseFeatureLevel(5))
         var record = NamedTokenRecord(token: Self.created(0))
+        var state = log.state
         record.token.apiKey?.prefix = nil
         for number in 0..<StateLimits.namedTokensMax {
             (record.token.id, record.createdAt) = (String(number), Int64(number))
-            record.put(into: &log.state)
+            record.put(into: &state)
         }
         var admin = Fixtures.named("admin")
         admin.scopes = ["admin"]
-        #expect(log.apply(Self.created(1)).refusal == .limitReached && log.apply(admin).refusal == nil)
+        let refusals = [Self.created(1), admin].map { change in
+            let proposal = Proposal(
+                requestID: log.nextRequest(), proposedAfter: LogIndex(log.index), actor: Fixtures.actor, change: change)
+            return state.applying(Command(proposal, stampedAtMilliseconds: Fixtures.start), at: LogIndex(log.index + 1))
+                .refusal
+        }
+        #expect(refusals == [.limitReached, nil])
     }
 
     @Test("a rotation does not move a key out of a revocation of its issuer's descendants")

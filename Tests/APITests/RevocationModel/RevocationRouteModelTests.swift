@@ -1,6 +1,8 @@
 import JOSE
 import Testing
 
+@testable import API
+
 /// The credentials of the revocation model, revoked in the other ways.
 @Suite("The revocation model on every route")
 struct RevocationRouteModelTests {
@@ -16,7 +18,7 @@ struct RevocationRouteModelTests {
 
     @Test("a leak ends exactly the secrets in it, whatever names surround them", arguments: 0..<UInt64(8))
     func leak(seed: UInt64) async throws {
-        try await withCredentials(seed: seed) { caller, credentials in
+        try await withCredentials(seed: seed) { caller, credentials async throws in
             var (lines, leaked) = (caller.pool + credentials.map(\.id), Set<String>())
             for credential in credentials where leaked.isEmpty || caller.pick([true, false]) {
                 switch credential.secret {
@@ -39,7 +41,7 @@ struct RevocationRouteModelTests {
 
     @Test("no route reports a plain success while the identified credential works", arguments: 0..<UInt64(24))
     func routes(seed: UInt64) async throws {
-        try await withCredentials(seed: seed) { caller, credentials in
+        try await withCredentials(seed: seed) { caller, credentials async throws in
             let isRole = seed.isMultiple(of: 3)
             if isRole {
                 caller.credential = try await caller.describe(token: caller.served.mint("team", ["role:shop"]))[0]
