@@ -22,9 +22,14 @@ struct AuthorityRotation {
     func begin(overlapSeconds: Int64) throws(CryptoError) -> RotateAuthority? {
         guard let cluster = state.cluster else { return nil }
         let (authority, key) = try Self.generate(clusterID: cluster.id, at: time)
-        return RotateAuthority(
+        var rotation = RotateAuthority(
             certificate: authority.der, sealedKey: try custody.seal(key.pkcs8(), for: .authorityKey), former: cluster.caCertificate,
-            overlapSeconds: overlapSeconds, fingerprint: authority.fingerprint)
+    overlapSeconds: overlapSeconds, fingerprint: authority.fingerprint)
+        if state.featureLevel >= 5 {
+            let formerKey = try PrivateKey(pkcs8: custody.open(cluster.sealedCAKey, for: .authorityKey))
+            rotation.endorsement = try AuthorityEndorsements.endorse(key.publicKey, by: Certificate(der: cluster.caCertificate), formerKey)
+        }
+        return rotation
     }
 
     /// What clients see keeps its key and its names; an operator's own certificate stays as it is. Nil when no overlap is

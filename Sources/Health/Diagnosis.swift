@@ -127,9 +127,13 @@ package struct Diagnosis: Sendable {
             let silence =
                 entry["last_contact_ms"]?.integerValue.map { "no contact for \($0 / 1_000) s" }
                 ?? "no contact since this member started"
+            // Verifiers that share a join token are named after their IDs, and are expected to come and go.
+            let isReplaceable: Bool =
+                entry["role"] == "verifier"
+                && entry["id"]?.stringValue.map { name.hasSuffix("-" + $0.prefix(8)) } == true
             return [
                 Finding(
-                    check: "member \(name)", outcome: .failure, detail: silence,
+                    check: "member \(name)", outcome: isReplaceable ? .warning : .failure, detail: silence,
                     advice:
                         "check its process and its log (journalctl -u credence); if the machine is permanently lost, run credence cluster remove \(ShellWord.quoted(name))",
                     alarm: "a-member-is-silent")

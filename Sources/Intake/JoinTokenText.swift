@@ -21,12 +21,14 @@ package struct JoinToken: Equatable, Sendable {
     package let expiresAt: Int64
     /// So that the joiner knows that it needs no port. What it becomes, the cluster decides by its own record of the token.
     package let isForVerifiers: Bool
+    package let isEphemeral: Bool
 
     package init(
         serverName: String, fingerprint: String, addresses: [String], secret: String, expiresAt: Int64,
-        isForVerifiers: Bool = false
+        isForVerifiers: Bool = false, isEphemeral: Bool = false
     ) {
         self.isForVerifiers = isForVerifiers
+        self.isEphemeral = isEphemeral
         self.serverName = serverName
         self.fingerprint = fingerprint
         self.addresses = addresses
@@ -51,6 +53,7 @@ package struct JoinToken: Equatable, Sendable {
             "secret": .string(secret), "expires_at": .string(RFC3339.text(expiresAt)),
         ]
         if isForVerifiers { object["verifier"] = true }
+        if isEphemeral { object["ephemeral"] = true }
         return Base64.encode(JSON.object(object).encoded())
     }
 }

@@ -22,6 +22,7 @@ enum Registry {
             MemberRecord.self, RemovedMemberRecord.self, changes: JoinMember.self, ChangeMemberAddresses.self,
             ChangeMember.self, RemoveMember.self, RenewMemberCertificate.self),
         Thing(changes: SettlePreviousMembers.self),
+        Thing(changes: ForgetVerifiers.self),
         Thing(JoinTokenRecord.self, changes: AddJoinToken.self, RemoveJoinToken.self),
         Thing(
             SigningKeyRecord.self, changes: NewSigningKey.self, ActivateSigningKey.self, RetireSigningKey.self,

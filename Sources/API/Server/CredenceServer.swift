@@ -58,7 +58,8 @@ package final class CredenceServer: Sendable {
             var addresses = try await ListenAddresses(options, on: loops[0])
             try await addresses.probe(on: loops[0], withTLS: !Member.startsAsVerifier(options.member))
             let endNotice = EndNotice()
-            let started = try await startMember(options, logger) { endNotice.end(.halted($0)) }
+            let isEphemeral: Bool = options.member.isEphemeral
+            let started = try await startMember(options, logger) { endNotice.end(isEphemeral ? .rejoin : .halted($0)) }
             onStart(started)
             if watchesSignals { await watchForStop(on: loops[0], logger, endNotice) }
             events.attach(to: started.member, on: loops[0])
@@ -139,6 +140,7 @@ package final class CredenceServer: Sendable {
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext { member.serverTLS.context }
             var tasks: [Task<Void, Never>] = [Task { await search.run() }]
+            tasks.append(Task { if await member.waitUntilForgotten(options.member, on: loops[0]) { endNotice.end(.rejoin) } })
             if let voters = options.member.voters { tasks.append(Task { await member.raiseVoters(to: voters) }) }
             return CredenceServer(member, address, loops, http, logger, endNotice, settings.shutdown, tasks)
         } catch {
@@ -169,6 +171,7 @@ package final class CredenceServer: Sendable {
         await http.stop(grace: Self.stopGrace)
         for task in tasks { await task.value }
         await member.handOverUses()
+        await member.leaveIfEphemeral()
         await member.stop()
         for loop in loops { loop.shutdown() }
     }
@@ -181,6 +184,9 @@ package final class CredenceServer: Sendable {
             }
         }
     }
+
+    /// Has the same effect as SIGTERM.
+    package func requestStop() { endNotice.end(.stopSignal) }
 
     /// Returns when there is a reason to end: a signal, or a member that left the log.
     package func waitForEnd() async -> ServiceEnd {

@@ -51,10 +51,25 @@ package struct JoinTokenRequestFields: Fields {
         "verifier", .boolean,
         "If true, the new member is a verifier: it only verifies tokens, receives no cluster secrets and cannot make changes."
     )
+    package let ephemeral = OptionalField(
+        "ephemeral", .boolean,
+        "If true, the token works until it is revoked, and its verifiers are forgotten when they stop. replicas then limits how many run at once (default: \(Admission.ephemeralReplicasDefault))."
+    )
     package let replicas = OptionalField(
         "replicas", .integer(Admission.replicasRange),
         "Number of machines that may join with this token, 1 to \(StateLimits.membersMax). They join as non-voting replicas named server_name-ID."
     )
+
+    package init() {}
+}
+
+package struct MembershipFields: Fields {
+    package static let summary: String =
+        "What an ephemeral verifier needs to decide whether to join. Internal to Credence."
+
+    package let endorsements = Field(
+        "endorsements", .strings, "Certificates that link previous cluster CAs to the current one.")
+    package let isMember = OptionalField("is_member", .boolean)
 
     package init() {}
 }

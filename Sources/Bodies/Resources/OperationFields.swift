@@ -39,6 +39,7 @@ package struct OperationMetadataFields: Fields {
         "serverName", .string, "The name of the new member. Present only for a join token.")
     package let verifier = OptionalField("verifier", .boolean)
     package let replicas = OptionalField("replicas", .integer)
+    package let ephemeral = OptionalField("ephemeral", .boolean)
     package let request = OptionalField(
         "request", .object(EnrollmentRequestFields.self), "Present only for an enrollment token.")
     package let authority = OptionalField(

@@ -49,7 +49,7 @@ struct StateApplier {
         shared.views.replace(
             MemberView(
                 tokens: TokenView(state: update.state, keys: keys), index: update.applied.index,
-                proven: FreshnessPoint(copying: previous.proven)))
+                proven: FreshnessPoint(copying: previous.proven), member: identity.id))
         if !distrusted.isEmpty { shared.listeners.distrusted.call(distrusted) }
         let hasNewCertificate = hasNewMembers && adoptOwnCertificate(in: update.state)
         if hasNewCluster || hasNewCertificate { publishServerIdentity() }

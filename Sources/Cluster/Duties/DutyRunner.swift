@@ -27,6 +27,7 @@ struct DutyRunner {
             let expiresAt = (try? Certificate(der: record.certificate))?.notAfterAt ?? round.logTime
             round.propose(RemoveMember(record.id, keepUntil: max(0, expiresAt)))
         }
+        round.forget(inputs.stoppedVerifiers, haveStopped: true)
         current.perform(&round)
         duties = current
         return (round.changes, round.jobs)

@@ -83,7 +83,7 @@ enum ClusterList {
         var listed = Set(entries.map(\.serial))
         entries += renewalEntries(of: state).filter { !listed.contains($0.serial) }
         listed = Set(entries.map(\.serial))
-        for removed in state.removedMembers.values {
+        for removed in state.removedMembers.values where !removed.isEphemeral {
             let serials = (SerialNumber.octets(ofCertificate: removed.certificate).map { [$0] } ?? []) + removed.formerCertificates.map(\.serial)
             for serial in serials where listed.insert(serial).inserted {
                 entries.append(RevocationListDraft.Entry(serial: serial, revokedAt: removed.removedAt))

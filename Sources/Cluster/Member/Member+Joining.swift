@@ -23,14 +23,17 @@ extension Member {
         guard let cluster = state.cluster else { throw .noLeader }
         let secret = Hex.encode(SecureRandom.bytes(JoinToken.secretBytes))
         let now = time.roughSeconds
+        // A token without an expiry can outlive the addresses of all members.
+        let addresses: [String] = shared.serviceAddresses.prefix(admission.isEphemeral ? 1 : 0) + state.joinAddresses
         let token = JoinToken(
             serverName: name, fingerprint: state.joinTokenFingerprint,
-            addresses: JoinToken.fitting(state.joinAddresses), secret: secret, expiresAt: now + cluster.settings.joinTokenSeconds,
-            isForVerifiers: admission.isForVerifiers)
+            addresses: JoinToken.fitting(addresses), secret: secret,
+            expiresAt: admission.isEphemeral ? RFC3339.secondsMax : now + cluster.settings.joinTokenSeconds,
+            isForVerifiers: admission.isForVerifiers, isEphemeral: admission.isEphemeral)
         let id = JoinSecret.tokenID(of: secret)
         let new = AddJoinToken(
             id: id, memberName: name, secretHash: JoinSecret.hash(of: secret), expiresAt: token.expiresAt,
-            sealedSecret: identity.custody.sealToken(secret, for: .joinToken(id: id), in: state), admission: admission)
+            sealedSecret: admission.isEphemeral ? nil : identity.custody.sealToken(secret, for: .joinToken(id: id), in: state), admission: admission)
         let committed = try await propose(new, by: actor, requestID: requestID)
         // A client's retry finds its first token on record, with another secret.
         guard committed.result.id == id else {
@@ -57,6 +60,8 @@ extension Member {
         guard state.isJoinTokenKnown(tokenID), let cluster = state.cluster else {
             throw .refused(CommandRefusal(.joinTokenUnknown, "No matching cluster join operation found"))
         }
+        // Waiting verifiers retry, and must not fill the log.
+        if state.members[request.memberID] == nil, let refusal = state.joinTokens[tokenID].flatMap(state.refusalIfFull) { throw .refused(refusal) }
         let candidate = try admit(request, by: state.joinTokens[tokenID], cluster: cluster)
         if let member = state.members[request.memberID] {
             guard member.publicKey == candidate.publicKey else {

@@ -13,13 +13,13 @@ package final class MemberView: Sendable {
     /// How current this very view has been proved to be.
     let proven: FreshnessPoint
 
-    init(tokens: TokenView, index: LogIndex, proven: FreshnessPoint) {
+    init(tokens: TokenView, index: LogIndex, proven: FreshnessPoint, member: MemberID? = nil) {
         self.proven = proven
         self.tokens = tokens
         self.index = index
         let settings = tokens.state.cluster?.settings ?? ClusterSettings()
         freshnessRule = FreshnessRule(
-            maxStalenessMilliseconds: settings.maxStalenessMilliseconds, policy: settings.stalenessPolicy)
+            maxStalenessMilliseconds: settings.maxStalenessMilliseconds, policy: member.map(tokens.state.stalenessPolicy) ?? settings.stalenessPolicy)
     }
 
     package var state: TrustState { tokens.state }

@@ -18,7 +18,7 @@ package struct RepeatedRevocations: Sendable {
     /// The target was created after the backup or has ended, so the restored cluster does not trust it.
     private static let unknownTargets: Set<RefusalCode> = [
         .namedTokenUnknown, .clientUnknown, .issuerUnknown, .issuerRuleUnknown, .signingKeyUnknown, .authorityUnknown,
-        .apiKeyUnknown, .apiKeyEnded,
+        .apiKeyUnknown, .apiKeyEnded, .joinTokenUnknown,
     ]
 
     init(_ later: LaterEntries, after backup: TrustState, in rebuilding: inout Rebuilding, custody: KeyCustody) throws {

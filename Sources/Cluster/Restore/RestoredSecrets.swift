@@ -57,7 +57,10 @@ struct RestoredSecrets {
         for secret in before { try retireIfUnusable(secret, in: &rebuilding) }
         try Self.createMissingKeys(like: history.kept.state, with: custody, in: &rebuilding)
         let remaining = Set(rebuilding.state.encryptedSecrets)
-        return before.filter { !remaining.contains($0) && $0.kind != .joinToken && $0.kind != .addToken }
+        return before.filter {
+            !remaining.contains($0) && $0.kind != .addToken
+                && ($0.kind != .joinToken || history.kept.state.joinTokens[$0.id]?.admission.isEphemeral == true)
+        }
     }
 
     /// Generates an active key for each algorithm with which `model` signs, and which has none in the rebuilt state.
@@ -130,6 +133,8 @@ struct RestoredSecrets {
                     fingerprint: authority.fingerprint))
         }
         if hasLostAuthority {
+            // They name the lost CA.
+            for id in rebuilding.state.joinTokens.keys.sorted() { try rebuilding.add(RemoveJoinToken(id: id)) }
             try rebuilding.add(EndAuthorityOverlap(former: cluster.caCertificate, shown: shown, chain: nil))
         }
         let hasIssuer: Bool =

@@ -20,7 +20,9 @@ final class DataDirectory: Sendable {
     var supersededPath: String { path + "/superseded" }
     /// Exists if the member was restored as a test copy.
     var testCopyPath: String { path + "/test-copy" }
-    private var markFiles: [String] { [supersededPath, testCopyPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } }
+    /// Exists if the data belongs to an ephemeral verifier, which discards it at every start.
+    var ephemeralPath: String { path + "/ephemeral" }
+    private var markFiles: [String] { [supersededPath, testCopyPath, ephemeralPath].flatMap { [$0, PrivateFile.temporary(of: $0)] } }
     var logPath: String { path + "/log.db" }
     var statePath: String { path + "/state.db" }
     /// What the log no longer holds of the audit record.

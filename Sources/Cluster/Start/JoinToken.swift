@@ -24,7 +24,8 @@ extension JoinToken {
             guard !addresses.isEmpty else { throw reader.error("addresses", "must not be empty") }
             guard Hex.decode(secret) != nil else { throw reader.error("secret", "must be hexadecimal") }
             guard Hex.decode(fingerprint) != nil else { throw reader.error("fingerprint", "must be hexadecimal") }
-            self.init(serverName: serverName, fingerprint: fingerprint, addresses: addresses, secret: secret, expiresAt: expiresAt, isForVerifiers: isForVerifiers)
+            self.init(serverName: serverName, fingerprint: fingerprint, addresses: addresses, secret: secret, expiresAt: expiresAt, isForVerifiers: isForVerifiers,
+                isEphemeral: try reader.optionalBool("ephemeral") ?? false)
         } catch {
             throw .joinTokenMalformed(reason: error.message)
         }

@@ -62,7 +62,14 @@ struct Joining {
     private func attempt(_ address: String, body: [UInt8], client: HTTPClient, offering protocols: [String] = MemberContact.clusterCAProtocols) async -> Attempt {
         do {
             let target = try HostPort(parsing: address)
-            let context = try TLSContext.client(identity: nil, alpn: protocols, verification: .custom(isAnchored))
+            var trust = AuthorityEndorsements(of: token.fingerprint)
+            if token.isEphemeral {
+                guard let endorsed = await MembershipQuery(token: token, address: address, loop: loop).endorsements() else {
+                    return .unavailable("it does not respond, or is not ready")
+                }
+                trust = endorsed
+            }
+            let context = try TLSContext.client(identity: nil, alpn: protocols, verification: .custom(trust.accepts))
             let answer = try await client.send(
                 ClientRequest(
                     method: .post, target: "/1.0/cluster/join", fields: [.contentType: "application/json"],
@@ -81,19 +88,11 @@ struct Joining {
         }
     }
 
-    /// The hash in the token is the only anchor: that of the cluster's CA, which must be in the chain and have issued the
-    /// leaf, or that of the leaf itself, when an operator brought it.
-    private var isAnchored: @Sendable ([Certificate]) -> Bool {
-        { [anchor = token.fingerprint] chain in
-            PeerVerification.leafFingerprint(anchor).accepts(chain) || PeerVerification.authority(sha256Hex: anchor).accepts(chain)
-        }
-    }
-
     private func read(_ answer: ClientResponse) throws -> Attempt {
         let json = try JSON(parsing: answer.body)
         guard answer.status == .ok, let metadata = json["metadata"] else {
             let reason = json["error"]?.stringValue ?? "HTTP status \(answer.status.code)"
-            let mayPass = answer.status.kind == .serverError || answer.status == .tooManyRequests
+            let mayPass = answer.status.kind == .serverError || answer.status == .tooManyRequests || token.isEphemeral && answer.status == .conflict
             return mayPass ? .unavailable(reason) : .refused(reason)
         }
         let response = try JoinResponse(json: metadata)

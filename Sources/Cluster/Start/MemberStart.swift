@@ -30,6 +30,13 @@ struct MemberStart {
 
     /// Founds, joins or reopens, by what the directory holds.
     mutating func run(onHalt: @escaping @Sendable (String) -> Void) async throws(StartError) -> StartedMember {
+        if let token = options.ephemeralToken {
+            let keystore: Keystore = try await joinAsEphemeral(token)
+            return try await reopen(keystore: keystore, onHalt: onHalt)
+        }
+        guard !PrivateFile.exists(directory.ephemeralPath) else {
+            throw .dataDirectoryUnusable(path: directory.path, reason: "it belongs to an ephemeral verifier; pass its join token with --join, or empty the directory")
+        }
         if let rejoin = RejoinFile.read(in: directory.path), let keystore = try await joinSuccessor(rejoin) {
             return try await reopen(keystore: keystore, onHalt: onHalt)
         }
@@ -292,7 +299,7 @@ struct MemberStart {
             await storage.close()
             throw .entriesLost(path: directory.path, last: core.lastIndex.rawValue, acknowledged: lost.position.index.rawValue)
         }
-        let view = MemberView(tokens: TokenView(state: state, keys: keys), index: restored.applied, proven: FreshnessPoint())
+        let view = MemberView(tokens: TokenView(state: state, keys: keys), index: restored.applied, proven: FreshnessPoint(), member: identity.id)
         let shared = SharedMemberState(
             loop: loop, identity: identity, logger: logger, bootstrapPeers: peers, options: options, view: view,
             isTestCopy: PrivateFile.exists(directory.testCopyPath))

@@ -26,7 +26,8 @@ extension Member {
     /// Runs on the successor. The old key stops counting once its name has been used again, so a removal is final.
     func offer(for request: SuccessorRequest, from record: RemovedMemberRecord) async -> FollowOffer? {
         let state: TrustState = view.state
-        guard let applied = request.verifierIndex, (try? Certificate(der: record.certificate))?.mayServe == false,
+        guard let applied = request.verifierIndex, !record.isEphemeral,
+            (try? Certificate(der: record.certificate))?.mayServe == false,
             time.roughSeconds < record.removedAt + FollowOffer.seconds, state.member(named: record.name) == nil,
             !state.removedMembers.values.contains(where: { $0.name == record.name && $0.index > record.index })
         else { return nil }

@@ -29,10 +29,16 @@ extension ClusterCommand {
         var verifier = false
         @Option(help: "Let this many machines join with the same token. They never vote, and are named NAME-ID.")
         var replicas: Int64?
+        @Flag(
+            help:
+                "With --verifier, create a token for sidecars and autoscaling. It works until it is revoked, and each verifier is forgotten when it stops. --replicas then limits how many run at once (default: 100)."
+        )
+        var ephemeral: Bool = false
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            guard verifier || !ephemeral else { throw .usage("--ephemeral needs --verifier") }
             let exists = try await existing.skips("a member or join token named \(name)", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = try ExistingResources(remote: connection.remote())
@@ -46,6 +52,12 @@ extension ClusterCommand {
                 "name": .string(token.serverName), "token": .string(token.text), "expires_at": .string(expiresAt),
             ]
             if let text = connection.format.text(of: shown) { return Terminal.out(text) }
+            if ephemeral {
+                Terminal.error(
+                    "this join token is shown only once, and is valid until it is revoked. Start each verifier with: credence serve --join TOKEN --listen-loopback PORT"
+                )
+                return Terminal.out(token.text)
+            }
             let whom = replicas.map { "up to \($0) members named \(name)-ID" } ?? "\(name) (single use)"
             Terminal.error(
                 "join token for \(whom), valid until \(expiresAt). On the new machine, run: credence init --join TOKEN\(verifier ? " --listen-loopback PORT" : "")"
@@ -58,12 +70,16 @@ extension ClusterCommand {
         private func operation(_ remote: Remote) async throws(CommandFailure) -> Body<OperationFields> {
             let body = Body<JoinTokenRequestFields> {
                 ($0.serverName, $0.verifier, $0.replicas) = (name, verifier ? true : nil, replicas)
+                $0.ephemeral = ephemeral ? true : nil
             }
             let operation = try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)
-            guard operation.metadata.verifier == body.verifier, operation.metadata.replicas == replicas else {
+            guard operation.metadata.verifier == body.verifier, operation.metadata.ephemeral == body.ephemeral,
+                ephemeral || operation.metadata.replicas == replicas
+            else {
                 _ = try? await remote.delete("/1.0/operations/\(PercentEncoding.encode(operation.id))")
                 throw .refused(
-                    "this member's version does not support --verifier or --replicas; upgrade all members first")
+                    "this member's version does not support \(ephemeral ? "--ephemeral" : "--verifier or --replicas"); upgrade all members first"
+                )
             }
             return operation
         }
@@ -91,7 +107,7 @@ extension ClusterCommand {
             return JoinToken(
                 serverName: name, fingerprint: metadata.fingerprint, addresses: metadata.addresses,
                 secret: metadata.secret, expiresAt: expiresAt,
-                isForVerifiers: metadata.verifier == true)
+                isForVerifiers: metadata.verifier == true, isEphemeral: metadata.ephemeral == true)
         }
     }
 
@@ -106,6 +122,9 @@ extension ClusterCommand {
             if let name {
                 guard let operation = operations.first(where: { $0.metadata.serverName == name }) else {
                     throw .refused("there is no join token for \(name); see `credence cluster list-tokens`")
+                }
+                guard operation.metadata.ephemeral != true else {
+                    throw .refused("a token for ephemeral verifiers is shown only once; create one with another name")
                 }
                 guard !operation.metadata.secret.isEmpty else {
                     throw .refused(
@@ -122,8 +141,12 @@ extension ClusterCommand {
             connection.format.show(
                 operations,
                 columns: [
-                    .init("NAME") { $0.metadata[\.serverName] }, .init("ID", \.id),
-                    .init("EXPIRES") { $0.metadata[\.expiresAt] }, .init("USES LEFT") { $0.metadata[\.replicas] ?? 1 },
+                    .init("NAME") { $0.metadata[\.serverName] }, .init("ID", \.id).optional(),
+                    .init("EXPIRES") { $0.metadata.ephemeral == true ? "never" : $0.metadata[\.expiresAt] },
+                    .init("USES LEFT") {
+                        $0.metadata.ephemeral == true
+                            ? .string("\($0.metadata.replicas ?? 0) at once") : $0.metadata[\.replicas] ?? 1
+                    },
                     .init("VERIFIER") { $0.metadata[\.verifier] ?? false },
                 ])
         }
@@ -131,7 +154,8 @@ extension ClusterCommand {
     }
 
     struct RevokeToken: Verb {
-        static let configuration = CommandConfiguration(abstract: "Revoke a join token.")
+        static let configuration = CommandConfiguration(
+            abstract: "Revoke a join token, and stop the ephemeral verifiers that use it.")
         @Argument(help: "Member name that the join token was created for.") var name: String
         @OptionGroup var connection: ConnectionOptions
 

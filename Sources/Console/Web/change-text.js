@@ -8,6 +8,7 @@ import { storedToken } from './widgets.js';
 const sentences = {
   found_cluster: 'The cluster was bootstrapped',
   rebuild_cluster: 'restored the cluster from a backup',
+  forget_verifiers: 'removed ephemeral verifiers',
   settle_previous_members: 'updated the status of members from before a restore',
   record_backup: 'downloaded a backup',
   leader_began: 'A new leader was elected',

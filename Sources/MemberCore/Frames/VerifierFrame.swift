@@ -10,6 +10,8 @@ enum VerifierFrame: Equatable {
     /// The verifier has seen an unknown key from this issuer. The recipient requests a fetch in its own name, with the
     /// same rate limit as for any token.
     case wantsKeys(issuer: String)
+    /// The verifier has served its last request. This affects only the sender, whichever members it names.
+    case hasStopped
     case ignored
 
     /// The switch has no default case, so that each new frame type needs an explicit decision.
@@ -23,8 +25,11 @@ enum VerifierFrame: Equatable {
         // The last-used time of a credential never affects access decisions.
         case .use(.report): self = .heard
         case .proposal(let encoded):
-            let question = (try? TrustStore.Proposal(decoding: encoded))?.change as? AskForIssuerKeys
-            self = question.map { .wantsKeys(issuer: $0.issuer) } ?? .ignored
+            switch (try? TrustStore.Proposal(decoding: encoded))?.change {
+            case let question as AskForIssuerKeys: self = .wantsKeys(issuer: question.issuer)
+            case is ForgetVerifiers: self = .hasStopped
+            default: self = .ignored
+            }
         case .hello, .goodbye, .proposalRejected, .transfer, .fenced, .reached, .roster, .relayed, .reportWanted,
             .relayWanted, .use(.reportTimes):
             self = .ignored

@@ -16,4 +16,6 @@ package struct DutyInputs: Equatable, Sendable {
     package let commonFeatureLevel: Int64
     /// A leaving member that no longer votes. The driver reads the expiry of its certificate and proposes its removal.
     package let memberToRemove: MemberID?
+    /// The ephemeral verifiers that cannot accept a token again.
+    package let stoppedVerifiers: [MemberID]
 }

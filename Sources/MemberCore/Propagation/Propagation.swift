@@ -39,6 +39,8 @@ struct Propagation {
     /// The members as of the last change of the membership.
     private var knownMembers: TreeDictionary<MemberID, MemberRecord>
     private var appliedTimes: AppliedTimes
+    /// The ephemeral verifiers that have reported their stop, until they are forgotten.
+    private var stopped: Set<MemberID> = []
 
     /// - Parameter saved: The result of `removalsToSave` in this member's previous run.
     init(_ context: MemberContext, saved: [RemovalNote] = []) {
@@ -110,12 +112,12 @@ struct Propagation {
 
     /// Returns the progress of all members by name, followed by the removed members that may still accept tokens.
     private func progress(_ reports: ReportTable, _ context: MemberContext) -> [Progress] {
-        let refuses = context.settings.stalenessPolicy == .refuse
         let settingsIndex = context.state.cluster?.freshnessSince ?? .zero
         let members = context.state.members.values.map { member in
             let reported = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
             let index = member.id == context.id ? context.appliedIndex : reported
             let hasSettings: Bool = index >= settingsIndex || minimumIndex(of: member, reports) >= settingsIndex
+            let refuses = context.state.stalenessPolicy(of: member.id) == .refuse
             return Progress(member: member.name, index: index, refusesWhenStale: refuses && hasSettings)
         }
         return members.sorted { $0.member < $1.member } + removals.thatMayAcceptTokens(context.state, now: context.now)
@@ -196,6 +198,16 @@ struct Propagation {
             removals.record(known ?? reports.latest(of: id)?.report.appliedIndex ?? .zero, appliedBy: id)
         }
         knownMembers = context.state.members
+        stopped = stopped.filter { context.state.members.keys.contains($0) }
+    }
+
+    mutating func noteStop(of verifier: MemberID, _ context: MemberContext) {
+        if context.state.members[verifier]?.isEphemeral == true { stopped.insert(verifier) }
+    }
+
+    /// Returns the ephemeral verifiers that cannot accept a token again.
+    func stoppedVerifiers(_ context: MemberContext) -> [MemberID] {
+        (stopped + removals.staleVerifiers(context.state, now: context.now)).sorted()
     }
 
     /// Returns what this member must still know about the removed members after a restart.

@@ -19,6 +19,9 @@ struct RemovedMembers {
         Propagation.certainlyStale(after: ClusterSettings.maxStalenessRange.upperBound) + .milliseconds(1)
 
     private var removals: [MemberID: Removal] = [:]
+    /// Whether members from before a restore may be running, and when that ended.
+    private var mayPreviousRun: Bool = false
+    private var previousStoppedAt: MonotonicInstant?
 
     init(_ saved: [RemovalNote], now: MonotonicInstant) {
         for note in saved { removals[note.member] = Removal(seenAt: now, note: note) }
@@ -26,6 +29,8 @@ struct RemovedMembers {
 
     mutating func update(_ context: MemberContext) {
         let records: TreeDictionary<MemberID, RemovedMemberRecord> = context.state.removedMembers
+        if mayPreviousRun { previousStoppedAt = context.now }
+        mayPreviousRun = records.values.contains(where: \.mayBeRunning)
         // The state that was loaded from disk may be older than the saved notes.
         removals = removals.filter { id, removal in
             records[id].map { $0.index == removal.note.index } ?? (removal.note.index > context.appliedIndex)
@@ -84,22 +89,38 @@ struct RemovedMembers {
     /// may use an older bound or policy, the longest possible bound applies. Under the policy `serve`, a member always
     /// counts, because it never becomes stale and does not acknowledge the notification.
     func thatMayAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> [Propagation.Progress] {
-        let settingsIndex = state.cluster?.freshnessSince ?? .zero
-        return state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }.compactMap { removed in
-            if removed.mayBeRunning {
-                return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
-            }
-            guard state.settings.stalenessPolicy == .refuse else {
-                // A member that a recovery left behind is no longer part of this cluster.
-                if removed.isLeftBehind { return nil }
-                return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
-            }
-            let removal: Removal? = removals[removed.id]
-            let hasCurrentSettings = removal?.note.appliedIndex ?? .zero >= settingsIndex
-            let longest = ClusterSettings.maxStalenessRange.upperBound
-            let bound = hasCurrentSettings ? state.settings.maxStalenessMilliseconds : longest
-            guard removal?.age(at: now) ?? .zero <= Propagation.certainlyStale(after: bound) else { return nil }
-            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: hasCurrentSettings)
+        let removed: [Propagation.Progress] = state.removedMembers.values.sorted {
+            ($0.index, $0.id) < ($1.index, $1.id)
         }
+        .compactMap { progress(of: $0, state, now: now) }
+        // The previous voters may have had ephemeral verifiers that no backup knows.
+        guard let previousStoppedAt, state.hasEphemeralToken,
+            now - previousStoppedAt <= Propagation.certainlyStale(after: state.settings.maxStalenessMilliseconds)
+        else { return removed }
+        return removed + [Propagation.Progress(member: "previous verifiers", index: .zero, refusesWhenStale: true)]
+    }
+
+    func staleVerifiers(_ state: TrustState, now: MonotonicInstant) -> [MemberID] {
+        state.removedMembers.values.filter { $0.isEphemeral && progress(of: $0, state, now: now) == nil }.map(\.id)
+    }
+
+    private func progress(of removed: RemovedMemberRecord, _ state: TrustState, now: MonotonicInstant) -> Propagation
+        .Progress?
+    {
+        let settingsIndex = state.cluster?.freshnessSince ?? .zero
+        if removed.mayBeRunning {
+            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
+        }
+        guard state.stalenessPolicy(of: removed.id) == .refuse else {
+            // A member that a recovery left behind is no longer part of this cluster.
+            if removed.isLeftBehind { return nil }
+            return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
+        }
+        let removal: Removal? = removals[removed.id]
+        let hasCurrentSettings = removal?.note.appliedIndex ?? .zero >= settingsIndex
+        let longest = ClusterSettings.maxStalenessRange.upperBound
+        let bound = hasCurrentSettings ? state.settings.maxStalenessMilliseconds : longest
+        guard removal?.age(at: now) ?? .zero <= Propagation.certainlyStale(after: bound) else { return nil }
+        return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: hasCurrentSettings)
     }
 }

@@ -33,6 +33,10 @@ package struct FreshnessRule: Equatable, Sendable {
         self.init(maxStalenessMilliseconds: settings.maxStalenessMilliseconds, policy: settings.stalenessPolicy)
     }
 
+    init(_ context: MemberContext) {
+        self.init(maxStalenessMilliseconds: context.settings.maxStalenessMilliseconds, policy: context.state.stalenessPolicy(of: context.id))
+    }
+
     package var maxStalenessMilliseconds: Int64 { bound.milliseconds }
     package var ageMaxMilliseconds: Int64 { bound.ageMaxMilliseconds }
 

@@ -140,7 +140,7 @@ struct Reads {
     // MARK: - Freshness
 
     func freshness(_ context: MemberContext) -> Freshness {
-        FreshnessRule(context.settings).judge(point: confirmedAt, isAgeInDoubt: isAgeInDoubt, now: context.now)
+        FreshnessRule(context).judge(point: confirmedAt, isAgeInDoubt: isAgeInDoubt, now: context.now)
     }
 
     /// Makes this member stale until the next confirmation, because its clock may have missed a pause.

@@ -61,6 +61,7 @@ extension MemberCore {
         switch VerifierFrame(frame, term: context.raft.term) {
         case .heard: received(frame, from: peer)
         case .wantsKeys(let issuer): effects.append(.refreshIssuerKeys(issuer: issuer))
+        case .hasStopped: propagation.noteStop(of: peer, context)
         case .ignored: effects.logDebug("ignored a frame from a verifier", ["member": context.name(of: peer)])
         }
     }

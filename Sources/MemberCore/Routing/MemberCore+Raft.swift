@@ -67,7 +67,11 @@ extension MemberCore {
         let hasNewLevel = machine.state.featureLevel != context.state.featureLevel
         publish(.entries(changes: batch.changes, collections: batch.collections))
         propagation.appliedEntries(time: clusterTime(at: context.now), context)
-        if batch.collections.contains(.members) { membershipChanged() } else if hasNewLevel { peersChanged() }
+        if batch.collections.contains(.members) || batch.collections.contains(.removedMembers) {
+            membershipChanged()
+        } else if hasNewLevel {
+            peersChanged()
+        }
         proposals.applied(batch.commands, &effects)
         reads.published(context, &effects)
         sendReport(to: propagation.takeOwedReports(applied: context.appliedIndex))

@@ -64,7 +64,7 @@ extension MemberCore {
             term: context.raft.term, now: context.now, mayForget: timekeeper.mayForget(context),
             applied: table.direct.mapValues(\.report.appliedIndex), reportedAt: table.direct.mapValues(\.at),
             commonFeatureLevel: level < TrustState.featureLevel ? table.commonFeatureLevel(context) : level,
-            memberToRemove: memberToRemove)
+            memberToRemove: memberToRemove, stoppedVerifiers: propagation.stoppedVerifiers(context))
         effects.append(.performDuties(inputs))
     }
 

@@ -23,7 +23,8 @@ extension TokenView {
             AccessItem(
                 kind: .joinToken, id: record.id, name: record.memberName,
                 standing: record.expiresAt <= now ? .expired : .works, createdAt: record.createdAt,
-                createdBy: record.createdBy, trace: record.trace, expiresAt: record.expiresAt)
+                createdBy: record.createdBy, trace: record.trace,
+                expiresAt: record.admission.isEphemeral ? nil : record.expiresAt)
         }
         let authorities = state.authorities.values.map { record in
             AccessItem(

@@ -31,6 +31,8 @@ package struct ClusterRecord: Sendable, Equatable {
     /// When the current CA was activated. Nil for the first CA.
     package var caSince: Int64?
     package var formerAuthority: FormerAuthorityRecord?
+    /// Pairs of a previous CA and its certificate for the next CA's key, oldest first. See `AuthorityEndorsements`.
+    package var endorsements: [[UInt8]] = []
     /// Oldest first.
     package var formerIssuers: [FormerIssuerRecord] = []
     /// The first issuer URL. Nil until the issuer URL is changed.
@@ -72,6 +74,7 @@ extension ClusterRecord: Row {
         visit("former_issuers", &formerIssuers, absent: [], max: StateLimits.formerIssuersMax)
         visit("founding_issuer", &foundingIssuer)
         visit("rebuild", &rebuild)
+        visit("endorsements", &endorsements, absent: [], max: 2 * RotateAuthority.endorsementsMax)
         visit("backup_needed_from", &backupNeededFrom)
     }
 }

@@ -42,14 +42,14 @@ package struct RebuildCluster: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
     /// Removes all other members. Also removes all join and enrollment tokens, because they may have been used or
-    /// revoked in the lost log entries.
+    /// revoked in the lost log entries. Ephemeral verifiers keep theirs, so that they can join again.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former = step.state.members[member.id]
         // Sorted, because the order of a hash map differs from process to process.
         for other in step.state.members.values.filter({ $0.id != member.id }).sorted(by: { $0.id < $1.id }) {
-            leaveBehind(other, &step)
+            if other.isEphemeral { step.remove(ephemeral: other) } else { leaveBehind(other, &step) }
         }
-        step.removeAll(JoinTokenRecord.self)
+        step.removeAll(JoinTokenRecord.self) { !$0.admission.isEphemeral }
         step.removeAll(AddTokenRecord.self)
         readmit(former?.publicKey ?? member.publicKey, &step)
         var record = former ?? MemberRecord(member, joinedAt: step.now, joinedIndex: step.index)

@@ -32,6 +32,11 @@ package struct RotateAuthority: AppliedChange {
     package var overlapSeconds: Int64 = 0
     /// The fingerprint of the new CA, for the audit log.
     package var fingerprint = ""
+    /// The current CA's certificate for the new CA's key, in DER.
+    package var endorsement: [UInt8]?
+
+    /// A join token for ephemeral verifiers survives this many rotations.
+    package static let endorsementsMax: Int = 16
 
     package static let overlapSecondsRange: ClosedRange<Int64> = 0...(90 * 86_400)
     package static let overlapSecondsDefault: Int64 = 30 * 86_400
@@ -53,6 +58,7 @@ package struct RotateAuthority: AppliedChange {
         visit("former", &former, .blob)
         visit("overlap_seconds", &overlapSeconds, .range(Self.overlapSecondsRange), shown: true)
         visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+        visit("endorsement", &endorsement, .blob, since: 5)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/authority") }
@@ -80,6 +86,8 @@ package struct RotateAuthority: AppliedChange {
         cluster.caCertificate = certificate
         cluster.sealedCAKey = sealedKey
         cluster.caSince = step.now
+        cluster.endorsements =
+            endorsement.map { (cluster.endorsements + [former, $0]).suffix(2 * Self.endorsementsMax) } ?? []
         step.put(cluster)
         return step.done(fingerprint)
     }

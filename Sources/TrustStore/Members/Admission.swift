@@ -6,13 +6,17 @@ package struct Admission: Sendable, Equatable {
     package var isForVerifiers: Bool
     /// The remaining uses of a multi-use token. Nil for a token that is for one named member.
     package var replicas: Int64?
+    /// The token never expires and is not used up. `replicas` then limits how many of its verifiers run at once.
+    package var isEphemeral: Bool
 
     package static let replicasRange = 1...Int64(StateLimits.membersMax)
+    package static let ephemeralReplicasDefault: Int64 = 100
     private static let suffixLength = 8
 
-    package init(isForVerifiers: Bool = false, replicas: Int64? = nil) {
+    package init(isForVerifiers: Bool = false, replicas: Int64? = nil, isEphemeral: Bool = false) {
         self.isForVerifiers = isForVerifiers
-        self.replicas = replicas
+        self.replicas = replicas ?? (isEphemeral ? Self.ephemeralReplicasDefault : nil)
+        self.isEphemeral = isEphemeral
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -22,6 +26,9 @@ package struct Admission: Sendable, Equatable {
         visit("verifier", &isVerifier, shown: true, since: 2)
         isForVerifiers = isVerifier == true
         visit("replicas", &replicas, .range(Self.replicasRange), shown: true, since: 2)
+        var ephemeral: Bool? = isEphemeral ? true : nil
+        visit("ephemeral", &ephemeral, shown: true, since: 5)
+        isEphemeral = ephemeral == true
     }
 
     /// Machines that share a token get a prefix of their ID appended to the name.
@@ -30,6 +37,9 @@ package struct Admission: Sendable, Equatable {
     }
 
     func check(_ tokenName: String) throws(CommandRefusal) {
+        guard !isEphemeral || isForVerifiers && replicas != nil else {
+            throw .invalid("ephemeral", "is only for verifiers")
+        }
         let lengthMax = MemberName.lengthMax - 1 - Self.suffixLength
         guard replicas == nil || tokenName.utf8.count <= lengthMax else {
             throw .invalid("server_name", "must have at most \(lengthMax) characters where replicas are named after it")
@@ -41,5 +51,6 @@ package struct Admission: Sendable, Equatable {
     func restrict(_ member: inout MemberRecord) {
         if isForVerifiers || replicas != nil { member.role = .replica }
         if isForVerifiers { (member.isVerifier, member.addresses) = (true, []) }
+        member.isEphemeral = isEphemeral
     }
 }

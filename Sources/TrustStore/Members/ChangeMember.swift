@@ -60,7 +60,9 @@ package struct ChangeMember: AppliedChange {
                 throw CommandRefusal(.memberNameTaken, "The cluster already has a member with name: \(name)")
             }
             // A join token for this name cannot be used once the name is taken.
-            if let token = step.state.joinToken(forMember: name) { step.remove(JoinTokenRecord.self, token.id) }
+            if let token = step.state.joinToken(forMember: name), !token.admission.isEphemeral {
+                step.remove(JoinTokenRecord.self, token.id)
+            }
             record.name = name
         }
         if let addresses { record.addresses = addresses }

@@ -69,7 +69,15 @@ package struct AddJoinToken: AppliedChange {
             throw CommandRefusal(
                 .joinTokenExpired, "the join token would be expired already; compare the members' clocks")
         }
-        if let older = step.state.joinToken(forMember: memberName) { step.remove(JoinTokenRecord.self, older.id) }
+        if let older = step.state.joinToken(forMember: memberName) {
+            guard !older.admission.isEphemeral else {
+                throw CommandRefusal(
+                    .joinTokenExists,
+                    "ephemeral verifiers use the join token \(memberName); choose another name, or revoke that token first"
+                )
+            }
+            step.remove(JoinTokenRecord.self, older.id)
+        }
         // An expired token is kept as long as there is room, so that its user is told that it expired.
         if step.state.joinTokens.count >= StateLimits.joinTokensMax {
             let now = step.now
@@ -136,13 +144,16 @@ package struct RemoveJoinToken: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key) }
 
-    func repetition(in state: TrustState) -> Repetition { .implied }
+    func repetition(in state: TrustState) -> Repetition {
+        state.joinTokens[id]?.admission.isEphemeral == true ? Repetition(changes: [self]) : .implied
+    }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard step.state.joinTokens[id] != nil else { throw JoinMember.unknownToken }
         step.remove(JoinTokenRecord.self, id)
+        for member in step.state.ephemeralVerifiers(of: id) { step.remove(ephemeral: member) }
         return step.done(id)
     }
 }
@@ -231,7 +242,9 @@ package struct JoinMember: AppliedChange {
         }
         try checkIsNew(in: state)
         try step.checkRoom(state.members.count, below: StateLimits.membersMax, "members")
-        if let left = token.admission.replicas, left > 1 {
+        if token.admission.isEphemeral {
+            if let refusal = state.refusalIfFull(token) { throw refusal }
+        } else if let left = token.admission.replicas, left > 1 {
             token.token.admission.replicas = left - 1
             step.put(token)
         } else {
@@ -239,8 +252,8 @@ package struct JoinMember: AppliedChange {
         }
         var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
         token.admission.restrict(&record)
-        // A verifier gets no secret, but it receives all records.
-        if !record.isVerifier || state.featureLevel >= 5 { record.trace = token.trace }
+        // A verifier gets no secret, but it receives all records. An ephemeral one ends with its token.
+        if !record.isVerifier || state.featureLevel >= 5, !record.isEphemeral { record.trace = token.trace }
         if !record.isVerifier, state.featureLevel >= TrustChangeRecord.featureLevel {
             step.store(
                 TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))

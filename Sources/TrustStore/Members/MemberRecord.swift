@@ -24,6 +24,8 @@ package struct MemberRecord: Sendable, Equatable {
     package var role = RoleWish.automatic
     /// A verifier is a replica that receives no cluster secrets and cannot make changes. This flag never changes.
     package var isVerifier = false
+    /// True for a verifier that is forgotten when it stops. It always rejects tokens when it is stale.
+    package var isEphemeral: Bool = false
     /// True if an operator has requested the member's removal and the leader has not yet completed it.
     package var isLeaving = false
     /// A description for users.
@@ -86,6 +88,7 @@ extension MemberRecord: TableRow {
         visit("trace", &trace, absent: IssuanceTrace())
         visit("role", &role, absent: .automatic)
         visit("is_verifier", &isVerifier, absent: false)
+        visit("is_ephemeral", &isEphemeral, absent: false)
         visit("is_leaving", &isLeaving, absent: false)
         visit("summary", &summary, absent: "")
         visit("failure_domain", &failureDomain, absent: Self.failureDomainDefault)
@@ -147,6 +150,8 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     package var mayBeRunning: Bool = false
     /// The operator has agreed to lose this member's log entries up to this index.
     package var discardThrough: LogIndex = .zero
+    /// The record of an ephemeral verifier is kept exactly until that verifier must be stale (`ForgetVerifiers`).
+    package var isEphemeral: Bool = false
 
     init() {}
 
@@ -160,6 +165,7 @@ package struct RemovedMemberRecord: Sendable, Equatable {
         self.keepUntil = keepUntil
         self.index = index
         self.isLeftBehind = isLeftBehind
+        isEphemeral = member.isEphemeral
     }
 }
 
@@ -180,6 +186,7 @@ extension RemovedMemberRecord: TableRow {
         visit("is_left_behind", &isLeftBehind, absent: false)
         visit("may_be_running", &mayBeRunning, absent: false)
         visit("discard_through", &discardThrough, absent: .zero)
+        visit("is_ephemeral", &isEphemeral, absent: false)
     }
 }
 
@@ -190,7 +197,9 @@ extension Step {
         let now = now
         // Also sort by ID, because one entry may remove many members and the order of a hash map differs between
         // processes.
-        let sorted = state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }
+        let sorted = state.removedMembers.values.filter { !$0.isEphemeral }.sorted {
+            ($0.index, $0.id) < ($1.index, $1.id)
+        }
         let kept = sorted.filter { $0.keepUntil >= now }
         let pushedOut = leavingRoom ? kept.prefix(max(0, kept.count + 1 - StateLimits.removedMembersMax)) : []
         for record in sorted.filter({ $0.keepUntil < now }) + pushedOut { remove(RemovedMemberRecord.self, record.id) }

@@ -4,8 +4,8 @@ import JOSE
 
 struct MemberCommand: Noun {
     static let configuration = CommandConfiguration(
-        commandName: "member", abstract: "Repair, recover, rekey or wipe a single member.",
-        discussion: "To add, list or remove members, see `credence cluster`.", subcommands: [Heal.self, Recover.self, Wipe.self, Rekey.self])
+        commandName: "member", abstract: "Probe, repair, recover, rekey or wipe a single member.",
+        discussion: "To add, list or remove members, see `credence cluster`.", subcommands: [Ready.self, Heal.self, Recover.self, Wipe.self, Rekey.self])
 }
 
 extension MemberCommand {

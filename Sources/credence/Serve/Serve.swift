@@ -74,6 +74,9 @@ struct Serve: Verb {
     @Option(help: "Log format: text or json.") var logFormat: String?
     @Option(help: "Log level: trace, debug, info, notice, warning, error or critical.") var logLevel: String?
 
+    /// Limits the rate of joins if a verifier halts each time.
+    private static let rejoinDelay: Duration = .seconds(1)
+
     func perform() async throws(CommandFailure) {
         Terminal.endOnSignalsAsFirstProcess()
         let hangUps = try await HangUps.watch()
@@ -81,6 +84,9 @@ struct Serve: Verb {
         let logLevel = SharedLogLevel(settings.logLevel)
         let logger = settings.logger(logLevel, to: try ErrorLines.start(settings.logFormat))
         let options = try settings.serverOptions(join: join, saveToken: saveToken)
+        guard !exitAfterInit || !options.member.isEphemeral else {
+            throw .usage("an ephemeral verifier joins at every start; run `credence serve` with the token in --join or CREDENCE_JOIN")
+        }
         let manager = ServiceManager(environment: Terminal.environment)
         var end: ServiceEnd
         do throws(ServerError) {
@@ -102,6 +108,9 @@ struct Serve: Verb {
                 await server.stop()
                 end = await server.waitForEnd()
                 if end == .stopSignal { return logger.notice("stopped") }
+                logger.notice("joining the cluster again")
+                Terminal.endOnSignalsAsFirstProcess()
+                try? await Task.sleep(for: Self.rejoinDelay)
             } while true
             hangUps.ignore()
             // The second signal ends the process at once.

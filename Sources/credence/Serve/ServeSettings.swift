@@ -192,8 +192,11 @@ struct ServeSettings {
         var member = MemberOptions(
             dataDirectory: data, name: name, advertise: advertise,
             joinToken: try join.map { (text) throws(CommandFailure) in try TokenArgument.read(text) },
-            encryptsKeystore: encryptsKeystore,
-            passphrase: encryptsKeystore ? try Passphrase.find(file: passphraseFile, opens: Rekeying(dataDirectory: data).isOpened) : nil, saveToken: saveToken)
+            saveToken: saveToken)
+        // An ephemeral verifier discards its data at every start.
+        member.encryptsKeystore = encryptsKeystore && !member.isEphemeral
+        if member.isEphemeral { member.reserveBytesMax = 0 }
+        if member.encryptsKeystore { member.passphrase = try Passphrase.find(file: passphraseFile, opens: Rekeying(dataDirectory: data).isOpened) }
         member.announcesAddresses = isAdvertiseGiven
         member.peers = peers
         member.serviceAddresses = serviceAddresses

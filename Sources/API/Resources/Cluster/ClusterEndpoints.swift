@@ -17,7 +17,7 @@ enum ClusterEndpoints {
         },
         .post("/1.0/cluster/members", joinTokenDocument, reading: JoinTokenRequestFields.self) {
             (exchange, request) async throws(Problem) in
-            let admission = Admission(isForVerifiers: request.verifier ?? false, replicas: request.replicas)
+            let admission = Admission(isForVerifiers: request.verifier ?? false, replicas: request.replicas, isEphemeral: request.ephemeral ?? false)
             let grant = try await MemberAdmission(exchange: exchange).createJoinToken(for: request.serverName, admission)
             let operation = TokenOperation(grant, location: exchange.member.name)
             return .operation(operation.json, at: operation.url)
@@ -46,6 +46,7 @@ enum ClusterEndpoints {
             }
             return .sync(.object([:]))
         },
+        MembershipEndpoint.endpoint,
         .postJSON("/1.0/cluster/join", joinDocument, parsing: JoinRequest.init(json:)) {
             (exchange, request) async throws(Problem) in
             try exchange.limitStrangers()

@@ -7,7 +7,7 @@ package enum ServiceEnd: Equatable, Sendable {
     /// The member left the log for good; the reason is one line for the operator. Only a restart,
     /// with whatever repair the reason asks for, brings it back.
     case halted(String)
-    /// A verifier has found its cluster's successor, and joins it at its next start.
+    /// A verifier joins again at its next start, because it has found its cluster's successor or is ephemeral.
     case rejoin
 }
 

@@ -249,7 +249,7 @@ final class ExpiryCache: Sendable {
             ExpiringItem(
                 kind: .addToken, id: record.id, name: record.name, may: "add a certificate", endsAt: record.expiresAt)
         }
-        let joins = state.joinTokens.values.map { record in
+        let joins = state.joinTokens.values.filter { !$0.admission.isEphemeral }.map { record in
             ExpiringItem(
                 kind: .joinToken, id: record.id, name: record.memberName, may: "join as a member",
                 endsAt: record.expiresAt)

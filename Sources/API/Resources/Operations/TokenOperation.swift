@@ -66,6 +66,7 @@ struct TokenOperation {
             ($0.serverName, $0.secret, $0.fingerprint, $0.addresses, $0.expiresAt) = (name, secret, fingerprint, addresses, expiresAt)
             if admission.isForVerifiers { $0.verifier = true }
             $0.replicas = admission.replicas
+            if admission.isEphemeral { $0.ephemeral = true }
         }
     }
 

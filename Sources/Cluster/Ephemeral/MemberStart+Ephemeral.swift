@@ -1,0 +1,32 @@
+import EventLoop
+import Intake
+import Storage
+
+extension MemberStart {
+    /// After this time, the process exits and its supervisor starts it again.
+    private static let joinWaitMax: Duration = .seconds(300)
+    private static let joinRetryDelay: Duration = .seconds(2)
+
+    /// An ephemeral verifier joins as a new member at every start, so it never depends on its previous data.
+    mutating func joinAsEphemeral(_ token: JoinToken) async throws(StartError) -> Keystore {
+        if !PrivateFile.exists(directory.ephemeralPath), let file = try directory.readMemberFile(), !file.isVerifier {
+            throw .alreadyMember(cluster: file.clusterID ?? "", path: directory.path)
+        }
+        try directory.removeMember()
+        try directory.removeMemberFile()
+        do throws(FileError) {
+            try PrivateFile.write([], to: directory.ephemeralPath)
+        } catch {
+            throw .dataDirectoryUnusable(path: directory.path, reason: "\(error)")
+        }
+        let deadline: MonotonicInstant = .now() + Self.joinWaitMax
+        while true {
+            do throws(StartError) {
+                return try await join(directory.readMemberFile(), token)
+            } catch {
+                guard case .joinUnreachable = error, .now() < deadline else { throw error }
+                try? await Task.sleep(for: Self.joinRetryDelay)
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+import HashTreeCollections
+package import Raft
+
+/// Removes ephemeral verifiers. Only the leader proposes it.
+package struct ForgetVerifiers: AppliedChange {
+    static let kind = ChangeKind("forget_verifiers", event: "cluster-verifiers-forgotten", since: 5)
+    var facts: ChangeFacts { .neutral }
+
+    /// Member IDs. Those that are not ephemeral verifiers are ignored.
+    var members: [String] = []
+    /// True if they are known to accept no more tokens. Otherwise, each leaves a record for which revocations wait.
+    var haveStopped: Bool = false
+
+    package static let countMax: Int = 256
+
+    init() {}
+
+    package init(_ members: [MemberID], haveStopped: Bool) {
+        self.members = members.map(\.description)
+        self.haveStopped = haveStopped
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("members", &members, .keys(1...Self.countMax), shown: true, max: Self.countMax)
+        visit("have_stopped", &haveStopped, shown: true)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        for id in members.compactMap({ MemberID($0) }) {
+            if let member = step.state.members[id], member.isEphemeral {
+                if haveStopped { step.remove(MemberRecord.self, id) } else { step.remove(ephemeral: member) }
+            } else if haveStopped, step.state.removedMembers[id]?.isEphemeral == true {
+                step.remove(RemovedMemberRecord.self, id)
+            }
+        }
+        return step.done("")
+    }
+}
+
+extension Step {
+    mutating func remove(ephemeral member: MemberRecord) {
+        remove(MemberRecord.self, member.id)
+        put(RemovedMemberRecord(member, at: now, keepUntil: now, index: index))
+    }
+}
+
+extension TrustState {
+    package var hasEphemeralToken: Bool { joinTokens.values.contains(where: \.admission.isEphemeral) }
+
+    package func ephemeralVerifiers(of tokenID: String) -> [MemberRecord] {
+        members.values.filter { $0.isEphemeral && $0.joinTokenID == tokenID }.sorted { $0.id < $1.id }
+    }
+
+    /// Under `serve`, a verifier that has disappeared could accept tokens forever, and could never be forgotten.
+    package func stalenessPolicy(of member: MemberID) -> StalenessPolicy {
+        let policy: StalenessPolicy = settings.stalenessPolicy
+        guard policy == .serve else { return policy }
+        return members[member]?.isEphemeral == true || removedMembers[member]?.isEphemeral == true ? .refuse : policy
+    }
+
+    /// Nil if the token admits one more verifier.
+    package func refusalIfFull(_ token: JoinTokenRecord) -> CommandRefusal? {
+        guard token.admission.isEphemeral, let limit = token.admission.replicas,
+            ephemeralVerifiers(of: token.id).count >= limit
+        else { return nil }
+        return CommandRefusal(
+            .limitReached,
+            "the join token allows \(limit) verifiers at once; stop one, or use a token with a higher --replicas")
+    }
+}
