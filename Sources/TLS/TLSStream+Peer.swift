@@ -12,6 +12,9 @@ extension TLSStream {
         isEstablished ? session.channelBinding : nil
     }
 
+    /// The protocol that was selected before the handshake failed. Read it only while that failure is reported.
+    package var protocolOfFailedHandshake: String? { session.negotiatedProtocol }
+
     /// nil means HTTP/1.1, the protocol of clients that do not negotiate one.
     package var negotiatedProtocol: String? {
         isEstablished ? session.negotiatedProtocol : nil

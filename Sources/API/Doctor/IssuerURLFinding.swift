@@ -18,7 +18,7 @@ struct IssuerURLFinding {
     let isCertificateCustom: Bool
 
     var finding: Finding {
-        singleMember ?? uncoveredName ?? Finding(check: Self.check, outcome: .good, detail: issuer)
+        uncoveredName ?? singleMember ?? Finding(check: Self.check, outcome: .good, detail: issuer)
     }
 
     private var singleMember: Finding? {

@@ -57,7 +57,7 @@ struct OperationHeaders {
         if isChange { headers.append(.idempotencyKey) }
         if endpoint.document.statuses.contains(412) { headers.append(.ifMatch) }
         if endpoint.document.streamType != nil { headers.append(.lastEventID) }
-        if path == ForwardAuth.envoyPath { headers += [.scope, .audience, .claims] }
+        if path == ForwardAuth.envoyPath { headers += [.scope, .audience, .claims, .from] }
         if path == CertificateAuth.envoyPath { headers += [.clientCert, .project] }
         if takesConditions { headers += [.minIndex, .timeout, .requestID] }
         return headers
@@ -102,6 +102,8 @@ extension OperationHeaders.Header {
     fileprivate static let audience = Self(name: "Credence-Audience", summary: "Required audience (aud).")
     fileprivate static let claims = Self(
         name: "Credence-Claims", summary: "Names of the claims to return in X-Auth-Claims, separated by spaces.")
+    fileprivate static let from = Self(
+        name: "Credence-From", summary: "The same as the parameter from of /auth/verify.")
     fileprivate static let clientCert = Self(name: "Client-Cert", summary: "The client certificate (RFC 9440).")
     fileprivate static let project = Self(
         name: "Credence-Project", summary: "Project that a restricted certificate must have.")

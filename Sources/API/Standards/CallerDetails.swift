@@ -36,6 +36,7 @@ enum CallerDetails {
 extension HTTPField.Name {
     /// Envoy's request header for the `claims` parameter.
     static let credenceClaims = Self("Credence-Claims")!
+    static let credenceFrom = Self("Credence-From")!
     /// The reason for a rejection. The error codes of `WWW-Authenticate` cannot express a wrong audience.
     static let credenceReason = Self("Credence-Reason")!
     static let credenceStale = Self("Credence-Stale")!

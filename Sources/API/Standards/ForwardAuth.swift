@@ -51,7 +51,7 @@ enum ForwardAuth {
         }
         return Question(
             expectation: Expectation(scope: try value(.credenceScope), audience: try value(.credenceAudience)),
-            claims: try RequestedClaims(try value(.credenceClaims)))
+            claims: try RequestedClaims(try value(.credenceClaims)), places: try CredentialPlaces(try value(.credenceFrom)))
     }
 
     /// The header lines of an accepted token.

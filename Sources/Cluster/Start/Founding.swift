@@ -27,9 +27,12 @@ struct Founding {
     let authority: Certificate
     let command: FoundCluster
     private let signingKey: JWSSigningKey
+    /// The issuer URL that leads to any member. Nil without a service address.
+    private let serviceURL: String?
 
     init(id: MemberID, name: String, advertise: [String], serviceAddresses: [String] = [], now: Int64) throws {
         let clusterID = RequestID.random().description
+        serviceURL = serviceAddresses.first.map { "https://" + ($0.hasSuffix(":443") ? $0.dropLast(4) : $0[...]) }
         dataKey = SecretBytes(count: AESGCM.keyByteCount)
         let custody = KeyCustody(dataKey: dataKey, clusterID: clusterID)
 
@@ -65,7 +68,8 @@ struct Founding {
     ///
     /// - Parameter holdsFeatureLevel: see `MemberOptions`.
     func firstEntries(holdsFeatureLevel: Bool, stampedAtMilliseconds stamp: Int64) -> [Entry] {
-        let commands: [any Change] = [command] + (holdsFeatureLevel ? [] : [RaiseFeatureLevel(TrustState.featureLevel)])
+        var commands: [any Change] = [command] + (holdsFeatureLevel ? [] : [RaiseFeatureLevel(TrustState.featureLevel)])
+        if let serviceURL, !holdsFeatureLevel { commands.append(ChangeSettings(SettingsChange([.issuer: .string(serviceURL)]))) }
         let voters = Entry(
             index: LogIndex(1), term: Term(1), kind: .configuration, payload: Configuration(voters: [identity.id]).encoded())
         return [voters] + commands.enumerated().map { position, body in

@@ -35,7 +35,7 @@ struct Serve: Verb {
     var clusterSecretFile: String?
     @Option(help: "Whether an empty data directory may become a new cluster: true (default) or false. Set it to false once the cluster exists, so that lost data causes an outage and not an empty cluster.")
     var createCluster: String?
-    @Option(help: "HOST:PORT of a load balancer or Kubernetes Service for all members. The default server certificate includes it. Members query the first one before they create a cluster, and to find out whether theirs was replaced. Can be repeated.")
+    @Option(help: "HOST:PORT of a load balancer or Kubernetes Service for all members. The default server certificate includes it, and the first one is the issuer URL of a new cluster. Members query the first one before they create a cluster, and to find out whether theirs was replaced. Can be repeated.")
     var serviceAddress: [String] = []
     @Option(help: "After starting, raise the setting voters_max to this number (1, 3, 5 or 7) if it is lower. Default: leave it unchanged.")
     var voters: String?
