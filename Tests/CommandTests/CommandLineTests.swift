@@ -217,9 +217,13 @@ struct OutputTests {
         #expect(lines[1].hasPrefix("0123456789abcdef012345  no word for"))
         #expect(lines.dropFirst().map { $0.dropFirst(24).prefix(20).split(separator: " ").joined(separator: " ") }.joined(separator: " ").contains("look at its process, and at its log"))
         #expect(table.text == table.text(.plain, width: 1_000))
-        // Text without a blank is broken where the line ends.
+        // A value without a blank is never split.
         let long = Table([.init("A", "a")], rows: [["a": .string(String(repeating: "x", count: 30))]])
-        #expect(long.text(.plain, width: 20) == "A\n" + String(repeating: "x", count: 20) + "\n" + String(repeating: "x", count: 10))
+        #expect(long.text(.plain, width: 20) == "A\n" + String(repeating: "x", count: 30))
+        let wide = Table(
+            [.init("ID", "id"), .init("BY", "id").optional(), .init("AT", "at").shortened(to: .date), .init("WHY", "why").shortened(to: .firstLine)],
+            rows: [["id": "0123456789abcdef", "at": "2026-01-02T03:04:05Z", "why": "a reason that has many words"]])
+        #expect(wide.text(.plain, width: 50) == "ID                AT          WHY\n0123456789abcdef  2026-01-02  a reason that has m" + "\u{2026}\n(--format csv also shows: BY)")
     }
 
     @Test("text of several lines stands below its name, ready to be copied")

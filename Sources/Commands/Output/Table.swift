@@ -8,6 +8,7 @@ package struct Table {
         package let title: String
         /// In a table, where the title, which scripts read in CSV, says less to people.
         var heading: String?
+        var fit = TableLayout.Fit()
         package let value: (Row) -> JSON?
 
         package init(_ title: String, heading: String? = nil, _ value: @escaping (Row) -> JSON?) {
@@ -24,6 +25,19 @@ package struct Table {
             self.init(title, heading: heading) { $0[field] }
         }
 
+        /// Lets a narrow terminal omit the column. Columns with a lower priority are omitted first.
+        package func optional(priority: Int = 0) -> Column {
+            var column: Column = self
+            column.fit.priority = priority
+            return column
+        }
+
+        package func shortened(to form: TableLayout.ShortForm) -> Column {
+            var column: Column = self
+            column.fit.shortForm = form
+            return column
+        }
+
         /// Who made something: by name where it was done with a certificate.
         static func maker(_ maker: @escaping (Row) -> (name: String?, id: String)) -> Column {
             Column("MADE BY", heading: "CREATED BY") { row in
@@ -34,11 +48,13 @@ package struct Table {
     }
 
     private let lines: [[String]]
+    private let fits: [TableLayout.Fit]
 
     init<Row>(_ columns: [Column<Row>], rows: [Row]) { self.init(columns, lines: rows.map { Self.line(columns, $0) }) }
 
     init<Row>(_ columns: [Column<Row>], lines: [String]) {
         let cells: [[String]] = lines.map { $0.utf8.split(separator: 0x09, omittingEmptySubsequences: false).map { String(Substring($0)) } }
+        fits = columns.map(\.fit)
         self.lines = [columns.map { $0.heading ?? $0.title }] + cells
     }
 
@@ -49,51 +65,7 @@ package struct Table {
 
     /// - Parameter width: of the terminal; nil for no limit, as for a file.
     package func text(_ style: TextStyle, width: Int? = nil) -> String {
-        let natural = lines[0].indices.map { column in lines.map { $0[column].count }.max() ?? 0 }
-        let isText = lines[0].indices.map { column in lines.dropFirst().contains { $0[column].contains { $0 == " " || $0 == "," } } }
-        let widths = width.map { Self.fitted(natural, isText, into: $0) } ?? natural
-        return lines.enumerated().flatMap { number, line in
-            let cells = zip(line, widths).map { Self.wrapped($0, $1) }
-            return (0..<(cells.map(\.count).max() ?? 1)).map { row in
-                let texts = cells.map { $0.count > row ? $0[row] : "" }
-                let padded = zip(texts, widths).map { $0 + String(repeating: " ", count: max(0, $1 - $0.count)) }.joined(separator: "  ")
-                // No spaces at the end of a line: they get in the way of whoever copies it.
-                let text = String(padded.reversed().drop { $0 == " " }.reversed())
-                return number == 0 ? style.paint(text, .bold) : text
-            }
-        }.joined(separator: "\n")
-    }
-
-    private static let widthMin = 12
-    private static let gap = 2
-
-    /// Text gives way first, the longest most, so that ids stay in one piece for whoever copies them.
-    private static func fitted(_ widths: [Int], _ isText: [Bool], into width: Int) -> [Int] {
-        let room = width - gap * (widths.count - 1)
-        var fitted = widths
-        for givesWay in [isText, widths.map { _ in true }] {
-            var cap = widths.max() ?? 0
-            while cap > widthMin, fitted.reduce(0, +) > room {
-                cap -= 1
-                fitted = zip(fitted, givesWay).map { $1 ? min($0, cap) : $0 }
-            }
-        }
-        return fitted
-    }
-
-    /// Broken between words where there are any.
-    private static func wrapped(_ text: String, _ width: Int) -> [String] {
-        guard text.count > width else { return [text] }
-        var lines: [String] = []
-        var rest = text[...]
-        while rest.count > width {
-            let room = rest.prefix(width + 1)
-            let end = room.lastIndex { $0 == " " } ?? room.dropLast().lastIndex { $0 == "," }.map(rest.index(after:)) ?? rest.index(rest.startIndex, offsetBy: width)
-            let cut = end == rest.startIndex ? rest.index(rest.startIndex, offsetBy: width) : end
-            lines.append(String(rest[..<cut]))
-            rest = rest[cut...].drop { $0 == " " }
-        }
-        return lines + (rest.isEmpty ? [] : [String(rest)])
+        TableLayout(lines, fits: fits, width: width).text(style)
     }
 
     package static func lines(of object: JSON) -> String {

@@ -57,10 +57,10 @@ struct ExistingResources {
     }
 
     /// Expired and revoked tokens do not count, so that the command replaces them.
-    /// A name belongs to the role that issued the token, so the tokens of other roles do not count either.
+    /// A name belongs to one subject and to the role that issued the token, so other tokens do not count either.
     func token(named name: String, subject: String) async throws(CommandFailure) -> JSON? {
         try await tokens(withNameOrID: name, issuingFor: subject).first {
-            $0.name == name && !$0.revoked && $0.expiresAt > WallClock.nowSeconds()
+            $0.name == name && $0.subject == subject && !$0.revoked && $0.expiresAt > WallClock.nowSeconds()
         }?.json
     }
 

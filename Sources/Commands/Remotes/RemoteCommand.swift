@@ -165,7 +165,7 @@ extension RemoteCommand {
                 .array(try RemoteStore().entries().map { (entry) throws(CommandFailure) in entry.shown(isSignedIn: try logins.login(at: entry.place) != nil) }),
                 columns: [
                     .init("NAME", "name"), .init("ADDRESSES", "addresses"), .init("AUTHENTICATION", "authentication"),
-                    .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } },
+                    .init("FINGERPRINT") { $0["fingerprint"]?.stringValue.map { .string(String($0.prefix(12))) } }.optional(),
                 ])
         }
     }

@@ -111,9 +111,9 @@ enum Access {
         [
             .init("KIND", \.kind), .init("NAME", \.name),
             .init("ID") { .string(String($0.id.prefix($0.id.count == 64 ? 12 : 64))) },
-            .init("SUBJECT", \.subject), .init("SCOPES", \.scopes), .init("STATE", \.state),
-            .maker { ($0.createdByName, $0.createdBy) },
-            .init("EXPIRES", \.expiresAt), .lastUse(),
+            .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 1), .init("STATE", \.state),
+            .maker { ($0.createdByName, $0.createdBy) }.optional(),
+            .init("EXPIRES", \.expiresAt).shortened(to: .date).optional(priority: 2), .lastUse().optional(priority: 1),
         ]
     }
 }

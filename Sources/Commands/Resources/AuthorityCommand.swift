@@ -19,10 +19,10 @@ extension AuthorityCommand {
                 try await connection.remote().getAll("/1.0/authorities?recursion=1", of: AuthorityFields.self),
                 columns: [
                     .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
-                    .init("NAME", \.name), .init("TYPE", \.type), .init("RESTRICTED", \.restricted), .init("PROJECTS", \.projects),
-                    .init("CRL NUMBER") { $0.crl?[\.number] }, .init("REVOKED") { $0.crl?[\.entries] },
-                    .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }, .init("OVERDUE", \.crlOverdue),
-                    .init("FETCHED FROM", \.crlURL, heading: "CRL URL"), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] },
+                    .init("NAME", \.name), .init("TYPE", \.type).optional(), .init("RESTRICTED", \.restricted).optional(priority: 2), .init("PROJECTS", \.projects).optional(priority: 2),
+                    .init("CRL NUMBER") { $0.crl?[\.number] }.optional(), .init("REVOKED") { $0.crl?[\.entries] },
+                    .init("NEXT UPDATE") { $0.crl?[\.nextUpdate] }.shortened(to: .date), .init("OVERDUE", \.crlOverdue),
+                    .init("FETCHED FROM", \.crlURL, heading: "CRL URL").optional(), .init("LAST FETCH") { $0.crlFetch?.error.map(JSON.string) ?? $0.crlFetch?[\.succeededAt] }.shortened(to: .date).optional(priority: 1),
                 ])
         }
     }

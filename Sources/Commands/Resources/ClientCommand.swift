@@ -111,9 +111,11 @@ extension ClientCommand {
                     ClientCommand.path, by: \OAuthClientFields.clientID, at: connection),
                 columns: [
                     .init("ID", \.clientID), .init("NAME", \.name), .init("SCOPES", \.scopes),
-                    .init("SECRET SINCE", \.secretSince, heading: "SECRET CREATED"),
-                    .init("FORMER SECRET UNTIL", \.formerSecretUntil, heading: "OLD SECRET EXPIRES"),
-                    .lastUse(), .init("AUDIENCES", \.audiences),
+                    .init("SECRET SINCE", \.secretSince, heading: "SECRET CREATED").shortened(to: .date).optional(),
+                    .init("FORMER SECRET UNTIL", \.formerSecretUntil, heading: "OLD SECRET EXPIRES").shortened(
+                        to: .date
+                    ).optional(priority: 1),
+                    .lastUse().optional(priority: 2), .init("AUDIENCES", \.audiences).optional(priority: 1),
                 ])
         }
     }

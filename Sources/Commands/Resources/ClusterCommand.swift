@@ -32,7 +32,7 @@ extension ClusterCommand {
                 try await connection.remote().getAll("/1.0/cluster/members?recursion=1", of: MemberFields.self),
                 columns: [
                     .init("NAME", \.serverName), .init("URL", \.url), connection.format == .csv ? .init("ROLES", \.roles) : .init("ROLE", Self.role),
-                    .init("STATE", \.status), .init("MESSAGE", \.message),
+                    .init("STATE", \.status), .init("MESSAGE", \.message).optional(),
                 ])
         }
 
@@ -78,11 +78,11 @@ extension ClusterCommand {
         static var columns: [Table.Column<Body<MemberStatusFields>>] {
             [
                 .init("NAME", \.name), .init("ROLE", \.role), .init("LEADER", \.leader), .init("STATE", \.state),
-                .init("MATCH", \.matchIndex, heading: "RAFT INDEX"), .init("LAG", \.lag), .init("AGE MS", \.ageMs),
-                .init("SKEW MS", \.clockSkewMs, heading: "CLOCK SKEW MS"),
+                .init("MATCH", \.matchIndex, heading: "RAFT INDEX").optional(), .init("LAG", \.lag), .init("AGE MS", \.ageMs).optional(priority: 1),
+                .init("SKEW MS", \.clockSkewMs, heading: "CLOCK SKEW MS").optional(),
                 .init("VERSION", \.version),
-                .init("CERTIFICATE UNTIL", heading: "CERT EXPIRES") { $0.certificateExpiresAt.map { .string(String(RFC3339.text($0).prefix(10))) } },
-                .init("ADDRESSES", \.addresses),
+                .init("CERTIFICATE UNTIL", heading: "CERT EXPIRES") { $0.certificateExpiresAt.map { .string(String(RFC3339.text($0).prefix(10))) } }.optional(),
+                .init("ADDRESSES", \.addresses).optional(priority: 2),
             ]
         }
     }

@@ -38,7 +38,7 @@ extension ConfigCommand {
             }
             connection.format.show(
                 .array(rows),
-                columns: [.init("NAME", "name"), .init("VALUE", "value"), .init("DEFAULT", "default"), .init("MEANING", "summary", heading: "DESCRIPTION")])
+                columns: [.init("NAME", "name"), .init("VALUE", "value"), .init("DEFAULT", "default").optional(), .init("MEANING", "summary", heading: "DESCRIPTION")])
         }
     }
 

@@ -131,8 +131,9 @@ extension IssuerCommand {
             connection.format.show(
                 try await connection.remote().getAll(IssuerCommand.path, of: IssuerFields.self),
                 columns: [
-                    .init("NAME", \.name), .init("ISSUER", \.issuer), .init("AUDIENCES", \.audiences),
-                    .init("CLIENT ID", \.clientID),
+                    .init("NAME", \.name), .init("ISSUER", \.issuer),
+                    .init("AUDIENCES", \.audiences).optional(priority: 1),
+                    .init("CLIENT ID", \.clientID).optional(),
                     .init("KEYS") { .integer(Int64($0.keys.count)) },
                     .init("RULES") { .integer(Int64($0.rules.count)) },
                     .init("FAULT", \.fault, heading: "ERROR"),

@@ -20,8 +20,8 @@ extension KeyCommand {
                 try await connection.remote().getAll("/1.0/keys", of: KeyFields.self),
                 columns: [
                     .init("ID", \.id), .init("ALGORITHM", \.algorithm), .init("STATE", \.state),
-                    .init("CREATED", \.createdAt), .init("RETIRED FROM", \.retireAfter, heading: "RETIRE AFTER"), .init("ORIGIN", \.origin), .init("NAME", \.name),
-                    .init("DEFAULT", \.isDefault),
+                    .init("CREATED", \.createdAt).shortened(to: .date).optional(priority: 2), .init("RETIRED FROM", \.retireAfter, heading: "RETIRE AFTER").shortened(to: .date).optional(priority: 3), .init("ORIGIN", \.origin).optional(), .init("NAME", \.name).optional(priority: 1),
+                    .init("DEFAULT", \.isDefault).optional(priority: 2),
                 ])
         }
     }

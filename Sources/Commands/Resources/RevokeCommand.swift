@@ -266,8 +266,8 @@ struct RevocationCommand: Noun {
                 columns: [
                     .init("ID", \.id), .init("KIND", \.kind),
                     .init("WHAT") { [$0.tokenID, $0.subject, $0.certificate, $0.keyID, $0.session, $0.issuer].compactMap(\.self).first.map(JSON.string) },
-                    .init("ISSUED UP TO", \.before), .init("REVOKED", \.createdAt),
-                    .init("BY", \.createdBy), .init("REASON", \.reason),
+                    .init("ISSUED UP TO") { Terminal.isOutputTerminal ? $0.before.map { .string(RFC3339.text($0)) } : $0[\.before] }.optional(), .init("REVOKED", \.createdAt).shortened(to: .date).optional(priority: 2),
+                    .init("BY", \.createdBy).optional(), .init("REASON", \.reason).optional(priority: 1),
                 ])
         }
     }

@@ -165,10 +165,11 @@ extension RoleCommand {
                 try await connection.remote().list(RoleCommand.path, by: \RoleFields.name),
                 columns: [
                     .init("NAME", \.name), .init("ALLOW", \.allow), .init("SUBJECTS", \.subjects),
-                    .init("SCOPES", \.scopes), .init("AUDIENCES", \.audiences), .init("PROJECTS", \.projects),
+                    .init("SCOPES", \.scopes), .init("AUDIENCES", \.audiences).optional(priority: 1),
+                    .init("PROJECTS", \.projects).optional(),
                     .init("MAX LIFETIME") { role in
                         role.expiresInMax > 0 ? .string(RoleCommand.lifetimeText(role.expiresInMax)) : nil
-                    },
+                    }.optional(),
                 ])
         }
     }

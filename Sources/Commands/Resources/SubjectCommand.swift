@@ -35,8 +35,9 @@ struct SubjectCommand: Noun {
             connection.format.show(
                 try await connection.remote().list("/1.0/subjects/suspended", by: \SuspensionFields.subject),
                 columns: [
-                    .init("SUBJECT", \.subject), .init("SUSPENDED", \.createdAt), .init("BY", \.createdBy),
-                    .init("ROLE", \.role), .init("REASON", \.reason),
+                    .init("SUBJECT", \.subject), .init("SUSPENDED", \.createdAt).shortened(to: .date),
+                    .init("BY", \.createdBy).optional(priority: 1),
+                    .init("ROLE", \.role).optional(), .init("REASON", \.reason),
                 ])
         }
     }

@@ -81,7 +81,7 @@ extension TrustCommand {
             connection.format.show(
                 tokens,
                 columns: [
-                    .init("NAME") { $0.metadata.request?[\.name] }, .init("ID", \.id),
+                    .init("NAME") { $0.metadata.request?[\.name] }, .init("ID", \.id).optional(),
                     .init("RESTRICTED") { $0.metadata.request?[\.restricted] },
                     .init("EXPIRES") { $0.metadata[\.expiresAt] },
                 ])

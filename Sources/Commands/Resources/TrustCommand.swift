@@ -70,10 +70,12 @@ extension TrustCommand {
                     "/1.0/certificates?recursion=1", by: \CertificateFields.fingerprint, at: connection),
                 columns: [
                     .init("FINGERPRINT") { .string(String($0.fingerprint.prefix(12))) },
-                    .init("TYPE", \.type), .init("NAME", \.name), .init("RESTRICTED", \.restricted),
-                    .init("PROJECTS", \.projects),
-                    .init("DESCRIPTION", \.description), .init("REVOKED", \.revoked), .lastUse(),
-                    .init("EXPIRES", Self.expiry),
+                    .init("TYPE", \.type).optional(priority: 1), .init("NAME", \.name),
+                    .init("RESTRICTED", \.restricted),
+                    .init("PROJECTS", \.projects).optional(priority: 1),
+                    .init("DESCRIPTION", \.description).optional(), .init("REVOKED", \.revoked),
+                    .lastUse().optional(priority: 2),
+                    .init("EXPIRES", Self.expiry).shortened(to: .date),
                 ])
         }
 

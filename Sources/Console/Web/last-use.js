@@ -7,9 +7,10 @@ import { none } from './widgets.js';
 export const usedOn = day => day && h('time.unbroken', { datetime: day }, date(day));
 
 /** For a client, this is the later day of its two secrets. */
-export function lastUse({ last_used_on: current, previous_secret_last_used_on: previous, use_tracked_since: since }) {
+export function lastUse({ last_used_on: current, previous_secret_last_used_on: previous, use_tracked_since: since, created_at: created }) {
   const day = [current, previous].filter(Boolean).sort().at(-1);
   if (day) return usedOn(day);
+  if (since && created?.startsWith(since)) return none('Never used');
   return since ? h('span.muted', 'Not since', h('br'), usedOn(since)) : none('Not tracked');
 }
 

@@ -108,9 +108,9 @@ struct AuditFilter: ParsableArguments {
 
 enum AuditTable {
     static var columns: [Table.Column<Body<AuditEntryFields>>] { [
-        .init("INDEX", \.index), .init("TIME", \.time), .init("KIND", \.kind), .init("ACTOR") { actor(of: $0) },
-        .init("BY", heading: "AUTH METHOD") { $0.actor?[\.method] }, .init("FROM", heading: "ADDRESS") { $0.actor?[\.address] },
-        .init("OUTCOME") { ($0.code ?? $0.outcome).map(JSON.string) }, .init("SUMMARY") { .string(summary($0)) },
+        .init("INDEX", \.index), .init("TIME", \.time), .init("KIND", \.kind), .init("ACTOR") { actor(of: $0) }.shortened(to: .firstLine),
+        .init("BY", heading: "AUTH METHOD") { $0.actor?[\.method] }.optional(), .init("FROM", heading: "ADDRESS") { $0.actor?[\.address] }.optional(),
+        .init("OUTCOME") { ($0.code ?? $0.outcome).map(JSON.string) }, .init("SUMMARY") { .string(summary($0)) }.shortened(to: .firstLine).optional(priority: 1),
     ] }
 
     private static func actor(of entry: Body<AuditEntryFields>) -> JSON? {

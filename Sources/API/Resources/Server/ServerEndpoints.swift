@@ -55,7 +55,7 @@ enum ServerEndpoints {
     private static func describe(_ exchange: Exchange, _ config: JSON) async throws(Problem) -> Body<ServerFields> {
         let isTrusted = exchange.caller.isTrusted
         var server = Body<ServerFields>()
-        server.apiExtensions = isTrusted ? extensions : nil
+        server.apiExtensions = isTrusted ? extensions : ["explicit_trust_token"]
         (server.apiStatus, server.apiVersion) = ("stable", "1.0")
         server.auth = isTrusted ? "trusted" : "untrusted"
         (server.isPublic, server.authMethods, server.config) = (false, ["tls"], config.objectValue ?? [:])
