@@ -20,9 +20,12 @@ struct Serve: Verb {
 
             Examples:
               credence serve --config /etc/credence/credence.yaml
-              credence serve --data m1 --listen 127.0.0.1:8443 --encrypt-keystore false
+              credence serve --dev
             """)
 
+    @Flag(help: "Run a temporary cluster on loopback for development or tests, and print its credentials. With --listen 127.0.0.1:0, it picks free ports.")
+    var dev: Bool = false
+    @Option(help: "With --dev, print the addresses and credentials in this format.") var format: OutputFormat?
     @Option(help: "Data directory. Default: /var/lib/credence for root, otherwise $XDG_STATE_HOME/credence.", completion: .directory)
     var data: String?
     @Option(help: "Name of the member, unless it joins with a join token. Default: the host name.") var name: String?
@@ -80,6 +83,8 @@ struct Serve: Verb {
     func perform() async throws(CommandFailure) {
         Terminal.endOnSignalsAsFirstProcess()
         let hangUps = try await HangUps.watch()
+        if dev { return try await DevelopmentServer(self).run(hangUps) }
+        guard format == nil else { throw .usage("--format needs --dev; for logs, use --log-format") }
         let settings = try ServeSettings(self)
         let logLevel = SharedLogLevel(settings.logLevel)
         let logger = settings.logger(logLevel, to: try ErrorLines.start(settings.logFormat))

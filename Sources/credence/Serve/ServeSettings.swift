@@ -44,7 +44,7 @@ struct ServeSettings {
         do throws(CommandFailure) { try self.init(flags, sources) } catch { throw sources.placed(error) }
     }
 
-    private init(_ flags: Serve, _ sources: OptionSources) throws(CommandFailure) {
+    init(_ flags: Serve, _ sources: OptionSources) throws(CommandFailure) {
         data = DataDirectory.choose(try sources.value("data", flags.data))
         name = try sources.value("name", flags.name) ?? String(Terminal.hostName.prefix { $0 != "." })
         listen = AddressText.listening(try sources.value("listen", flags.listen) ?? "[::]:8443")
@@ -186,8 +186,11 @@ struct ServeSettings {
     }
 
     func serverOptions(join: String?, saveToken: String?) throws(CommandFailure) -> ServerOptions {
-        let join = try FirstStartOptions.value("join", join)
-        let saveToken = try FirstStartOptions.value("save-token", saveToken)
+        try serverOptions(withJoin: FirstStartOptions.value("join", join), saveToken: FirstStartOptions.value("save-token", saveToken))
+    }
+
+    /// Does not read the environment.
+    func serverOptions(withJoin join: String?, saveToken: String?) throws(CommandFailure) -> ServerOptions {
         let clusterSecret = try FirstStartOptions.clusterSecret(file: clusterSecretFile, peers: peers)
         var member = MemberOptions(
             dataDirectory: data, name: name, advertise: advertise,

@@ -1,0 +1,143 @@
+import API
+import Cluster
+import Commands
+import Crypto
+import EventLoop
+import Intake
+import JOSE
+import Logging
+import Notation
+import Raft
+import Tokens
+import TrustStore
+
+/// Runs `serve --dev`. It reads no settings from the environment, where they could name a real cluster.
+struct DevelopmentServer {
+    private static let defaultPorts: (tls: UInt16, plain: UInt16) = (8443, 8451)
+    private static let subject: String = "alice"
+    private static let scope: String = "orders:read"
+    private static let audience: String = "api.example"
+    private static let readyTimeout: Duration = .seconds(30)
+
+    private let settings: ServeSettings
+    private let format: OutputFormat
+
+    init(_ given: Serve) async throws(CommandFailure) {
+        let conflicts: KeyValuePairs<String, Bool> = [
+            "data": given.data != nil, "config": given.config != nil, "join": given.join != nil,
+            "peer": !given.peer.isEmpty,
+            "cluster-secret-file": given.clusterSecretFile != nil, "advertise": !given.advertise.isEmpty,
+            "service-address": !given.serviceAddress.isEmpty, "save-token": given.saveToken != nil,
+            "exit-after-init": given.exitAfterInit,
+            "encrypt-keystore": given.encryptKeystore != nil,
+            "keystore-passphrase-file": given.keystorePassphraseFile != nil,
+        ]
+        if let name: String = conflicts.first(where: \.value)?.key {
+            throw .usage("--dev runs a temporary cluster, and cannot be combined with --\(name)")
+        }
+        guard let listen = try? HostPort(parsing: given.listen ?? "127.0.0.1:\(Self.defaultPorts.tls)"),
+            ["127.0.0.1", "localhost"].contains(listen.host)
+        else { throw .usage("--dev listens only on loopback; use --listen 127.0.0.1:PORT") }
+        let ports: (tls: UInt16, plain: UInt16) = given.listen == nil ? Self.defaultPorts : try await Self.freePorts()
+        var flags: Serve = given
+        flags.listen = "127.0.0.1:\(listen.port == 0 ? ports.tls : listen.port)"
+        flags.listenLoopback = given.listenLoopback ?? String(ports.plain)
+        flags.data = "\(Terminal.environment("TMPDIR") ?? "/tmp")/credence-dev-\(Hex.encode(SecureRandom.bytes(4)))"
+        (flags.name, flags.logLevel) = (given.name ?? "dev", given.logLevel ?? "warning")
+        (flags.encryptKeystore, flags.diskReserve) = ("false", "0")
+        settings = try ServeSettings(flags, OptionSources(file: nil) { _ in nil })
+        format = given.format ?? .table
+    }
+
+    func run(_ hangUps: HangUps) async throws(CommandFailure) {
+        let logger: Logger = settings.logger(
+            SharedLogLevel(settings.logLevel), to: try ErrorLines.start(settings.logFormat))
+        let options: ServerOptions = try settings.serverOptions(withJoin: nil, saveToken: nil)
+        guard Terminal.makeFolder(settings.data) else {
+            throw .refused("cannot create \(settings.data); set TMPDIR to a writable directory")
+        }
+        defer { removeData() }
+        var adminToken: String = ""
+        let server: CredenceServer
+        do throws(ServerError) {
+            server = try await CredenceServer.start(options, logger: logger, watchesSignals: true) {
+                adminToken = $0.adminToken ?? ""
+            }
+        } catch {
+            if case .listen = error { throw .refused("\(error); to pick free ports, add --listen 127.0.0.1:0") }
+            throw .refused("\(error)")
+        }
+        hangUps.reload { server.requestStop() }
+        var end: ServiceEnd
+        do {
+            show(adminToken: adminToken, apiKey: try await prepare(server.member))
+            end = await server.waitForEnd()
+        } catch {
+            end = .halted("cannot prepare the temporary cluster: \(error)")
+        }
+        await server.stop()
+        if case .halted(let reason) = end { throw .refused(reason) }
+    }
+
+    private var authorityPath: String { settings.data + "/ca.crt" }
+
+    /// Saves the cluster CA, and returns an API key once the member accepts it.
+    private func prepare(_ member: Member) async throws -> String {
+        let deadline: MonotonicInstant = .now() + Self.readyTimeout
+        while !member.freshness(of: member.view).isFresh || member.time.seconds == nil {
+            guard .now() < deadline else { throw ProposeError.noLeader }
+            try await Task.sleep(for: .milliseconds(10))
+        }
+        let authority = try Certificate(der: member.view.state.cluster?.caCertificate ?? [])
+        try PrivateFile.write(Array(authority.pem.utf8), to: authorityPath)
+        var request = MintRequest(subject: Self.subject, scopes: [Self.scope])
+        (request.name, request.audiences) = ("example", [Self.audience])
+        let secret = try APIKeySecret(prefix: "dev")
+        _ = try await member.createAPIKey(request, secret: secret, metadata: nil, by: .system, requestID: nil)
+        return secret.text
+    }
+
+    private func show(adminToken: String, apiKey: String) {
+        let address: String = "unix:" + MemberContact.socketPath(dataDirectory: settings.data)
+        let url: String = "https://\(settings.listen)"
+        let verifyURL: String = "http://127.0.0.1:\(settings.loopbackPort ?? 0)/auth/verify"
+        let facts: JSON = [
+            "address": .string(address), "url": .string(url), "console_url": .string(url + "/ui/"),
+            "verify_url": .string(verifyURL),
+            "ca_file": .string(authorityPath), "admin_token": .string(adminToken), "api_key": .string(apiKey),
+            "subject": .string(Self.subject), "scope": .string(Self.scope), "audience": .string(Self.audience),
+        ]
+        let lines: [String] = [
+            "Credence is running. Ctrl-C stops it and deletes its data.", "",
+            "Use the CLI in another terminal:", "  export CREDENCE_ADDRESS=\(ShellWord.quoted(address))", "",
+            "Verify an API key:", "  curl -i -H 'Authorization: Bearer \(apiKey)' \\",
+            "    '\(verifyURL)?scope=\(Self.scope)&audience=\(Self.audience)'", "",
+            "Sign in to the console at \(url)/ui/ with this admin token:", "  \(adminToken)",
+        ]
+        Terminal.out(format.text(of: facts) ?? lines.joined(separator: "\n"))
+    }
+
+    private func removeData() {
+        try? Wiping(dataDirectory: settings.data).run { _ in true }
+        try? PrivateFile.removeFiles(in: settings.data) { $0 != "." && $0 != ".." }
+        Terminal.removeFolder(settings.data)
+        if PrivateFile.exists(settings.data) { Terminal.error("cannot delete \(settings.data); delete it yourself") }
+    }
+
+    /// The issuer URL contains the port, so it must be known before the cluster is created.
+    private static func freePorts() async throws(CommandFailure) -> (tls: UInt16, plain: UInt16) {
+        let loop: EventLoop = try Remote.makeLoop()
+        defer { loop.shutdown() }
+        let ports: [UInt16] = await withCheckedContinuation { continuation in
+            loop.execute {
+                let listeners: [StreamListener] = (0..<2).compactMap { _ in
+                    try? StreamListener.listen(on: .loopback(port: 0), loop: loop) { $0.close() }
+                }
+                for listener in listeners { listener.close() }
+                continuation.resume(returning: listeners.compactMap(\.localAddress.port))
+            }
+        }
+        guard ports.count == 2 else { throw .refused("cannot find two free ports on 127.0.0.1") }
+        return (ports[0], ports[1])
+    }
+}
