@@ -91,12 +91,10 @@ enum Base64Coding {
     }
 
     private static func digit(for value: UInt8, _ last: LastDigits) -> UInt8 {
-        switch value {
-        case 0..<26: UInt8(ascii: "A") + value
-        case 26..<52: UInt8(ascii: "a") + value - 26
-        case 52..<62: UInt8(ascii: "0") + value - 52
-        case 62: last.0
-        default: last.1
-        }
+        // Arithmetic replaces the frequent branches, which random digits would mispredict.
+        guard value < 62 else { return value == 62 ? last.0 : last.1 }
+        let (isPastUppercase, isPastLowercase): (UInt8, UInt8) = ((25 &- value) >> 7, (51 &- value) >> 7)
+        return UInt8(ascii: "A") &+ value &+ 6 &* isPastUppercase &- 75 &* isPastLowercase
+
     }
 }

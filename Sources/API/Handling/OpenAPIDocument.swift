@@ -82,7 +82,8 @@ package enum OpenAPIDocument {
         let declared = OperationResponses(endpoint: endpoint)
         let headers: JSONObject = OperationHeaders(endpoint: endpoint).responseHeaders
         for status in declared.statuses.sorted() {
-            responses[String(status)] = response(status, declared.bodies(of: status), headers: (200...202).contains(status) ? headers : [:])
+            let example: JSON? = status == declared.statuses.min() ? OperationExample.all[endpoint.document.id]?.response : nil
+            responses[String(status)] = response(status, declared.bodies(of: status), headers: (200...202).contains(status) ? headers : [:], example: example)
         }
         operation["responses"] = .object(responses)
         return .object(operation)
@@ -126,7 +127,9 @@ package enum OpenAPIDocument {
         if document.bodyType == .crl { schema = ["type": "string", "format": "binary"] }
         let required = fields.filter(\.isRequired).map(\.name)
         if !required.isEmpty { schema["required"] = .strings(required) }
-        var body: JSONObject = ["content": .object([document.bodyType.rawValue: .object(["schema": .object(schema)])])]
+        var media: JSONObject = ["schema": .object(schema)]
+        media["example"] = OperationExample.all[document.id]?.request
+        var body: JSONObject = ["content": .object([document.bodyType.rawValue: .object(media)])]
         if !required.isEmpty { body["required"] = true }
         return .object(body)
     }
@@ -141,14 +144,16 @@ package enum OpenAPIDocument {
         return schema
     }
 
-    private static func response(_ status: Int, _ bodies: [OperationResponses.Body], headers: JSONObject) -> JSON {
+    private static func response(_ status: Int, _ bodies: [OperationResponses.Body], headers: JSONObject, example: JSON?) -> JSON {
         var response: JSONObject = ["description": .string(meanings[status] ?? "Error")]
         if !headers.isEmpty { response["headers"] = .object(headers) }
         var content = JSONObject()
         for body in bodies {
             var schema: JSONObject = body.schema == .noJSON ? ["type": "string"] : body.schema.json
             if body.schema == .noJSON, !body.mediaType.hasPrefix("text/") { schema["format"] = "binary" }
-            content[body.mediaType] = ["schema": .object(schema)]
+            var media: JSONObject = ["schema": .object(schema)]
+            media["example"] = example
+            content[body.mediaType] = .object(media)
         }
         if !content.isEmpty { response["content"] = .object(content) }
         return .object(response)

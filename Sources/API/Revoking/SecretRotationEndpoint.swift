@@ -112,7 +112,7 @@ enum SecretRotationEndpoint {
 
     private static func summary(of secret: EncryptedSecret) -> String {
         switch secret.kind {
-        case .joinToken: "Join token \"\(secret.name)\""
+        case .joinToken: "Join token \"\(secret.name)\", and any ephemeral verifiers that use it"
         case .addToken: "Enrollment token \"\(secret.name)\""
         case .encryptionKey: "The encryption key"
         case .signingKey: "The \(secret.name) signing key \(secret.id), and all of its tokens"
