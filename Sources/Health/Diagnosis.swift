@@ -127,9 +127,9 @@ package struct Diagnosis: Sendable {
             let silence =
                 entry["last_contact_ms"]?.integerValue.map { "no contact for \($0 / 1_000) s" }
                 ?? "no contact since this member started"
-            // Verifiers that share a join token are named after their IDs, and are expected to come and go.
+            // Replicas that share a join token are named after their IDs, and are expected to come and go.
             let isReplaceable: Bool =
-                entry["role"] == "verifier"
+                entry["role"] != "voter"
                 && entry["id"]?.stringValue.map { name.hasSuffix("-" + $0.prefix(8)) } == true
             return [
                 Finding(
