@@ -104,7 +104,7 @@ extension ClusterTests {
             var example = try GuardExample(Guard.nginx.rawValue)
             for (old, new) in [
                 (":8080", ":\(listen)"), (":9000", ":\(files)"), (":8451", ":\(loopback)"),
-                ("/auth/verify?", "/auth/verify?from=basic&"),
+                ("from=x-api-key", "from=basic"),
             ] {
                 try example.replace(old, by: new)
             }

@@ -44,7 +44,7 @@ extension ClusterTests {
             try await withGuardedPages(.traefik) { pages in
                 let token = try await pages.goodToken()
                 try await pages.cluster.kill(pages.cluster[0])
-                #expect(try await pages.ask(token).status == 500)
+                #expect(try await pages.ask(token).status == 502)
             }
         }
 

@@ -20,7 +20,7 @@ struct SavedUsesTests {
         try await member.until { $0.state.tracksUse }
         #expect(member.reason(of: try #require(started.adminToken)) == nil)
         await member.stop()
-        let record: NamedTokenRecord = try #require(member.view.state.namedTokens.values.first)
+        let record: NamedTokenRecord = try #require(Array(member.view.state.namedTokens.values).first)
         #expect(record.lastUsedOn == nil)
         return record.id
     }

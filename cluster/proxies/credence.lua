@@ -13,20 +13,30 @@ local answer_fields = {
 
 -- In milliseconds, per attempt. HAProxy makes four attempts.
 local timeout = 500
+-- How long a request waits while the member restarts.
+local restart_seconds = 3
 
 -- Send only the token, and no client header that changes how the member handles the request.
 local function fields_of_question(txn)
-    local authorization = txn.http:req_get_headers()["authorization"]
-    if authorization == nil then return {} end
-    -- With two Authorization headers, the application might read the unverified one. Send a value that the member rejects.
-    if authorization[1] ~= nil then return { authorization = { "several" } } end
-    return { authorization = { authorization[0] } }
+    local headers, fields = txn.http:req_get_headers(), {}
+    for _, name in ipairs { "authorization", "x-api-key" } do
+        local values = headers[name]
+        -- Of two such headers, the application might read the unverified one. Send a value that the member rejects.
+        if values ~= nil then fields[name] = { values[1] == nil and values[0] or "several" } end
+    end
+    return fields
 end
 
 local function ask(txn, question)
     -- Set this first, so that any error below denies the request.
     txn:set_var("txn.credence_status", -1)
-    local answer = core.httpclient():get { url = question, headers = fields_of_question(txn), timeout = timeout }
+    local deadline, answer = core.now().sec + restart_seconds, nil
+    while true do
+        answer = core.httpclient():get { url = question, headers = fields_of_question(txn), timeout = timeout }
+        -- HAProxy's own error responses have no request ID.
+        if answer and answer.headers and answer.headers["x-request-id"] or core.now().sec > deadline then break end
+        core.msleep(250)
+    end
     if answer == nil or answer.status == nil or answer.status == 0 then return end
     for name, variable in pairs(answer_fields) do
         local values = answer.headers and answer.headers[name]

@@ -9,6 +9,8 @@
 #   reports                  the required scopes, separated by spaces
 #   reports.example          the required audience
 #   /stream/                 the path prefix of streamed responses
+#   /healthz                 a path that needs no credential
+#   https://app.example      the origin whose pages may call the application (CORS)
 #
 # The member rejects a URL longer than about 8 KiB with 414. To reach members over TLS, set tls_maximum_protocol_version
 # to TLSv1_3, because Envoy uses at most TLS 1.2 towards an upstream by default.
@@ -29,13 +31,30 @@ static_resources:
             virtual_hosts:
             - name: application
               domains: ["*"]
-              # Pass the token only to streaming routes, which must verify it again. Elsewhere it could only leak.
               routes:
+              - match: { path: /healthz }
+                route: { cluster: application }
+                request_headers_to_remove: [authorization, x-api-key]
+                typed_per_filter_config: &public
+                  envoy.filters.http.ext_authz:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthzPerRoute
+                    disabled: true
+              # A browser sends its CORS preflight without a credential.
+              - match:
+                  prefix: /
+                  headers: [{ name: ":method", string_match: { exact: OPTIONS } }, { name: access-control-request-method, present_match: true }]
+                direct_response: { status: 204 }
+                response_headers_to_add:
+                - header: { key: Access-Control-Allow-Origin, value: "https://app.example" }
+                - header: { key: Access-Control-Allow-Methods, value: "*" }
+                - header: { key: Access-Control-Allow-Headers, value: "Authorization, X-API-Key, Content-Type" }
+                typed_per_filter_config: *public
+              # Pass the token only to streaming routes, which must verify it again. Elsewhere it could only leak.
               - match: { prefix: /stream/ }
                 route: { cluster: application, timeout: 0s }
               - match: { prefix: / }
                 route: { cluster: application }
-                request_headers_to_remove: [authorization]
+                request_headers_to_remove: [authorization, x-api-key]
           http_filters:
           # Remove the client's identity headers in every spelling: PHP and CGI applications read X_Auth_Subject and
           # X.Auth.Subject as X-Auth-Subject. This filter must come before ext_authz, which sets the real headers.
@@ -52,8 +71,11 @@ static_resources:
               # Deny the request if the member does not respond or returns 5xx.
               failure_mode_allow: false
               status_on_error: { code: ServiceUnavailable }
+              allowed_headers: { patterns: [{ exact: x-api-key }] }
               http_service:
-                server_uri: { uri: "http://127.0.0.1:8451", cluster: member, timeout: 2s }
+                server_uri: { uri: "http://127.0.0.1:8451", cluster: member, timeout: 3s }
+                # Wait while the member restarts.
+                retry_policy: { retry_on: "connect-failure,reset", num_retries: 30, retry_back_off: { base_interval: 0.25s, max_interval: 0.5s } }
                 # Envoy appends the client's path and query to this prefix. The member ignores them.
                 path_prefix: /auth/envoy
                 authorization_request:
@@ -61,6 +83,7 @@ static_resources:
                   headers_to_add:
                   - { key: Credence-Scope, value: reports }
                   - { key: Credence-Audience, value: reports.example }
+                  - { key: Credence-From, value: x-api-key }
                 authorization_response:
                   # These replace any headers of the same name from the client. X-Auth-Claims needs Credence-Claims above.
                   allowed_upstream_headers:
@@ -83,6 +106,7 @@ static_resources:
       cluster_name: application
       endpoints: [{ lb_endpoints: [{ endpoint: { address: { socket_address: { address: 127.0.0.1, port_value: 9000 } } } }] }]
   - name: member
+    circuit_breakers: { thresholds: [{ max_retries: 1024 }] }
     connect_timeout: 1s
     load_assignment:
       cluster_name: member

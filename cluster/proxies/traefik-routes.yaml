@@ -1,15 +1,18 @@
 # Traefik verifies each request with a Credence member on the same host, over plain HTTP (docs/guides/proxies.md).
 # This file is for the file provider. Do not name it traefik.yaml, which Traefik reads as its static configuration.
 #
-#   traefik --entryPoints.web.address=127.0.0.1:8080 --providers.file.filename=traefik-routes.yaml
+#   traefik --entryPoints.web.address=127.0.0.1:8080 --entryPoints.web.asDefault --entryPoints.member.address=127.0.0.2:8451 \
+#     --providers.file.filename=traefik-routes.yaml
 #
 # Replace these values:
 #   127.0.0.1:9000                             the protected application
 #   127.0.0.1:8451                             the member, started with --listen-loopback 8451
 #   scope=reports&audience=reports.example     the required scope and audience
 #   /stream/                                   the path prefix of WebSockets and other streams
+#   /healthz                                   a path that needs no credential
+#   https://app.example                        the origin whose pages may call the application (CORS)
 #
-# Traefik returns 500 instead of 503 if it cannot reach the member.
+# Traefik returns 502 instead of 503 if it cannot reach the member.
 
 http:
   routers:
@@ -17,7 +20,7 @@ http:
     reports:
       rule: "!Method(`CONNECT`)"
       service: application
-      middlewares: [no-upgrade, credence, without-token]
+      middlewares: [no-upgrade, cors, credence, without-token]
     reports-websocket:
       rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`)"
       service: application
@@ -26,22 +29,40 @@ http:
     streams:
       rule: "!Method(`CONNECT`) && PathPrefix(`/stream/`)"
       service: application
-      middlewares: [no-upgrade, credence]
+      middlewares: [no-upgrade, cors, credence]
     streams-websocket:
       rule: "Method(`GET`) && HeaderRegexp(`Upgrade`, `(?i)^websocket$`) && PathPrefix(`/stream/`)"
       service: application
       middlewares: [websocket-only, credence]
+    # Every router needs the middleware credence or no-identity. Otherwise it passes on the client's own X-Auth-Subject.
+    public:
+      rule: "Method(`GET`) && Path(`/healthz`)"
+      service: application
+      middlewares: [no-upgrade, no-identity, without-token]
+    # forwardAuth cannot retry, so it reaches the member through this router, which waits while the member restarts.
+    member: { entryPoints: [member], rule: "PathPrefix(`/`)", service: member, middlewares: [retry] }
   middlewares:
+    retry: { retry: { attempts: 10, initialInterval: 300ms } }
+    # This responds to a CORS preflight, which a browser sends without a credential.
+    cors:
+      headers:
+        accessControlAllowOriginList: ["https://app.example"]
+        accessControlAllowMethods: ["*"]
+        accessControlAllowHeaders: [Authorization, X-API-Key, Content-Type]
     no-upgrade: { headers: { customRequestHeaders: { Connection: "", Upgrade: "" } } }
     websocket-only: { headers: { customRequestHeaders: { Connection: Upgrade, Upgrade: websocket } } }
     credence:
       forwardAuth:
-        address: "http://127.0.0.1:8451/auth/verify?scope=reports&audience=reports.example"
+        address: "http://127.0.0.2:8451/auth/verify?scope=reports&audience=reports.example&from=x-api-key"
         # Do not forward client headers that change how the member handles the request.
-        authRequestHeaders: [Authorization]
+        authRequestHeaders: [Authorization, X-API-Key]
         # The member's headers replace the client's in every spelling. PHP reads X_Auth.Subject as X-Auth-Subject.
-        authResponseHeadersRegex: "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims|name|restricted|authority|uri|dns|email)$"
+        authResponseHeadersRegex: &identity "(?i)^x.auth.(subject|scopes|method|token.id|projects|claims|name|restricted|authority|uri|dns|email)$"
+    # Only forwardAuth can remove headers by a pattern. The member's health check always succeeds.
+    no-identity:
+      forwardAuth: { address: "http://127.0.0.2:8451/healthz", authRequestHeaders: [Accept], authResponseHeadersRegex: *identity }
     # Do not pass the token to the application, so that it cannot leak from there.
-    without-token: { headers: { customRequestHeaders: { Authorization: "" } } }
+    without-token: { headers: { customRequestHeaders: { Authorization: "", X-API-Key: "" } } }
   services:
+    member: { loadBalancer: { servers: [{ url: "http://127.0.0.1:8451" }] } }
     application: { loadBalancer: { servers: [{ url: "http://127.0.0.1:9000" }] } }

@@ -26,6 +26,7 @@ package final class CredenceServer: Sendable {
     /// The entry that founds a cluster; before it stands the configuration.
     private static let foundingIndex = LogIndex(2)
 
+    private static let verifierStartWaitMax: Duration = .seconds(3)
     /// How long requests under way may still take when the server stops.
     package static let stopGrace: Duration = .seconds(10)
 
@@ -136,6 +137,7 @@ package final class CredenceServer: Sendable {
                 Task { await http.endConnections(ofClients: fingerprints) }
             }
             settings.history.keep(member, settings.counters, on: loops[0])
+            if member.isVerifier { await waitUntilReady(member) }
             let address = try await addresses.open(on: http, tls: member.isVerifier ? nil : member.serverTLS.context)
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext { member.serverTLS.context }
@@ -147,6 +149,14 @@ package final class CredenceServer: Sendable {
             await http.stop(grace: .zero)
             await member.stop()
             throw error
+        }
+    }
+
+    /// Proxies retry a refused connection, but pass a 503 on. A verifier therefore catches up before it opens its port.
+    private static func waitUntilReady(_ member: Member) async {
+        let deadline: MonotonicInstant = .now() + verifierStartWaitMax
+        while !member.freshness(of: member.view).vouches || member.time.seconds == nil, member.trouble == nil, .now() < deadline {
+            try? await Task.sleep(for: .milliseconds(10))
         }
     }
 

@@ -46,11 +46,12 @@ enum Guard: String, Sendable, CaseIterable {
     /// What it says when no member vouches. Apache's module takes every failure for a bad token.
     var statusWhenNobodyVouches: Int { self == .apache ? 401 : 503 }
 
-    func arguments(port: Int) -> (_ folder: String, _ file: String) -> [String] {
+    func arguments(port: Int, loopback: Int = 0) -> (_ folder: String, _ file: String) -> [String] {
         switch program {
         case "nginx": { ["-e", "stderr", "-p", $0, "-c", $1] }
         case "caddy": { ["run", "--adapter", "caddyfile", "--config", $1] }
-        case "traefik": { ["--global.checkNewVersion=false", "--entryPoints.web.address=127.0.0.1:\(port)", "--providers.file.filename=\($1)"] }
+        case "traefik": { ["--global.checkNewVersion=false", "--entryPoints.web.address=127.0.0.1:\(port)", "--entryPoints.web.asDefault",
+            "--entryPoints.member.address=127.0.0.2:\(loopback)", "--providers.file.filename=\($1)"] }
         case "envoy": { ["--disable-hot-restart", "--concurrency", "1", "--config-path", $1] }
         case "haproxy": { ["-db", "-C", $0, "-f", $1] }
         default: { ["-D", "FOREGROUND", "-d", $0, "-f", $1] }

@@ -50,7 +50,7 @@ extension GuardedPages {
         let authority = "\(folder)/credence-authority.crt"
         switch kind {
         case .nginx, .haproxy, .caddy, .traefik, .envoy:
-            try example.replace("\(addressMark)8451", by: "\(addressMark)\(loopback)")
+            try example.replace("\(portMark)8451", by: "\(portMark)\(loopback)")
         case .nginxTLS:
             for (index, port) in [8441, 8442, 8443].enumerated() {
                 try example.replace("127.0.0.1:\(port)", by: members[index % members.count].address)
@@ -98,7 +98,7 @@ func withGuardedPages(
         let example = try await GuardedPages.configuration(
             of: kind, cluster, listen: pages.port, loopback: loopback, application: application.port, folder: folder)
         try Files.write(example.text, to: file)
-        let server = try await GuardProgram.start(kind.program, kind.arguments(port: pages.port)(folder, file), folder: folder, log: pages.log)
+        let server = try await GuardProgram.start(kind.program, kind.arguments(port: pages.port, loopback: loopback)(folder, file), folder: folder, log: pages.log)
         do {
             _ = try await eventually("\(kind.program) serves") {
                 guard server.isRunning else { throw TestFailure("\(kind.program) ended:\n\(Files.tail(pages.log))") }
