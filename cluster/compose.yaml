@@ -5,7 +5,7 @@
 #   openssl rand -hex 32 > cluster/cluster-secret
 #   chmod 400 cluster/passphrase cluster/cluster-secret
 #   sudo chown 10001 cluster/passphrase cluster/cluster-secret      (members run as user 10001)
-#   docker compose -f cluster/compose.yaml up --build --detach      (or podman compose)
+#   docker compose -f cluster/compose.yaml up --build --wait
 #   docker compose -f cluster/compose.yaml exec m1 credence cluster list
 #
 # `down` stops the members and keeps their volumes. `down --volumes` also deletes the volumes.
@@ -25,13 +25,16 @@ x-member: &member
     - --cluster-secret-file=/run/secrets/cluster-secret
     - --keystore-passphrase-file=/run/secrets/passphrase
     - --shutdown-delay=5s
+    - --service-address=credence:8443
+  # Other containers reach any member by this name. It is also the host of the issuer URL.
+  networks: { default: { aliases: [credence] } }
+  healthcheck: { test: [CMD, credence, member, ready], interval: 5s, start_period: 2m }
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   ulimits:
-    nofile: 1048576
     core: 0
   # After the shutdown delay, a leader transfers leadership, and requests in progress get up to 10 more seconds.
   stop_grace_period: 30s

@@ -11,8 +11,9 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 3
-      activeDeadlineSeconds: 300
+      # The retries outlast a rollout, in which the first pod is the last to mount the Secret.
+      backoffLimit: 8
+      activeDeadlineSeconds: 1800
       template:
         metadata: { labels: { app: {{ $name }}-certificate } }
         spec:
