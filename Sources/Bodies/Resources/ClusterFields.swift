@@ -21,6 +21,8 @@ package struct ClusterStatusFields: Fields {
     package let appliedIndex = Field("applied_index", .integer)
     package let featureLevel = Field("feature_level", .integer)
     package let halted = NullableField("halted", .string)
+    package let storedTokens = OptionalField(
+        "stored_tokens", .integer, "The number of API keys and named tokens, including those that have ended.")
     package let outOfService = NullableField("out_of_service", .string)
     package let time = NullableField("time", .time)
     package let logAheadMs = NullableField("log_ahead_ms", .integer)

@@ -102,7 +102,7 @@ const revocationSentences = {
 
 const routineKinds = new Set([
   'leader_began', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
-  'publish_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'note_issuer_fetch', 'ask_for_issuer_keys',
+  'publish_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers',
 ]);
 
 const isSignIn = entry => entry.kind === 'record_token' && entry.summary?.name === 'console';

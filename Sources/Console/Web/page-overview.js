@@ -78,10 +78,10 @@ function statistics(status) {
   const total = field => number(status.members.reduce((sum, peer) => sum + (isUnreachable(peer) ? 0 : peer[field] ?? 0), 0));
   const tile = (label, value, note) => h('div.panel', h('dt', label), h('dd.value', value), h('dd.small.muted', note));
   return h('dl.statistics',
-    tile('Voters online', `${online.length} of ${voters.length}`, `${needed} needed for a quorum`),
-    tile('Leader', status.leader ?? 'None', `Raft term ${number(status.term)}`),
+    tile('Keys and tokens', status.stored_tokens == null ? 'Unknown' : number(status.stored_tokens), link('#/tokens', 'API keys and named tokens')),
     tile('Tokens accepted', total('accepted_total'), 'Since each member started'),
-    tile('Tokens rejected', total('refused_total'), 'Since each member started'));
+    tile('Tokens rejected', total('refused_total'), 'Since each member started'),
+    tile('Voters online', `${online.length} of ${voters.length}`, `${needed} needed for a quorum`));
 }
 
 // Console sessions, join tokens and enrollment tokens are meant to expire.

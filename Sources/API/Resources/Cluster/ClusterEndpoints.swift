@@ -26,7 +26,9 @@ enum ClusterEndpoints {
             id: "getClusterStatus", tag: .cluster, access: .read, availability: [.whileJoining, .whenStale, .onVerifierSocket], result: ClusterStatusFields.schema,
             summary: "Get the status of the Raft log and of every member, as this member sees it")) {
             (exchange) async throws(Problem) in
-            exchange.markingAge(.sync((await exchange.member.status()).json))
+            var status: JSONObject = await exchange.member.status().json.objectValue ?? [:]
+            status[ClusterStatusFields().storedTokens.name] = .integer(Int64(exchange.state.namedTokens.count))
+            return exchange.markingAge(.sync(.object(status)))
         },
         .post("/1.0/cluster/leader", leaderDocument, reading: LeaderRequestFields.self) {
             (exchange, request) async throws(Problem) in
