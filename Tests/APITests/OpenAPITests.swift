@@ -22,6 +22,19 @@ struct OpenAPITests {
         #expect(found == expected, "run this test with CREDENCE_WRITE_OPENAPI=1 and read the difference")
     }
 
+    @Test("the ten examples match the declarations of their operations")
+    func examples() throws {
+        #expect(OperationExample.all.count == 10)
+        for (id, example) in OperationExample.all {
+            let endpoint = try #require(EndpointTable.all.endpoints.first { $0.document.id == id })
+            let responses = OperationResponses(endpoint: endpoint)
+            let schema = try #require(responses.statuses.min().flatMap { responses.bodies(of: $0).first?.schema })
+            #expect(ResponseCheck.mismatches(of: example.response, with: schema, at: id) == [])
+            let names = example.request?.objectValue?.members.map(\.name) ?? []
+            #expect(Set(names).isSubset(of: endpoint.document.body?.map(\.name) ?? []), "\(id)")
+        }
+    }
+
     /// Reads the file by itself, so that a mistake in writing it cannot hide one in the table.
     @Test("the paths and methods in the file are those of the endpoint table, with their scopes, both ways")
     func pathsAgree() throws {

@@ -105,6 +105,36 @@ final class PropagationTests {
         #expect(standingOfRemoved(at: 86_400) == .unknown)
     }
 
+    @Test(
+        "an ephemeral verifier that disappears is awaited until it is stale, and only then forgotten",
+        arguments: ["refuse", "serve"])
+    func ephemeral(policy: String) {
+        let (hash, id) = ([UInt8](repeating: 9, count: 32), Fixtures.id(4))
+        let joined: [any Change] = [
+            ChangeSettings(SettingsChange([.stalenessPolicy: .string(policy)])),
+            AddJoinToken(
+                id: "e", memberName: "app", secretHash: hash, expiresAt: 4_000_000_000,
+                admission: Admission(isForVerifiers: true, isEphemeral: true)),
+            JoinMember(
+                tokenID: "e", secretHash: hash,
+                member: NewMember(
+                    id: id, name: "app-00000000", addresses: ["h:1"], publicKey: [9, 9], certificate: [2])),
+        ]
+        context = Fixtures.context(of: 4, then: joined)
+        #expect(!FreshnessRule(context).judge(point: context.now, now: context.now + .seconds(5)).vouches)
+        for member in [Fixtures.id(2), id] { propagation.noteStop(of: member, context) }
+        #expect(propagation.stoppedVerifiers(context) == [id])
+
+        context = Fixtures.context(then: joined + [ForgetVerifiers([id], haveStopped: false)])
+        propagation.membershipChanged(ReportTable(), context)
+        begin()
+        update([2: 100, 3: 100], at: 5_099)
+        #expect(effects.results.isEmpty && propagation.stoppedVerifiers(context).isEmpty)
+        update([2: 100, 3: 100], at: 5_101)
+        #expect(
+            effects.results == result(.applied, .applied, .applied) && propagation.stoppedVerifiers(context) == [id])
+    }
+
     @Test("a wait beyond the limit fails as busy, and a cancelled one is answered once")
     func limit() {
         for call in 0...Propagation.waitsMax { begin(UInt64(call)) }

@@ -215,7 +215,7 @@ struct ReplayTests {
         // A renewal needs a renewable certificate in the second half of its lifetime, which random commands do not reach.
         var renewing = Log.founded()
         renewing.apply(RaiseFeatureLevel(TrustState.featureLevel))
-        for change in Fixtures.renewals + APIKeyCommandTests.changes + APIKeyCommandTests.edits where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
+        for change in Fixtures.renewals + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes where renewing.apply(change, after: 20_000).refusal == nil { granted.insert(change.kind) }
         #expect(granted.isSuperset(of: Fixtures.allBodies.map(\.kind)))
         #expect(refusals.count >= 15, "\(refusals)")
         #expect(repeats > 100)

@@ -30,7 +30,9 @@ struct RestoredStateTests {
             if seed.isMultiple(of: 4) {
                 changes =
                     [changes[0], RaiseFeatureLevel(TrustState.featureLevel)] + Fixtures.renewals
-                    + APIKeyCommandTests.changes + APIKeyCommandTests.edits + [Fixtures.rotation(signing: ["k0"])]
+                    + APIKeyCommandTests.changes + APIKeyCommandTests.edits + AdmissionTests.changes + [
+                        Fixtures.rotation(signing: ["k0"])
+                    ]
                     + changes[1..<10]
             }
             self.init(changes)

@@ -1,0 +1,14 @@
+"""Redeems an enrollment token with pylxd. usage: enroll_with_pylxd.py URL CA-FILE TOKEN"""
+import subprocess
+import sys
+import tempfile
+
+import pylxd
+
+url, authority, token = sys.argv[1:]
+with tempfile.TemporaryDirectory() as folder:
+    subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -subj /CN=script -keyout key -out crt".split(), cwd=folder, check=True)
+    client = pylxd.Client(endpoint=url, cert=(f"{folder}/crt", f"{folder}/key"), verify=authority)
+    assert not client.trusted
+    client.authenticate(token)
+    assert client.trusted and client.certificates.all()
