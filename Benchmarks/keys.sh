@@ -33,20 +33,27 @@ watch_readiness() { # name...
     say "$failed"
 }
 
-record_import() {
-    local began
-    grow_cluster credence keys 3
-    watch_readiness keys1 keys2 keys3 >"$work/unready" &
+record_import() { # side
+    local began name="$1-keys"
+    grow_cluster "$1" "$name" 3
+    rm -f "$work/imported"
+    watch_readiness "$name"{1,2,3} >"$work/unready" &
     # Listing it lets a failed run stop it.
     pids[watcher]=$!
     began="$(microseconds)"
-    import_keys keys1 "$key_count"
-    record "importing $key_count keys into three members: s" credence "$(divide $(($(microseconds) - began)) 1000000 1)"
+    import_keys "${name}1" "$key_count"
+    record "importing $key_count keys into three members: s" "$1" "$(divide $(($(microseconds) - began)) 1000000 1)"
     touch "$work/imported"
     wait "${pids[watcher]}"
     unset "pids[watcher]"
-    record "importing $key_count keys into three members: failed readiness probes" credence "$(cat "$work/unready")"
-    record "member after importing $key_count keys: MiB" credence "$(divide "$(resident_kibibytes keys1)" 1024 0)"
+    record "importing $key_count keys into three members: failed readiness probes" "$1" "$(cat "$work/unready")"
+    record "member after importing $key_count keys: MiB" "$1" "$(divide "$(resident_kibibytes "${name}1")" 1024 0)"
+    began="$(microseconds)"
+    ask_member "${name}1" snapshot save "$work/$name.snapshot" >/dev/null
+    record "backup of $key_count keys: s" "$1" "$(divide $(($(microseconds) - began)) 1000000 1)"
+    # The first member continues alone.
+    ask_member "${name}1" cluster remove "${name}3" --yes
+    ask_member "${name}1" cluster remove "${name}2" --yes
     stop_servers
 }
 
@@ -116,30 +123,31 @@ look_up_in_postgresql() {
 }
 
 row_keys() {
-    local round began has_postgresql=false small=$((key_count / 10)) measurement="verifying a random one of $key_count keys: CPU µs per request"
+    local round began side name has_postgresql=false small=$((key_count / 10)) measurement="verifying a random one of $key_count keys: CPU µs per request"
     step "$key_count API keys"
     need_tokens 1
     write_keys "$key_count"
-    record_import
+    for side in "${credence_sides[@]}"; do record_import "$side"; done
     start_member credence keys-small
     import_keys keys-small "$small"
-    start_pinned_member credence keys-large
-    import_keys keys-large "$key_count"
     for round in $(seq "$rounds"); do
-        stop_server keys-large
-        began="$(microseconds)"
-        start_member credence keys-large --request-loops 1
-        record "start with $key_count keys: s until ready" credence "$(divide $(($(microseconds) - began)) 1000000 1)"
-        record "member with $key_count keys: MiB" credence "$(divide "$(resident_kibibytes keys-large)" 1024 0)"
+        for side in "${credence_sides[@]}"; do
+            name="$side-keys1"
+            [ "$round" = 1 ] || stop_server "$name"
+            began="$(microseconds)"
+            start_member "$side" "$name" --request-loops 1
+            record "start with $key_count keys: s until ready" "$side" "$(divide $(($(microseconds) - began)) 1000000 1)"
+            record "member with $key_count keys: MiB" "$side" "$(divide "$(resident_kibibytes "$name")" 1024 0)"
+            taskset --all-tasks --pid --cpu-list "$server_cpus" "${pids[$name]}" >/dev/null
+            expect_status 401 "$name" "an unknown key" --header "Authorization: Bearer acme_$(printf '%032d' 0)" "${url[$name]}$verify_path"
+        done
     done
-    taskset --all-tasks --pid --cpu-list "$server_cpus" "${pids[keys-large]}" >/dev/null
-    expect_status 401 keys-large "an unknown key" --header "Authorization: Bearer acme_$(printf '%032d' 0)" "${url[keys-large]}$verify_path"
     if start_postgresql; then has_postgresql=true; fi
     for round in $(seq "$rounds"); do
-        present keys-large "$verify_path" "$work/keys.present" "$key_count"
-        record "$measurement" credence "$load_cpu"
-        present keys-large "$verify_path" "$tokens" 1
-        record "verifying one cached JWT on the same member: CPU µs per request" credence "$load_cpu"
+        for side in "${credence_sides[@]}"; do
+            present "$side-keys1" "$verify_path" "$work/keys.present" "$key_count"
+            record "$measurement" "$side" "$load_cpu"
+        done
         if $has_postgresql; then
             look_up_in_postgresql
             record "$measurement" postgresql "$load_cpu"
@@ -147,6 +155,6 @@ row_keys() {
     done
     for round in $(seq "$rounds"); do
         record_lookups keys-small "$small" "$round"
-        record_lookups keys-large "$key_count" "$round"
+        record_lookups credence-keys1 "$key_count" "$round"
     done
 }
