@@ -36,6 +36,8 @@ extension ClusterTests {
                 let done = try await Command.run(
                     "bash", ["-x", "\(folder)/script"], environment: ["CREDENCE_ADDRESS": nil, "CREDENCE_TOKEN": nil],
                     input: "")
+                let shown = try DocumentationPage("README.md").boxes.first { $0.words == ["text", "output"] }?.text
+                #expect(done.output.split(whereSeparator: \.isNewline).joined(separator: "\n") == shown)
                 #expect(done.exitCode == 0, "\(String(done.transcript.suffix(4_000)))")
             }
         }

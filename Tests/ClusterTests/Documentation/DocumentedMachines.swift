@@ -14,7 +14,7 @@ struct DocumentedMachines {
     ///
     /// The blocks of `setup` run first. Of their working files, the page gets only the CA certificate.
     func script(of page: DocumentationPage, after setup: DocumentationPage? = nil) -> String {
-        var parts: [String] = [Self.preamble.replacing("@folder@", with: folder).replacing("@port@", with: placed("8443", on: "m1"))]
+        var parts: [String] = [Self.preamble.replacing("@folder@", with: folder).replacing("@loopback@", with: placed("8451", on: "m1")).replacing("@port@", with: placed("8443", on: "m1"))]
         if let setup { parts += steps(of: setup) + ["find \"$FOLDER/work\" -type f ! -name ca.crt -delete"] }
         return (parts + steps(of: page)).joined(separator: "\n") + "\n"
     }
@@ -118,6 +118,10 @@ struct DocumentedMachines {
             unset CREDENCE_ADDRESS CREDENCE_TOKEN CREDENCE_REMOTE
             export MACHINE=$1 CREDENCE_DATA=$FOLDER/$1/data CREDENCE_CONFIG_DIR=$FOLDER/$1/config
             mkdir -p "$FOLDER/$1/etc"
+            [ "$1" = dev ] || return 0
+            TMPDIR=$FOLDER credence serve --dev --listen 127.0.0.1:0 --listen-loopback @loopback@ &
+            until grep -qs export "$FOLDER/dev.log"; do sleep 0.05; done
+            eval "$(grep export "$FOLDER/dev.log")"
         }
         sudo() { [ "$1 $2" = "-u credence" ] && "${@:3}"; }
         printed() {
