@@ -125,7 +125,6 @@ look_up_in_postgresql() {
 row_keys() {
     local round began side name has_postgresql=false small=$((key_count / 10)) measurement="verifying a random one of $key_count keys: CPU µs per request"
     step "$key_count API keys"
-    need_tokens 1
     write_keys "$key_count"
     for side in "${credence_sides[@]}"; do record_import "$side"; done
     start_member credence keys-small

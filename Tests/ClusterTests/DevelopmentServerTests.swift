@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
@@ -41,7 +42,7 @@ extension ClusterTests {
 
         @Test("its credentials work at once, and it leaves no file")
         func lifetime() async throws {
-            try await withServer { running in
+            try await withServer { (running) async throws in
                 #expect(
                     try await ask(running["verify_url"], running["api_key"]).fields["x-auth-subject"]
                         == running["subject"])

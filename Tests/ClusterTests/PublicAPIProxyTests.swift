@@ -1,4 +1,6 @@
+import JOSE
 import Subprocess
+import TestTraits
 import Testing
 
 extension ClusterTests {
