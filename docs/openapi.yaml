@@ -446,6 +446,14 @@ paths:
               required:
                 - subject
                 - scopes
+            example:
+              api_key: true
+              prefix: acme
+              name: production
+              subject: "customer/42"
+              scopes:
+                - "orders:read"
+              audience: api.example
         required: true
       responses:
         "201":
@@ -457,6 +465,18 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/IssuedTokenResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  token: acme_EXAMPLE3jbw
+                  id: cYYcThfEeSgZ-gvbZUvAsQ
+                  key_id: ""
+                  expires_at: "9999-12-31T23:59:59Z"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -572,6 +592,12 @@ paths:
           schema:
             type: string
         -
+          name: last_four
+          in: query
+          description: "Return only API keys that have a secret with these last four characters."
+          schema:
+            type: string
+        -
           name: consistency
           in: query
           description: "With linearizable, the response reflects every acknowledged change."
@@ -593,6 +619,36 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/TokenListResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  -
+                    id: cYYcThfEeSgZ-gvbZUvAsQ
+                    name: production
+                    subject: "customer/42"
+                    scopes:
+                      - "orders:read"
+                    key_id: ""
+                    created_at: "2026-12-31T12:00:00Z"
+                    created_by: "uid:0"
+                    created_by_name: null
+                    expires_at: "9999-12-31T23:59:59Z"
+                    role: null
+                    revoked: false
+                    last_used_on: null
+                    use_tracked_since: "2026-12-31"
+                    audience:
+                      - api.example
+                    api_key: true
+                    prefix: acme
+                    last_four: "3jbw"
+                    disabled: false
+                    status: active
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -663,6 +719,35 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/TokenResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  id: cYYcThfEeSgZ-gvbZUvAsQ
+                  name: production
+                  subject: "customer/42"
+                  scopes:
+                    - "orders:read"
+                  key_id: ""
+                  created_at: "2026-12-31T12:00:00Z"
+                  created_by: "uid:0"
+                  created_by_name: null
+                  expires_at: "9999-12-31T23:59:59Z"
+                  role: null
+                  revoked: false
+                  last_used_on: null
+                  use_tracked_since: "2026-12-31"
+                  audience:
+                    - api.example
+                  api_key: true
+                  prefix: acme
+                  last_four: "3jbw"
+                  disabled: false
+                  status: active
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -728,6 +813,14 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/EmptyResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata: {}
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -748,6 +841,183 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+    patch:
+      operationId: updateAPIKey
+      tags:
+        - tokens
+      summary: "Change an API key without changing its secret. Omitted fields keep their values"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-role: tokens
+      parameters:
+        -
+          name: id
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                name:
+                  type:
+                    - string
+                    - "null"
+                scopes:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                audience:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                metadata:
+                  type:
+                    - object
+                    - "null"
+                  description: "Replaces the metadata. An empty object removes it."
+                expires_at:
+                  type:
+                    - string
+                    - "null"
+                  description: "The new expiry time. Null means that the key does not expire."
+                expires_in:
+                  type:
+                    - integer
+                    - "null"
+                  description: "The new expiry, in seconds from now."
+                disabled:
+                  type:
+                    - boolean
+                    - "null"
+                role:
+                  type:
+                    - string
+                    - "null"
+                  description: "The role that gets the key, or an empty string for none. Requires the admin scope."
+                reason:
+                  type:
+                    - string
+                    - "null"
+                  description: "The reason, for the audit log and for explanations."
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "When to respond. Default: everywhere."
+              additionalProperties: false
+            example:
+              scopes:
+                - "orders:read"
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/EditedAPIKeyResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  id: cYYcThfEeSgZ-gvbZUvAsQ
+                  name: production
+                  subject: "customer/42"
+                  scopes:
+                    - "orders:read"
+                  key_id: ""
+                  created_at: "2026-12-31T12:00:00Z"
+                  created_by: "uid:0"
+                  created_by_name: null
+                  expires_at: "9999-12-31T23:59:59Z"
+                  role: null
+                  revoked: false
+                  last_used_on: null
+                  use_tracked_since: "2026-12-31"
+                  audience:
+                    - api.example
+                  api_key: true
+                  prefix: acme
+                  last_four: "3jbw"
+                  disabled: false
+                  status: active
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
           content:
             "application/json":
               schema:
@@ -801,6 +1071,10 @@ paths:
               additionalProperties: false
               required:
                 - token
+            example:
+              token: acme_EXAMPLE3jbw
+              scope: "orders:read"
+              audience: api.example
         required: true
       responses:
         "200":
@@ -812,6 +1086,29 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/TokenVerificationResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  valid: true
+                  method: cluster
+                  subject: "customer/42"
+                  scopes:
+                    - "orders:read"
+                  claims:
+                    sub: "customer/42"
+                    aud: api.example
+                    jti: cYYcThfEeSgZ-gvbZUvAsQ
+                    scope: "orders:read"
+                  token_id: cYYcThfEeSgZ-gvbZUvAsQ
+                  key_id: ""
+                  expires_at: null
+                  index: 6
+                  age_ms: 160
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -891,6 +1188,11 @@ paths:
                     - string
                     - "null"
                   description: "Required audience (aud)."
+                accept_id:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Allow the ID of an API key in token. The result then does not show that the caller has the secret."
               additionalProperties: false
               required:
                 - token
@@ -987,6 +1289,8 @@ paths:
                     - "null"
                   description: "Prefix of the new secret. Default: the current prefix."
               additionalProperties: false
+            example:
+              overlap_seconds: 604800
       responses:
         "200":
           description: Done
@@ -997,6 +1301,23 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/IssuedTokenResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  token: acme_EXAMPLE3jbw
+                  id: cYYcThfEeSgZ-gvbZUvAsQ
+                  key_id: ""
+                  expires_at: "9999-12-31T23:59:59Z"
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -1074,6 +1395,21 @@ paths:
                   type: array
                   items:
                     type: object
+                update:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Correct stored keys. A field that an entry omits stays unchanged, and null resets it."
+                role:
+                  type:
+                    - string
+                    - "null"
+                  description: "The role that gets the keys. They must be within its limits."
+                dry_run:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Count the outcomes and change nothing."
                 wait:
                   type:
                     - string
@@ -1135,6 +1471,336 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/subjects/suspend":
+    post:
+      operationId: suspendSubject
+      tags:
+        - tokens
+      summary: "Reject all tokens and API keys of a subject, including later ones, until it is resumed"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-role: revoke
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                subject:
+                  type: string
+                reason:
+                  type:
+                    - string
+                    - "null"
+                  description: "The reason, for the audit log and for explanations."
+                unseen:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Set to false to get the status 404 for a subject that has no stored token."
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "When to respond. Default: everywhere."
+              additionalProperties: false
+              required:
+                - subject
+            example:
+              subject: "customer/42"
+              reason: "invoice overdue"
+        required: true
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/SuspensionResultResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  subject: "customer/42"
+                  suspended: true
+                  warnings: []
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/subjects/resume":
+    post:
+      operationId: resumeSubject
+      tags:
+        - tokens
+      summary: "Resume a suspended subject. A role can lift only its own suspension"
+      x-credence-scope: admin
+      security:
+        -
+          bearer: []
+      x-credence-role: revoke
+      parameters:
+        -
+          "$ref": "#/components/parameters/Idempotency-Key"
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      requestBody:
+        content:
+          "application/json":
+            schema:
+              type: object
+              properties:
+                subject:
+                  type: string
+                reason:
+                  type:
+                    - string
+                    - "null"
+                  description: "The reason, for the audit log and for explanations."
+                unseen:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "Set to false to get the status 404 for a subject that has no stored token."
+                wait:
+                  type:
+                    - string
+                    - "null"
+                  description: "When to respond. Default: everywhere."
+              additionalProperties: false
+              required:
+                - subject
+            example:
+              subject: "customer/42"
+        required: true
+      responses:
+        "200":
+          description: Done
+          headers:
+            Credence-Index:
+              "$ref": "#/components/headers/Credence-Index"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/SuspensionResultResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  subject: "customer/42"
+                  suspended: false
+                  warnings: []
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "413":
+          description: "Request body too large"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "415":
+          description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/subjects/suspended":
+    get:
+      operationId: listSuspensions
+      tags:
+        - tokens
+      summary: "List the suspended subjects. The ID of an item is its subject"
+      x-credence-scope: read
+      security:
+        -
+          bearer: []
+      x-credence-role: "tokens or certificates or revoke"
+      parameters:
+        -
+          name: limit
+          in: query
+          description: "Maximum number of items to return, 1 to 5000. Default: 1000."
+          schema:
+            type: integer
+            format: int64
+        -
+          name: after
+          in: query
+          description: "ID of the last item of the previous page."
+          schema:
+            type: string
+        -
+          name: subject
+          in: query
+          description: "Return only this subject."
+          schema:
+            type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/SuspensionListResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "409":
+          description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/revoke":
     post:
       operationId: revokeCredential
@@ -1161,9 +1827,18 @@ paths:
             schema:
               type: object
               properties:
+                secrets:
+                  type:
+                    - array
+                    - "null"
+                  items:
+                    type: string
+                  description: "Instead of text: strings from a leak. Each one that is a secret of this cluster is revoked, and the others are ignored."
                 text:
-                  type: string
-                  description: "A token, a client secret, a subject, or the name, ID or fingerprint of a credential, a key or an issuer."
+                  type:
+                    - string
+                    - "null"
+                  description: "Text that contains secrets, a certificate in PEM, a subject, or the name, ID, hash or fingerprint of a credential, a key or an issuer."
                 kind:
                   type:
                     - string
@@ -1200,9 +1875,9 @@ paths:
                     - "null"
                   description: "everywhere (default), or committed to respond before every member enforces the revocation."
               additionalProperties: false
-              required:
-                - text
-        required: true
+            example:
+              text: "customer/42"
+              kind: owner
       responses:
         "200":
           description: Done
@@ -1213,6 +1888,33 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/RevokeResultResponse"
+              example:
+                type: sync
+                status: Success
+                status_code: 200
+                operation: ""
+                error_code: 0
+                error: ""
+                metadata:
+                  outcome: revoked
+                  matches:
+                    -
+                      kind: owner
+                      id: "customer/42"
+                      name: "customer/42"
+                      subject: null
+                      matched_by: name
+                      works: true
+                      command: "credence revoke --kind owner customer/42"
+                  warnings: []
+                  index: 11
+                  still_works: []
+                  still_works_count: 0
+                  effective_everywhere: true
+                  members:
+                    -
+                      name: m1
+                      reason: applied
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -1589,6 +2291,12 @@ paths:
           schema:
             type: string
         -
+          name: wait
+          in: query
+          description: "Set to everywhere to wait for every member."
+          schema:
+            type: string
+        -
           "$ref": "#/components/parameters/Idempotency-Key"
         -
           "$ref": "#/components/parameters/Credence-Min-Index"
@@ -1605,7 +2313,7 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/EmptyResponse"
+                "$ref": "#/components/schemas/WithdrawalResultResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -1850,6 +2558,12 @@ paths:
           name: about
           in: query
           description: "Return only entries whose actor or target contains this string."
+          schema:
+            type: string
+        -
+          name: subject
+          in: query
+          description: "Return only entries about exactly this subject, its tokens and its API keys."
           schema:
             type: string
         -
@@ -2855,6 +3569,11 @@ paths:
                     - boolean
                     - "null"
                   description: "If true, the new member is a verifier: it only verifies tokens, receives no cluster secrets and cannot make changes."
+                ephemeral:
+                  type:
+                    - boolean
+                    - "null"
+                  description: "If true, the token works until it is revoked, and its verifiers are forgotten when they stop. replicas then limits how many run at once (default: 100)."
                 replicas:
                   type:
                     - integer
@@ -3205,6 +3924,66 @@ paths:
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
   "/1.0/cluster/join":
+    get:
+      operationId: getMembership
+      tags:
+        - cluster
+      summary: "Check whether a member ID belongs to the cluster (used internally by ephemeral verifiers)"
+      x-credence-scope: none
+      security: []
+      parameters:
+        -
+          name: member
+          in: query
+          description: "A member ID."
+          schema:
+            type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/MembershipResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
     post:
       operationId: joinCluster
       tags:
@@ -9871,6 +10650,8 @@ paths:
           "$ref": "#/components/parameters/Credence-Audience"
         -
           "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
       responses:
         "200":
           description: Done
@@ -9927,6 +10708,8 @@ paths:
           "$ref": "#/components/parameters/Credence-Audience"
         -
           "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
       responses:
         "200":
           description: Done
@@ -9983,6 +10766,8 @@ paths:
           "$ref": "#/components/parameters/Credence-Audience"
         -
           "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
       responses:
         "200":
           description: Done
@@ -10039,6 +10824,8 @@ paths:
           "$ref": "#/components/parameters/Credence-Audience"
         -
           "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
       responses:
         "200":
           description: Done
@@ -10095,6 +10882,8 @@ paths:
           "$ref": "#/components/parameters/Credence-Audience"
         -
           "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
       responses:
         "200":
           description: Done
@@ -10151,6 +10940,8 @@ paths:
           "$ref": "#/components/parameters/Credence-Audience"
         -
           "$ref": "#/components/parameters/Credence-Claims"
+        -
+          "$ref": "#/components/parameters/Credence-From"
       responses:
         "200":
           description: Done
@@ -13018,6 +13809,12 @@ components:
       description: "Names of the claims to return in X-Auth-Claims, separated by spaces."
       schema:
         type: string
+    Credence-From:
+      name: Credence-From
+      in: header
+      description: "The same as the parameter from of /auth/verify."
+      schema:
+        type: string
     Credence-Min-Index:
       name: Credence-Min-Index
       in: header
@@ -13106,6 +13903,27 @@ components:
           type: integer
           format: int64
           description: "These keys were skipped, because they have expired."
+        updated:
+          type: integer
+          format: int64
+          description: "With update, these stored keys were corrected."
+        different:
+          type: integer
+          format: int64
+          description: "Without update, this many stored keys differ from their entries."
+        differences:
+          type: array
+          items:
+            type: string
+          description: "The first of those keys, each with the fields that differ."
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member still accepts what the change ended."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
       description: "The number of keys with each outcome."
     APIKeyImportResultResponse:
       type: object
@@ -14152,6 +14970,10 @@ components:
           type:
             - string
             - "null"
+        stored_tokens:
+          type: integer
+          format: int64
+          description: "The number of API keys and named tokens, including those that have ended."
         out_of_service:
           type:
             - string
@@ -14502,6 +15324,140 @@ components:
           type: string
           description: "The command that revokes exactly this match."
       description: "A credential or an owner that a text identifies."
+    EditedAPIKey:
+      type: object
+      required:
+        - id
+        - name
+        - subject
+        - scopes
+        - key_id
+        - created_at
+        - created_by
+        - created_by_name
+        - expires_at
+        - revoked
+        - role
+      properties:
+        id:
+          type: string
+        name:
+          type: string
+        subject:
+          type: string
+        scopes:
+          type: array
+          items:
+            type: string
+        key_id:
+          type: string
+          description: "The signing key. It is empty for an API key."
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        created_by_name:
+          type:
+            - string
+            - "null"
+          description: "The name of the certificate in created_by, if it is one."
+        expires_at:
+          type: string
+          format: date-time
+          description: "For an API key that does not expire, this is the end of the year 9999."
+        revoked:
+          type: boolean
+        status:
+          type: string
+          x-extensible-enum:
+            - active
+            - expired
+            - revoked
+            - disabled
+            - suspended
+          description: "Members accept the token only while it is active."
+        role:
+          type:
+            - string
+            - "null"
+          description: "The role through which the token was issued, while that role exists."
+        audience:
+          type:
+            - array
+            - "null"
+          items:
+            type: string
+          description: "Null if a version before 0.4.0 issued the token and did not store its audience."
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day (YYYY-MM-DD) of the last use, or null if there was none since use_tracked_since. Only stored tokens, trusted certificates and OAuth clients have this field."
+        use_tracked_since:
+          type:
+            - string
+            - "null"
+          description: "The UTC day on which the credential was created or tracking began, whichever is later. Null if the cluster does not track use."
+        api_key:
+          type: boolean
+          description: "True if the token is an API key."
+        prefix:
+          type: string
+          description: "The prefix of the key. An imported key has none."
+        last_four:
+          type: string
+          description: "The last four characters of the key, if they are known."
+        metadata:
+          type: object
+          additionalProperties: true
+        previous_expires_at:
+          type: string
+          format: date-time
+          description: "The end of the last overlap, while a previous secret is still valid."
+        previous_secrets:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PreviousSecret"
+        disabled:
+          type: boolean
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member still accepts what the change ended."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
+      description: "The record of an API key after an edit."
+    EditedAPIKeyResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/EditedAPIKey"
+      description: "An envelope whose metadata field holds the result."
     Empty:
       type: object
       description: "An object without fields."
@@ -15063,6 +16019,18 @@ components:
         expires_at:
           type: string
           format: date-time
+        previous_secrets:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PreviousSecret"
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member still accepts what the change ended."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
       description: "A newly issued token."
     IssuedTokenResponse:
       type: object
@@ -16030,6 +16998,47 @@ components:
             - "null"
           format: date-time
       description: "When a member last reported the use of credentials to a leader."
+    Membership:
+      type: object
+      required:
+        - endorsements
+      properties:
+        endorsements:
+          type: array
+          items:
+            type: string
+          description: "Certificates that link previous cluster CAs to the current one."
+        is_member:
+          type: boolean
+      description: "What an ephemeral verifier needs to decide whether to join. Internal to Credence."
+    MembershipResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Membership"
+      description: "An envelope whose metadata field holds the result."
     MetricsHistory:
       type: object
       required:
@@ -16189,7 +17198,11 @@ components:
         former_secret_until:
           type: string
           format: date-time
-          description: "The time until which the previous secret is valid."
+          description: "The time until which a previous secret is valid."
+        previous_secrets:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PreviousSecret"
         last_used_on:
           type:
             - string
@@ -16283,6 +17296,18 @@ components:
           type: string
         client_secret:
           type: string
+        previous_secrets:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PreviousSecret"
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member still accepts what the change ended."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
       description: "The credentials of an OAuth client. The secret is returned only once."
     OAuthClientSecretResponse:
       type: object
@@ -16418,6 +17443,8 @@ components:
         replicas:
           type: integer
           format: int64
+        ephemeral:
+          type: boolean
         request:
           "$ref": "#/components/schemas/EnrollmentRequest"
           description: "Present only for an enrollment token."
@@ -16625,6 +17652,23 @@ components:
         metadata:
           "$ref": "#/components/schemas/PreviousMembers"
       description: "An envelope whose metadata field holds the result."
+    PreviousSecret:
+      type: object
+      required:
+        - expires_at
+        - last_used_on
+      properties:
+        last_four:
+          type: string
+        expires_at:
+          type: string
+          format: date-time
+        last_used_on:
+          type:
+            - string
+            - "null"
+          description: "The UTC day of its last reported use. For an API key, only uses after the rotation count."
+      description: "A secret that a rotation replaced, and that is still valid."
     ProviderRedirect:
       type: object
       required:
@@ -17198,9 +18242,14 @@ components:
           type: integer
           format: int64
           description: "The log index of the revocation."
+        undo_ids:
+          type: array
+          items:
+            type: string
+          description: "The IDs of the new revocations that can be undone."
         effective_everywhere:
           type: boolean
-          description: "Whether it is certain that no member accepts the credential."
+          description: "Whether it is certain that no member still accepts what the change ended."
         members:
           type: array
           items:
@@ -18023,6 +19072,114 @@ components:
         metadata:
           "$ref": "#/components/schemas/SuccessorResult"
       description: "An envelope whose metadata field holds the result."
+    Suspension:
+      type: object
+      required:
+        - subject
+        - created_at
+        - created_by
+        - role
+        - reason
+      properties:
+        subject:
+          type: string
+        created_at:
+          type: string
+          format: date-time
+        created_by:
+          type: string
+        role:
+          type:
+            - string
+            - "null"
+          description: "The role that suspended it, while that role exists."
+        reason:
+          type:
+            - string
+            - "null"
+      description: "A subject whose tokens and API keys are rejected until it is resumed."
+    SuspensionListResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            "$ref": "#/components/schemas/Suspension"
+      description: "An envelope whose metadata field holds the result."
+    SuspensionResult:
+      type: object
+      required:
+        - subject
+        - suspended
+        - warnings
+      properties:
+        subject:
+          type: string
+        suspended:
+          type: boolean
+        warnings:
+          type: array
+          items:
+            type: string
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member still accepts what the change ended."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
+      description: "The state of a subject after a request to suspend or resume it."
+    SuspensionResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/SuspensionResult"
+      description: "An envelope whose metadata field holds the result."
     Token:
       type: object
       required:
@@ -18067,6 +19224,15 @@ components:
           description: "For an API key that does not expire, this is the end of the year 9999."
         revoked:
           type: boolean
+        status:
+          type: string
+          x-extensible-enum:
+            - active
+            - expired
+            - revoked
+            - disabled
+            - suspended
+          description: "Members accept the token only while it is active."
         role:
           type:
             - string
@@ -18104,7 +19270,13 @@ components:
         previous_expires_at:
           type: string
           format: date-time
-          description: "The end of the overlap, while the key's previous secret is still valid."
+          description: "The end of the last overlap, while a previous secret is still valid."
+        previous_secrets:
+          type: array
+          items:
+            "$ref": "#/components/schemas/PreviousSecret"
+        disabled:
+          type: boolean
       description: "The record of a stored token. It does not contain the JWT or the API key."
     TokenExplanation:
       type: object
@@ -18341,4 +19513,51 @@ components:
           type: string
         metadata:
           "$ref": "#/components/schemas/TokenVerification"
+      description: "An envelope whose metadata field holds the result."
+    WithdrawalResult:
+      type: object
+      properties:
+        undone:
+          "$ref": "#/components/schemas/Revocation"
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "What still rejects the subject or the certificate."
+        effective_everywhere:
+          type: boolean
+          description: "Whether it is certain that no member still accepts what the change ended."
+        members:
+          type: array
+          items:
+            "$ref": "#/components/schemas/MemberEffect"
+          description: "Present with wait=everywhere."
+      description: "The result of undoing a revocation."
+    WithdrawalResultResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/WithdrawalResult"
       description: "An envelope whose metadata field holds the result."

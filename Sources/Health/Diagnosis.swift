@@ -121,19 +121,21 @@ package struct Diagnosis: Sendable {
         return Finding(check: "versions", outcome: .good, detail: versions.first ?? "unknown")
     }
 
+    /// Replicas that share a join token are named after their IDs, and are expected to come and go.
+    private func isReplaceable(_ entry: JSON) -> Bool {
+        guard entry["role"] != "voter", let id: String = entry["id"]?.stringValue else { return false }
+        return entry["name"]?.stringValue?.hasSuffix("-" + id.prefix(8)) == true
+    }
+
     private func member(of entry: JSON) -> [Finding] {
         let name = entry["name"]?.stringValue ?? "?"
         guard entry["state"] == "online" else {
             let silence =
                 entry["last_contact_ms"]?.integerValue.map { "no contact for \($0 / 1_000) s" }
                 ?? "no contact since this member started"
-            // Replicas that share a join token are named after their IDs, and are expected to come and go.
-            let isReplaceable: Bool =
-                entry["role"] != "voter"
-                && entry["id"]?.stringValue.map { name.hasSuffix("-" + $0.prefix(8)) } == true
             return [
                 Finding(
-                    check: "member \(name)", outcome: isReplaceable ? .warning : .failure, detail: silence,
+                    check: "member \(name)", outcome: isReplaceable(entry) ? .warning : .failure, detail: silence,
                     advice:
                         "check its process and its log (journalctl -u credence); if the machine is permanently lost, run credence cluster remove \(ShellWord.quoted(name))",
                     alarm: "a-member-is-silent")
@@ -469,7 +471,9 @@ package struct Diagnosis: Sendable {
             case .success(let status):
                 return hearing(
                     name,
-                    silent: (status["members"]?.arrayValue ?? []).filter { $0["state"] != "online" }.compactMap {
+                    silent: (status["members"]?.arrayValue ?? []).filter {
+                        $0["state"] != "online" && !isReplaceable($0)
+                    }.compactMap {
                         $0["name"]?.stringValue
                     })
             }
@@ -483,9 +487,10 @@ package struct Diagnosis: Sendable {
         return members.compactMap { member in
             guard let name = member["name"]?.stringValue, let heard = member["hears"]?.arrayValue else { return nil }
             // Replicas communicate only with voters.
-            let neighbours = members.filter { $0["role"] == "voter" || member["role"] == "voter" }.compactMap {
-                $0["name"]?.stringValue
-            }
+            let neighbours = members.filter { $0["role"] == "voter" || member["role"] == "voter" && !isReplaceable($0) }
+                .compactMap {
+                    $0["name"]?.stringValue
+                }
             return hearing(name, silent: neighbours.filter { $0 != name && !heard.contains(.string($0)) })
         }
     }

@@ -98,7 +98,7 @@ struct APIKeyTests {
         }
     }
 
-    @Test("both secrets work during an overlap, a third ends the first, and revoking the ID ends all")
+    @Test("each secret works for its own overlap, and revoking the ID ends all")
     func rotation() async throws {
         try await ServedMember.with { served async throws in
             let kit = AudienceKit(served: served)
@@ -108,7 +108,7 @@ struct APIKeyTests {
             #expect(try await [kit.reason(first), kit.reason(second)] == [nil, nil])
             #expect(try await kit.claims(first)["exp"] != nil)
             let third = try await rotate(id, served, overlap: 600)
-            #expect(try await [kit.reason(first), kit.reason(second), kit.reason(third)] == ["unknown_key", nil, nil])
+            #expect(try await [kit.reason(first), kit.reason(second), kit.reason(third)] == [nil, nil, nil])
             try await served.revoke(third)
             #expect(try await [kit.reason(second), kit.reason(third)] == ["token_revoked", "token_revoked"])
             #expect(
@@ -207,7 +207,7 @@ struct APIKeyTests {
                 ("?from=x-api-key", [header], 200), ("?from=x-api-key", [basic], 401),
                 ("?from=basic,x-api-key", [basic], 200),
                 ("?from=basic", ["Authorization: Bearer \(key)"], 200),
-                ("?from=basic,x-api-key", [basic, header], 401),
+                ("?from=basic,x-api-key", [basic, header], 200), ("?from=basic,x-api-key", [basic, header + "x"], 401),
                 ("?from=x-api-key", [header, header], 401), ("?from=basic", ["Authorization: Basic !"], 401),
                 ("?from=basic", ["Authorization: Basic \(Base64.encode(Array("git:wrong".utf8)))"], 401),
                 ("?from=cookie", [basic], 400),

@@ -17,7 +17,7 @@ struct BadInputTests {
     }
 
     /// Not required of every body, but of those made here.
-    private static let needed: Set = ["token_id", "nbf_leeway_seconds", "private_key", "audiences"]
+    private static let needed: Set = ["token_id", "nbf_leeway_seconds", "private_key", "audiences", "text"]
 
     private static func target(_ endpoint: Endpoint) -> String {
         endpoint.path.parameterNames.reduce(endpoint.path.template) { path, name in

@@ -9,7 +9,7 @@ enum PermissionPage {
         """
         # Permissions
 
-        This page lists the permissions of each kind of caller. The [OpenAPI document](../openapi.yaml) gives the permission that each operation requires in `x-credence-scope`, the role permission in `x-credence-role`, and any other credentials in `x-credence-needs`. A test calls every operation as every kind of caller.
+        This page lists the permissions of each kind of caller. The [OpenAPI document](../openapi.yaml) gives the permission that each operation requires in `x-credence-scope`, the role permission in `x-credence-role`, and any other credentials in `x-credence-needs`.
 
         ## Permissions by caller
 

@@ -257,11 +257,13 @@ struct PermissionTests {
         let common: Set<String> = [
             "GET /1.0/roles", "GET /1.0/roles/{name}", "GET /1.0/cluster/time", "POST /ui/sign-in",
         ]
-        let revocations: Set<String> = ["GET /1.0/revocations", "GET /1.0/revocations/{id}"]
+        let revocations: Set<String> = [
+            "GET /1.0/revocations", "GET /1.0/revocations/{id}", "GET /1.0/subjects/suspended",
+        ]
         let expected: [String: Set<String>] = [
             "tokens": revocations.union([
                 "POST /1.0/tokens", "GET /1.0/tokens", "GET /1.0/tokens/{id}", "POST /1.0/tokens/explain",
-                "POST /1.0/tokens/{id}/rotate",
+                "POST /1.0/tokens/{id}/rotate", "PATCH /1.0/tokens/{id}",
             ]),
             "certificates": revocations.union([
                 "POST /1.0/certificates/issue", "POST /1.0/certificates", "GET /1.0/certificates",
@@ -269,7 +271,8 @@ struct PermissionTests {
                 "GET /1.0/operations", "GET /1.0/operations/{id}", "DELETE /1.0/operations/{id}", "GET /1.0/expiries",
             ]),
             "revoke": revocations.union([
-                "POST /1.0/revoke", "POST /1.0/revocations", "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke",
+                "POST /1.0/subjects/suspend", "POST /1.0/subjects/resume", "POST /1.0/revoke", "POST /1.0/revocations",
+                "DELETE /1.0/tokens/{id}", "POST /oauth2/revoke",
                 "POST /1.0/tokens/explain",
             ]),
             "audit": ["GET /1.0/audit", "GET /1.0/audit/head", "GET /1.0/events"],

@@ -63,7 +63,7 @@ extension ClusterTests {
                 _ = try await eventually("the verifier is stale") {
                     try await statuses(of: new, at: [all[3]]) == [503] ? true : nil
                 }
-                for unknown in [old, "legacy-0123456789abcdef-3"] {
+                for unknown in [middle, "legacy-0123456789abcdef-3"] {
                     #expect(try await statuses(of: unknown, at: [all[3]]) == [503])
                 }
                 try await cluster.kill(all[3])
@@ -74,8 +74,9 @@ extension ClusterTests {
                         Binary.path,
                         ["snapshot", "restore", backup] + restored.restoreArguments + cluster.keystoreArguments))
                 try await cluster.start(restored)
-                for key in [new, imported[1]] { #expect(try await statuses(of: key, at: [restored]) == [200]) }
-                for key in [old, imported[0]] { #expect(try await statuses(of: key, at: [restored]) == [401]) }
+                // The first secret keeps its overlap of an hour.
+                for key in [old, new, imported[1]] { #expect(try await statuses(of: key, at: [restored]) == [200]) }
+                for key in [middle, imported[0]] { #expect(try await statuses(of: key, at: [restored]) == [401]) }
                 let patterns = ([old, middle, new] + imported).flatMap { ["-e", $0] }
                 let found = try await Command.run(
                     "grep", ["-r", "-l", "-F", "-D", "skip"] + patterns + [cluster.directory])

@@ -223,7 +223,7 @@ struct OutputTests {
         let wide = Table(
             [.init("ID", "id"), .init("BY", "id").optional(), .init("AT", "at").shortened(to: .date), .init("WHY", "why").shortened(to: .firstLine)],
             rows: [["id": "0123456789abcdef", "at": "2026-01-02T03:04:05Z", "why": "a reason that has many words"]])
-        #expect(wide.text(.plain, width: 50) == "ID                AT          WHY\n0123456789abcdef  2026-01-02  a reason that has m" + "\u{2026}\n(--format csv also shows: BY)")
+        #expect(wide.text(.plain, width: 50) == "ID                AT          WHY\n0123456789abcdef  2026-01-02  a reason that has " + "\u{2026}\n(--format csv also shows: BY)")
     }
 
     @Test("text of several lines stands below its name, ready to be copied")

@@ -7,7 +7,7 @@ enum CommandReference {
         let root = CommandDescription.root
         var lines = [
             "# Commands", "",
-            "This page is generated from the built-in help, and a test keeps it up to date. The same text is available with `--help` and `man credence`. For shell completion, see `credence completion`.", "",
+            "This page is generated from the built-in help. The same text is available with `--help` and `man credence`. For shell completion, see `credence completion`.", "",
         ]
         for noun in root.subcommands { append(noun, to: &lines) }
         lines += ["## Connection and output options", ""]
@@ -35,7 +35,8 @@ enum CommandReference {
             let isPreformatted = block.contains("\n")
             lines += isPreformatted ? ["```text", block, "```", ""] : [block, ""]
         }
-        lines += ["    \(verb.synopsis)", ""]
+        // The table lists the options.
+        lines += ["    " + verb.synopsis.replacing(/( \[--[^\]]*\])+/, with: ""), ""]
         options(verb.ownArguments, to: &lines)
     }
 

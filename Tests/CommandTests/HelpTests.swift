@@ -57,7 +57,7 @@ struct HelpTests {
     func examplesParse() throws {
         let root: CommandDescription = .root
         for line in ([root] + root.verbs).flatMap(Self.examples) {
-            let words: [String] = Array(Self.words(of: line).prefix { $0 != ">" })
+            let words: [String] = Array(Self.words(of: line).prefix { $0 != ">" && $0 != "<" })
             let command: any ParsableCommand = try Credence.parseAsRoot(Array(words.dropFirst()))
             #expect(words.first == "credence" && command is any Verb, "\(line)")
         }
@@ -66,7 +66,7 @@ struct HelpTests {
     @Test(
         "common commands show an example",
         arguments: [
-            "init", "serve", "token create", "token verify", "token revoke", "cluster add", "trust issue", "issuer add",
+            "init", "serve", "token create", "token verify", "token edit", "cluster add", "trust issue", "issuer add",
             "client create", "snapshot save", "remote add", "login", "doctor",
         ])
     func commonCommandHasExample(name: String) throws {

@@ -7,7 +7,7 @@ enum SettingReference {
         let usual = ClusterSettings()
         var lines = [
             "# Cluster settings", "",
-            "These settings apply to every member. Change them with `credence config set NAME=VALUE` or `PATCH /1.0/cluster/settings`. This page is generated from the source code, and a test keeps it up to date.",
+            "These settings apply to every member. Change them with `credence config set NAME=VALUE` or `PATCH /1.0/cluster/settings`. This page is generated from the source code.",
             "",
             "| name | type | default | values | meaning |", "| --- | --- | --- | --- | --- |",
         ]

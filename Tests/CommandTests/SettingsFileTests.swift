@@ -119,7 +119,7 @@ struct SettingsFileTests {
     @Test("every option of the file is one of serve's, and every option of serve that describes the member is in the file")
     func namesAgree() throws {
         let serve = try #require(CommandDescription.root.subcommands.first { $0.name == "serve" })
-        let once: Set = ["join", "save-token", "exit-after-init", "config"]
+        let once: Set = ["join", "save-token", "exit-after-init", "config", "dev", "format"]
         #expect(Set(serve.ownArguments.map(\.name)).subtracting(once) == Set(OptionSources.names))
     }
 }

@@ -126,6 +126,8 @@ final class PropagationTests {
         #expect(propagation.stoppedVerifiers(context) == [id])
 
         context = Fixtures.context(then: joined + [ForgetVerifiers([id], haveStopped: false)])
+        // After a restart or a restore, only the state describes the verifier.
+        propagation = Propagation(context)
         propagation.membershipChanged(ReportTable(), context)
         begin()
         update([2: 100, 3: 100], at: 5_099)

@@ -69,6 +69,7 @@ struct AdmissionTests {
     private func machine(_ number: UInt64) -> JoinMember {
         var member = Fixtures.member(number, name: "m2-0000000\(number)")
         member.id = MemberID(high: number << 32, low: 0)
+        member.featureLevel = TrustState.featureLevel
         return Fixtures.join("t1", member)
     }
 

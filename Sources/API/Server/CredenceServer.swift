@@ -137,7 +137,8 @@ package final class CredenceServer: Sendable {
                 Task { await http.endConnections(ofClients: fingerprints) }
             }
             settings.history.keep(member, settings.counters, on: loops[0])
-            if member.isVerifier { await waitUntilReady(member) }
+            // Proxies retry a refused connection, but pass a 503 on. A verifier therefore catches up before it opens its port.
+            if member.isVerifier { await member.waitUntilReady(atMost: verifierStartWaitMax) }
             let address = try await addresses.open(on: http, tls: member.isVerifier ? nil : member.serverTLS.context)
             // A change between the two lines above reached no listener.
             await http.replaceTLSContext { member.serverTLS.context }
@@ -149,14 +150,6 @@ package final class CredenceServer: Sendable {
             await http.stop(grace: .zero)
             await member.stop()
             throw error
-        }
-    }
-
-    /// Proxies retry a refused connection, but pass a 503 on. A verifier therefore catches up before it opens its port.
-    private static func waitUntilReady(_ member: Member) async {
-        let deadline: MonotonicInstant = .now() + verifierStartWaitMax
-        while !member.freshness(of: member.view).vouches || member.time.seconds == nil, member.trouble == nil, .now() < deadline {
-            try? await Task.sleep(for: .milliseconds(10))
         }
     }
 

@@ -33,6 +33,12 @@ extension Member {
         }
     }
 
+    /// Returns when this member verifies tokens or is out of service.
+    package func waitUntilReady(atMost timeout: Duration) async {
+        let deadline: MonotonicInstant = .now() + timeout
+        while !freshness(of: view).vouches || time.seconds == nil, trouble == nil, .now() < deadline { await driver.pause(for: shared.tick) }
+    }
+
     /// Whether a start with these options is a verifier's. What cannot be read is for the start to complain of.
     package static func startsAsVerifier(_ options: MemberOptions) -> Bool {
         if RejoinFile.read(in: options.dataDirectory) != nil { return true }

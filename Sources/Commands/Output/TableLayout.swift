@@ -5,7 +5,7 @@ package struct TableLayout {
     package enum ShortForm {
         /// A time loses its time of day.
         case date
-        /// Text is cut after its first line.
+        /// Text is abridged to one line.
         case firstLine
     }
 
@@ -39,7 +39,7 @@ package struct TableLayout {
         }
     }
 
-    private static let textWidthMin: Int = 16
+    private static let textWidthMin: Int = 20
     private static let gap: Int = 2
     private static let dateLength: Int = 10
 
@@ -88,7 +88,7 @@ package struct TableLayout {
         let cells: [[String]] = columns.map { column in
             let cell: String = column.cells[row]
             let isCut: Bool = column.fit.shortForm == .firstLine && cell.count > column.width
-            return isCut ? [cell.prefix(column.width - 1) + "…"] : Self.wrapped(cell, column.width)
+            return isCut ? [Self.abridged(cell, column.width - 1) + "…"] : Self.wrapped(cell, column.width)
         }
         return (0..<(cells.map(\.count).max() ?? 1)).map { number in
             var (line, padding): (String, Int) = ("", 0)
@@ -103,6 +103,12 @@ package struct TableLayout {
             }
             return Self.trimmed(line)
         }
+    }
+
+    /// Keeps the words that fit.
+    private static func abridged(_ text: String, _ width: Int) -> String {
+        let kept: String = words(text).reduce("") { $0.count + $1.count <= width ? $0 + $1 : $0 }
+        return kept.isEmpty ? String(text.prefix(width)) : kept
     }
 
     private static func wrapped(_ text: String, _ width: Int) -> [String] {

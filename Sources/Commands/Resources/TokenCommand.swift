@@ -171,7 +171,7 @@ extension TokenCommand {
             var list = ListText<TokenFields>(
                 connection.format,
                 columns: [
-                    .init("NAME", \.name), .init("ID", \.id), .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 1),
+                    .init("NAME", \.name), .init("ID", \.id), .init("SUBJECT", \.subject), .init("SCOPES", \.scopes).optional(priority: 2),
                     .init("EXPIRES") { isTable && $0.key.apiKey == true && $0.expiresAt == StoredAPIKey.neverExpiresAt ? "never" : $0[\.expiresAt] }.shortened(to: .date).optional(priority: 3),
                     .init("REVOKED", \.revoked).optional(), .maker { ($0.createdByName, $0.createdBy) }.optional(), .lastUse().optional(priority: 2), .init("STATUS", \.status),
                 ])

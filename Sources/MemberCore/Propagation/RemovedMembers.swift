@@ -117,7 +117,7 @@ struct RemovedMembers {
             return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
         }
         let removal: Removal? = removals[removed.id]
-        let hasCurrentSettings = removal?.note.appliedIndex ?? .zero >= settingsIndex
+        let hasCurrentSettings = max(removal?.note.appliedIndex ?? .zero, removed.joinedIndex) >= settingsIndex
         let longest = ClusterSettings.maxStalenessRange.upperBound
         let bound = hasCurrentSettings ? state.settings.maxStalenessMilliseconds : longest
         guard removal?.age(at: now) ?? .zero <= Propagation.certainlyStale(after: bound) else { return nil }

@@ -20,7 +20,11 @@ package struct PlanEntry: Sendable, Equatable {
             case .certificate: (item.isDeleted ? "Removed certificate" : "Certificate", .revoke(item.id))
             case .oauthClient: ("OAuth client", .revoke(item.id))
             case .addToken: ("Enrollment token", .revoke(item.id))
-            case .joinToken: ("Join token", .revoke(item.id))
+            case .joinToken:
+                (
+                    item.expiresAt == nil ? "All ephemeral verifiers and their join token" : "Join token",
+                    .revoke(item.id)
+                )
             case .importedKey: ("Imported secret", .revoke(item.id))
             case .authority: ("Trusted CA", .remove(.authority, item.id))
             case .issuer: ("Issuer", .remove(.issuer, item.name))

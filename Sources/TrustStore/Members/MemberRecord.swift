@@ -152,6 +152,8 @@ package struct RemovedMemberRecord: Sendable, Equatable {
     package var discardThrough: LogIndex = .zero
     /// The record of an ephemeral verifier is kept exactly until that verifier must be stale (`ForgetVerifiers`).
     package var isEphemeral: Bool = false
+    /// For an ephemeral verifier, the entry that added it. It has applied all earlier settings.
+    package var joinedIndex: LogIndex = .zero
 
     init() {}
 
@@ -166,6 +168,7 @@ package struct RemovedMemberRecord: Sendable, Equatable {
         self.index = index
         self.isLeftBehind = isLeftBehind
         isEphemeral = member.isEphemeral
+        if isEphemeral { joinedIndex = member.joinedIndex }
     }
 }
 
@@ -186,6 +189,7 @@ extension RemovedMemberRecord: TableRow {
         visit("is_left_behind", &isLeftBehind, absent: false)
         visit("may_be_running", &mayBeRunning, absent: false)
         visit("discard_through", &discardThrough, absent: .zero)
+        visit("joined_index", &joinedIndex, absent: .zero)
         visit("is_ephemeral", &isEphemeral, absent: false)
     }
 }

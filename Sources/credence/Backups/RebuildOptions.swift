@@ -39,7 +39,7 @@ struct RebuildOptions: ParsableArguments {
         lines.append(
             "Any \(plan.repeated == nil ? "" : "other ")changes after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "
                 + "Credentials that they created stop working, and credentials that they revoked will be ACCEPTED AGAIN. "
-                + "Unused join and enrollment tokens stop working."
+                + "Unused join and enrollment tokens stop working, except those of ephemeral verifiers."
                 + (replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""))
         lines += plan.replacedSecrets.compactMap(Self.consequence)
         if let cutoff {

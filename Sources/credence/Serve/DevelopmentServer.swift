@@ -7,7 +7,6 @@ import Intake
 import JOSE
 import Logging
 import Notation
-import Raft
 import Tokens
 import TrustStore
 
@@ -83,11 +82,7 @@ struct DevelopmentServer {
 
     /// Saves the cluster CA, and returns an API key once the member accepts it.
     private func prepare(_ member: Member) async throws -> String {
-        let deadline: MonotonicInstant = .now() + Self.readyTimeout
-        while !member.freshness(of: member.view).isFresh || member.time.seconds == nil {
-            guard .now() < deadline else { throw ProposeError.noLeader }
-            try await Task.sleep(for: .milliseconds(10))
-        }
+        await member.waitUntilReady(atMost: Self.readyTimeout)
         let authority = try Certificate(der: member.view.state.cluster?.caCertificate ?? [])
         try PrivateFile.write(Array(authority.pem.utf8), to: authorityPath)
         var request = MintRequest(subject: Self.subject, scopes: [Self.scope])

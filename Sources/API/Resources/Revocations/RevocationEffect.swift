@@ -33,18 +33,3 @@ enum RevocationEffect {
         return answer
     }
 }
-
-extension Exchange {
-    /// Whether every member enforces all changes that this member has applied.
-    func effect(wait: String? = "everywhere") async -> Body<ChangeEffectFields> {
-        let report: Body<RevocationEffectFields> = await RevocationEffect.report(
-            id: "", index: member.view.index, waitsEverywhere: wait == "everywhere", at: member)
-        return Body { ($0.effectiveEverywhere, $0.members) = (report.effectiveEverywhere, report.members) }
-    }
-
-    /// A view that has every change that was committed before this call.
-    func latestView() async throws(Problem) -> TokenView {
-        do throws(ProposeError) { try await member.readBarrier() } catch { throw Problem(error) }
-        return member.view.tokens
-    }
-}
