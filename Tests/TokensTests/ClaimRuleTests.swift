@@ -147,9 +147,9 @@ struct ClaimRuleTests {
     @Test("what may be told to strangers is what they could have computed, or what is no matter of the token")
     func disclosure() {
         let told = RejectionReason.allCases.filter(\.isDisclosable)
-        #expect(Set(told) == [.malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure, .secretRequired])
+        #expect(Set(told) == [.malformed, .expired, .notYetValid, .unsupportedAlgorithm, .memberStale, .clockUnsure, .secretRequired, .subjectSuspended, .keyDisabled])
         #expect(RejectionReason.tokenRevoked.disclosed == "invalid_token")
         #expect(RejectionReason.expired.disclosed == "expired")
-        #expect(RejectionReason.allCases.count == 25)
+        #expect(RejectionReason.allCases.count == 27)
     }
 }
