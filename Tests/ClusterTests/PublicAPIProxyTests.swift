@@ -67,7 +67,7 @@ extension ClusterTests {
                     #expect(seen.body?.utf8.count == scenario.body?.utf8.count ?? 0, "\(name)")
                 }
 
-                let verifier = await pages.cluster[1]
+                let verifier = try #require(pages.verifier)
                 _ = try await eventually("a request outlasts a restart") {
                     _ = try await pages.cluster.end(verifier, by: .terminate)
                     async let answer = pages.ask(key)

@@ -7,6 +7,7 @@ struct GuardedPages: Sendable {
     let cluster: TestCluster
     let port: Int
     let log: String
+    let verifier: Member?
 
     /// A request by a client who also claims, in every spelling, to be somebody. `options` are curl's.
     func ask(
@@ -90,9 +91,9 @@ func withGuardedPages(
     let folder = try await GuardProgram.makeFolder()
     defer { try? FileManager.default.removeItem(atPath: folder) }
     try await withCluster(names, firstArguments: byVerifier ? [] : ["--listen-loopback", "\(loopback)"]) { cluster in
-        if byVerifier { try await cluster.joinVerifier("web7", port: loopback) }
+        let verifier = byVerifier ? try await cluster.joinVerifier("web7", port: loopback) : nil
         let application = try await Application.start(in: folder)
-        let pages = GuardedPages(cluster: cluster, port: try await FreePorts.take(), log: "\(folder)/guard.log")
+        let pages = GuardedPages(cluster: cluster, port: try await FreePorts.take(), log: "\(folder)/guard.log", verifier: verifier)
         let file = "\(folder)/\(kind.rawValue)"
         try await GuardedPages.writeFiles(for: cluster, to: folder)
         let example = try await GuardedPages.configuration(
