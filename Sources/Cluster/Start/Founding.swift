@@ -30,7 +30,7 @@ struct Founding {
     /// The issuer URL that leads to any member. Nil without a service address.
     private let serviceURL: String?
 
-    init(id: MemberID, name: String, advertise: [String], serviceAddresses: [String] = [], now: Int64) throws {
+    init(id: MemberID, name: String, advertise: [String], serviceAddresses: [String] = [], peers: [String] = [], now: Int64) throws {
         let clusterID = RequestID.random().description
         serviceURL = serviceAddresses.first.map { "https://" + ($0.hasSuffix(":443") ? $0.dropLast(4) : $0[...]) }
         dataKey = SecretBytes(count: AESGCM.keyByteCount)
@@ -40,7 +40,7 @@ struct Founding {
         authority = try Self.makeAuthority(authorityKey, clusterID: clusterID, now: now)
         let serverKey = try PrivateKey.generate(.p256)
         let server = try Self.makeServerCertificate(
-            serverKey.publicKey, named: ServerNames(advertise: advertise + serviceAddresses), authority: authority, authorityKey, now: now)
+            serverKey.publicKey, named: ServerNames(advertise: advertise + serviceAddresses + peers), authority: authority, authorityKey, now: now)
         let memberKey = try PrivateKey.generate(.p256)
         let certificate = try Self.makeMemberCertificate(
             memberKey.publicKey, clusterID: clusterID, member: id, authority: authority, authorityKey, now: now)

@@ -92,7 +92,8 @@ struct MemberStart {
         try directory.write(file)
         let keystore: Keystore
         do {
-            let founding = try Founding(id: file.memberID, name: file.name, advertise: options.advertise, serviceAddresses: options.serviceAddresses, now: now)
+            let founding = try Founding(id: file.memberID, name: file.name, advertise: options.advertise, serviceAddresses: options.serviceAddresses,
+                peers: options.peers, now: now)
             let stamp = WallClock.nowMilliseconds()
             var entries = founding.firstEntries(holdsFeatureLevel: options.holdsFeatureLevel, stampedAtMilliseconds: stamp)
             if options.issuesAdminToken {
