@@ -38,7 +38,7 @@ spec:
               cd /backups
               newest_first() { find . -maxdepth 1 -type f -name "{{ $name }}-backup-*.$1" -printf '%T@ %s %TY%Tj %f\n' | sort -rn; }
               needed=$({ newest_first snapshot | sed -n 1p; newest_first audit | sed -n 1p; } | awk '{ sum += $2 } END { printf "%.0f", 2 * sum }')
-              for file in $(newest_first snapshot | awk 'seen[$3]++ { print $4 }' | tac); do
+              for file in $(newest_first snapshot | awk 'seen[$3]++' | sort -n | cut -d ' ' -f 4); do
                 [ "$(df --block-size=1 --output=avail . | tail -n 1)" -lt "$needed" ] || break
                 rm -fv "$file" "${file%.snapshot}.audit"
               done
@@ -75,8 +75,8 @@ spec:
             # Each export has the whole audit log, so older exports are kept for only a day.
             args:
             - |
-              trap 'rm -f /backups/$(POD).audit.part' EXIT
-              if ! output=$(credence audit export /backups/$(POD).audit.part --ca=/etc/credence/backup/ca.crt 2>&1); then
+              trap 'rm -f /backups/$POD.audit.part' EXIT
+              if ! output=$(credence audit export /backups/$POD.audit.part --ca=/etc/credence/backup/ca.crt 2>&1); then
                 echo "$output" >&2
                 {{- if ne (toString .Values.backup.auditExport) "true" }}
                 case "$output" in *"permission audit is not allowed"*)
@@ -87,7 +87,7 @@ spec:
                 exit 1
               fi
               echo "$output"
-              mv /backups/$(POD).audit.part /backups/$(POD).audit
+              mv /backups/$POD.audit.part /backups/$POD.audit
               find /backups -maxdepth 1 -type f -name '{{ $name }}-backup-*.audit' -mmin +1440 -delete
             env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
