@@ -37,7 +37,7 @@ struct ReferenceTests {
                 }
             }
         }
-        #expect(reference.contains("credence token verify [--scope SCOPE ...] [--audience AUDIENCE] TOKEN\n"))
+        #expect(reference.contains("credence token verify TOKEN\n") && reference.contains("credence token create --subject SUBJECT\n"))
         #expect(pages.count == CommandDescription.root.subcommands.count + 1)
         #expect(!reference.contains("credence manual"), "it is for packages")
     }
