@@ -202,7 +202,7 @@ def last_use(desk, cluster):
         first.command("config", "set", "use_report_seconds=600")
     page = desk.admin("tokens?about=usage-check")
     cells = page.run("""[...document.querySelectorAll('td[data-label="Last used"]')].map(cell => cell.innerText)""")
-    assert sorted(cell.startswith("Never used") for cell in cells) == [False, True], cells
+    assert sorted(cell.startswith("None recorded") for cell in cells) == [False, True], cells
     page.run("(list => { list.value = '90'; list.dispatchEvent(new Event('change')) })(document.getElementById('search-unused'))")
     page.sees("No tokens match your search.")
 

@@ -7,10 +7,11 @@ import { none } from './widgets.js';
 export const usedOn = day => day && h('time.unbroken', { datetime: day }, date(day));
 
 /** For a client, this is the later day of its two secrets. */
-export function lastUse({ last_used_on: current, previous_secret_last_used_on: previous, use_tracked_since: since, created_at: created }) {
+export function lastUse({ last_used_on: current, previous_secret_last_used_on: previous, use_tracked_since: since, created_at: created, api_key: isKey }) {
   const day = [current, previous].filter(Boolean).sort().at(-1);
   if (day) return usedOn(day);
-  if (since && created?.startsWith(since)) return none('Never used');
+  // Uses are reported with a delay, and a JWT may have been verified offline.
+  if (since && created?.startsWith(since)) return none(isKey && now() - Date.parse(created) > dayMs ? 'Never used' : 'None recorded');
   return since ? h('span.muted', 'Not since', h('br'), usedOn(since)) : none('Not tracked');
 }
 

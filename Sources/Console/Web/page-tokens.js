@@ -47,7 +47,7 @@ async function all(view) {
     changeButtonIf(may('revoke'), 'Revoke access', revokeAccess), changeButtonIf(may('tokens'), 'Create API key', createAPIKey),
     changeButtonIf(may('tokens'), 'Create token', createToken, 'primary')),
     panel(null, null,
-      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject, ID or last four' },
+      searchForm(view, { name: 'about', label: 'Search tokens', placeholder: 'Name, subject, ID, last 4' },
         { name: 'scope', label: 'Grants scope', placeholder: 'Any scope' }, statusField, unusedField),
       table(items, {
         Name: token => [link(address('tokens', token.id), token.name || token.id), token.api_key && h('div.small.muted', 'API key ', keyHint(token))],
