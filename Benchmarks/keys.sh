@@ -33,8 +33,18 @@ watch_readiness() { # name...
     say "$failed"
 }
 
+record_join() { # side cluster
+    local began
+    began="$(microseconds)"
+    launch_member "$1" "${2}4" --join "$(ask_member "${2}1" cluster add "${2}4" 2>/dev/null)"
+    await_member "${2}4"
+    record "joining with $key_count keys: s until ready" "$1" "$(divide $(($(microseconds) - began)) 1000000 1)"
+    record "member after joining with $key_count keys: MiB" "$1" "$(divide "$(resident_kibibytes "${2}4")" 1024 0)"
+    ask_member "${2}1" cluster remove "${2}4" --yes
+}
+
 record_import() { # side
-    local began name="$1-keys"
+    local began number name="$1-keys"
     grow_cluster "$1" "$name" 3
     rm -f "$work/imported"
     watch_readiness "$name"{1,2,3} >"$work/unready" &
@@ -49,11 +59,11 @@ record_import() { # side
     record "importing $key_count keys into three members: failed readiness probes" "$1" "$(cat "$work/unready")"
     record "member after importing $key_count keys: MiB" "$1" "$(divide "$(resident_kibibytes "${name}1")" 1024 0)"
     began="$(microseconds)"
-    ask_member "${name}1" snapshot save "$work/$name.snapshot" >/dev/null
+    ask_member "${name}1" snapshot save "$work/$name.snapshot" --key-in-clear >/dev/null 2>&1
     record "backup of $key_count keys: s" "$1" "$(divide $(($(microseconds) - began)) 1000000 1)"
     # The first member continues alone.
-    ask_member "${name}1" cluster remove "${name}3" --yes
-    ask_member "${name}1" cluster remove "${name}2" --yes
+    for number in 3 2; do ask_member "${name}1" cluster remove "$name$number" --yes; done
+    if [ "$1" = credence ]; then record_join "$1" "$name"; fi
     stop_servers
 }
 

@@ -33,7 +33,7 @@ stop_servers() {
 }
 
 await() { # name command...
-    local deadline=$((SECONDS + 60))
+    local deadline=$((SECONDS + 180))
     until "${@:2}" >/dev/null 2>&1; do
         if [ "$SECONDS" -ge "$deadline" ] || ! kill -0 "${pids[$1]}" 2>/dev/null; then
             tail -n 20 "$work/$1.log" || true
