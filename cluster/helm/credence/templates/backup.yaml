@@ -75,8 +75,9 @@ spec:
             # Each export has the whole audit log, so older exports are kept for only a day.
             args:
             - |
-              trap 'rm -f /backups/$POD.audit.part' EXIT
-              if ! output=$(credence audit export /backups/$POD.audit.part --ca=/etc/credence/backup/ca.crt 2>&1); then
+              file=/backups/$(POD).audit
+              trap 'rm -f $file.part' EXIT
+              if ! output=$(credence audit export $file.part --ca=/etc/credence/backup/ca.crt 2>&1); then
                 echo "$output" >&2
                 {{- if ne (toString .Values.backup.auditExport) "true" }}
                 case "$output" in *"permission audit is not allowed"*)
@@ -87,7 +88,7 @@ spec:
                 exit 1
               fi
               echo "$output"
-              mv /backups/$POD.audit.part /backups/$POD.audit
+              mv $file.part $file
               find /backups -maxdepth 1 -type f -name '{{ $name }}-backup-*.audit' -mmin +1440 -delete
             env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
