@@ -28,18 +28,21 @@ const statuses = {
 const statusField = { name: 'status', label: 'Status', options: [['', 'Any status'], ...Object.entries(statuses).map(([name, [, label]]) => [name, label])] };
 const status = token => badge(...statuses[token.status]);
 
+const exactMatchesMax = 50;
+
 /** The member finds exact matches in its indexes, so this also reaches tokens that the search has not read yet. */
 async function exactMatches(text, { order, ...filter }) {
-  const lists = await Promise.all(['name_or_id', 'subject', 'last_four'].map(name => get('/tokens', { ...filter, [name]: text, limit: 50 })));
-  return lists.flat();
+  const lists = await Promise.all(['name_or_id', 'subject', 'last_four'].map(name => get('/tokens', { ...filter, [name]: text, limit: exactMatchesMax })));
+  // More matches than that stay in the order of the pages.
+  return lists.filter(list => list.length < exactMatchesMax).flat();
 }
 
 async function all(view) {
   const wanted = view.query.get('status'), filter = { order: 'newest', scope: view.query.get('scope') || null, ...unusedQuery(view) };
   const admits = token => !wanted || token.status === wanted, text = view.query.get('about');
   const { items: found, next, isPartial } = await searchPages('/tokens', view, ['id', 'name', 'subject'], filter, admits);
-  const exact = text && !view.query.get('after') ? (await exactMatches(text, filter)).filter(admits) : [];
-  const items = [...new Map([...exact, ...found].map(token => [token.id, token])).values()];
+  const exact = new Map((text ? await exactMatches(text, filter) : []).filter(admits).map(token => [token.id, token]));
+  const items = [...(view.query.get('after') ? [] : exact.values()), ...found.filter(token => !exact.has(token.id))];
   return [
     pageHeader(view.title, hasScope('read')
       ? 'API keys, and tokens that have a name or the admin scope, newest first. Other tokens are not stored.'
