@@ -4,25 +4,31 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
   workflow_dispatch:
+  # The release workflow calls this one for its tag.
+  workflow_call:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: tests-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     container:
       image: swift:6.3-bookworm
       # The fault tests create network namespaces and mount small file systems.
       options: --privileged --init
     env:
       CREDENCE_RELEASED: /opt/released
+      # Nightly runs, manual runs and releases include the long suite.
+      SUITE: ${{ (github.event_name == 'pull_request' || github.event_name == 'push' && github.ref_type == 'branch') && '--ci' || '--all' }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -45,8 +51,8 @@ jobs:
           key: released-${{ runner.arch }}-${{ hashFiles('Tests/Released/releases.json') }}
       - name: Build the previous release
         run: Tests/Scripts/build-released "$CREDENCE_RELEASED"
-      - name: Run all tests
-        run: .ci/run --all --fail-on-skip
+      - name: Run the tests
+        run: .ci/run "$SUITE" --fail-on-skip
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -3,7 +3,7 @@ import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Client certificates behind real proxies", .long)
+    @Suite("Client certificates behind real proxies", .ci)
     struct CertificateProxyTests {
         @Test("nginx", .enabled("no nginx: see cluster/test") { CertificateProxy.Kind.nginx.isInstalled })
         func nginx() async throws { try await expectChecksCertificates(.nginx) }

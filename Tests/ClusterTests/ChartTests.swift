@@ -3,7 +3,7 @@ import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("The Helm chart", .long, .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
+    @Suite("The Helm chart", .ci, .enabled("no helm: see cluster/test") { GuardProgram.path("helm") != nil })
     struct ChartTests {
         private static let monitor = ["--set", "serviceMonitor.enabled=true,serviceMonitor.existingSecret=metrics"]
 

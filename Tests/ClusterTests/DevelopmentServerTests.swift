@@ -63,7 +63,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manual's short services accept only a valid key, and fail closed", .long,
+            "the manual's short services accept only a valid key, and fail closed", .ci,
             .enabled("no FastAPI, Node.js or Go: see cluster/test") {
                 await PythonTool.has("fastapi, httpx, uvicorn") && GuardProgram.path("node") != nil
                     && GuardProgram.path("go") != nil

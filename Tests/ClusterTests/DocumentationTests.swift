@@ -10,7 +10,7 @@ extension ClusterTests {
             (try? DocumentationPage(path))?.boxes.contains { $0.machine != nil && $0.machine != "clone" } ?? true
         }
 
-        @Test("the commands of each page work on a new cluster", .long, .serialized, arguments: runnablePages)
+        @Test("the commands of each page work on a new cluster", .ci, .serialized, arguments: runnablePages)
         func boxes(path: String) async throws {
             let folder = "/tmp/credence-test-\(UInt32.random(in: .min ... .max))"
             try Files.makeDirectory(folder)

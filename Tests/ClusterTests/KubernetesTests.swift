@@ -5,7 +5,7 @@ import Testing
 
 extension ClusterTests {
     @Suite(
-        "Kubernetes API server", .long,
+        "Kubernetes API server", .ci,
         .enabled("no kube-apiserver with etcd: see cluster/test") {
             ["kube-apiserver", "etcd"].allSatisfy { GuardProgram.path($0) != nil }
         })

@@ -143,7 +143,7 @@ extension ClusterTests {
 
         @Test(
             "the HAProxy example reports the client's address",
-            .long, .enabled("no haproxy: see cluster/test") { GuardProgram.path("haproxy") != nil })
+            .ci, .enabled("no haproxy: see cluster/test") { GuardProgram.path("haproxy") != nil })
         func haproxy() async throws {
             try await withCluster(["m1"], arguments: ["--trusted-proxy", "127.0.0.1"]) { cluster async throws in
                 let member = await cluster[0]

@@ -9,7 +9,7 @@ extension ClusterTests {
     @Suite("Auth subrequests of simulated proxies")
     struct ProxyQuestionTests {
         @Test(
-            "the Envoy and ingress-nginx examples allow only authorized tokens, with any HTTP method", .long,
+            "the Envoy and ingress-nginx examples allow only authorized tokens, with any HTTP method", .ci,
             .enabled("no Python with Envoy's schema: see cluster/test") { await PythonTool.hasSchemas },
             arguments: ["envoy", "ingress"])
         func questions(proxy: String) async throws {
@@ -62,7 +62,7 @@ extension ClusterTests {
         }
 
         @Test(
-            "the manifests match the published Kubernetes schemas", .long,
+            "the manifests match the published Kubernetes schemas", .ci,
             .enabled("no Python with Kubernetes' schemas: see cluster/test") { await PythonTool.hasSchemas })
         func manifests() async throws {
             let folder = "\(PythonTool.repository)/cluster/kubernetes"

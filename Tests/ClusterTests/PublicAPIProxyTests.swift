@@ -4,7 +4,7 @@ import TestTraits
 import Testing
 
 extension ClusterTests {
-    @Suite("Proxies in front of a public API", .long)
+    @Suite("Proxies in front of a public API", .ci)
     struct PublicAPIProxyTests {
         private struct Scenario {
             var method = "GET"

@@ -5,7 +5,7 @@ import Testing
 
 extension ClusterTests {
     @Suite(
-        "The examples in Protect your service", .long,
+        "The examples in Protect your service", .ci,
         .enabled("python3, node or go is missing: see cluster/test") {
             try await Command.run("sh", ["-c", "command -v python3 && command -v node && command -v go"]).exitCode == 0
         })

@@ -15,7 +15,7 @@ struct ApplyPropertyTests {
     }
 
     /// For each kind of caller.
-    private static let rounds: UInt64 = LongTests.areEnabled ? 6 : 2
+    private static let rounds: UInt64 = SuiteSize.current == .long ? 6 : 2
 
     @Test("the dry run agrees with the real run, a second run changes nothing, and the caller stays an administrator")
     func properties() async throws {

@@ -25,7 +25,7 @@ prepare_python() {
 # One package after the other: a library that cannot be had takes only its own test along.
 prepare_libraries() {
     local package
-    for package in python3-venv python3-jwcrypto python3-authlib python3-jose ruby-jwt libcrypt-jwt-perl jose nodejs node-jose golang-go golang-github-golang-jwt-jwt-dev; do
+    for package in python3-jwcrypto python3-authlib python3-jose ruby-jwt libcrypt-jwt-perl jose node-jose golang-github-golang-jwt-jwt-dev; do
         install_missing "$package" || true
     done
     command -v ruby >/dev/null 2>&1 || install_missing ruby || true
@@ -52,6 +52,7 @@ prepare_machine() {
     # Each by itself: one that cannot be had takes only its own tests along.
     install_missing "${chaos_packages[@]}" xz-utils || true
     install_missing strace || true
+    install_missing sqlite3 || true
     if prepare_python; then
         CREDENCE_PYTHON="$(find_python)"
         export CREDENCE_PYTHON
@@ -61,11 +62,11 @@ prepare_machine() {
     fi
 }
 
-prepare_programs() {
+prepare_ci_programs() {
     export DEBCONF_NOWARNINGS=yes
     install_missing shellcheck || true
-    install_missing chromium python3 zbar-tools fonts-inter || true
-    prepare_libraries
+    install_missing chromium python3 zbar-tools fonts-inter libnss3-tools || true
+    install_missing python3-venv nodejs golang-go || true
     prepare_more_python
     install_program nginx-light nginx || true
     install_program haproxy haproxy || true
@@ -73,12 +74,16 @@ prepare_programs() {
     install_missing apache2-bin libapache2-mod-auth-openidc || true
     prepare_conda_programs || true
     install_program etcd-server etcd || true
+}
+
+prepare_long_programs() {
+    prepare_libraries
     install_missing lxd-client || true
-    { install_missing sqlite3 && install_program glewlwyd glewlwyd; } || true
+    install_program glewlwyd glewlwyd || true
     install_program prometheus prometheus || true
     install_missing btrfs-progs || true
     install_missing debootstrap || true
     install_missing man-db || true
     # Those who need these say so themselves, but they run beside each other, and only one can install at a time.
-    install_missing libnss3-tools systemd "${package_packages[@]}" || true
+    install_missing systemd "${package_packages[@]}" || true
 }

@@ -29,7 +29,7 @@ struct Release: Sendable, CustomTestStringConvertible {
 
     /// The releases whose binaries the tests run. The standard suite takes only the newest. `cluster/test` reports missing ones.
     static var runnable: [Release] {
-        all.suffix(LongTests.areEnabled ? all.count : 1).filter {
+        all.suffix(SuiteSize.current >= .ci ? all.count : 1).filter {
             FileManager.default.fileExists(atPath: $0.compressedBinary)
         }
     }

@@ -1,0 +1,22 @@
+import FoundationEssentials
+package import Testing
+
+/// The suites of `cluster/test`. Each includes the smaller ones.
+package enum SuiteSize: Comparable, Sendable {
+    case standard
+    /// Adds all releases, the manual's examples and the proxies.
+    case ci
+    /// Adds slow repetitions, and the other third-party programs.
+    case long
+
+    package static let current: SuiteSize = {
+        let environment = ProcessInfo.processInfo.environment
+        if environment["CREDENCE_LONG_TESTS"] != nil { return .long }
+        return environment["CREDENCE_CI_TESTS"] != nil ? .ci : .standard
+    }()
+}
+
+extension Trait where Self == ConditionTrait {
+    package static var ci: Self { .enabled(if: SuiteSize.current >= .ci, "part of cluster/test --ci") }
+    package static var long: Self { .enabled(if: SuiteSize.current == .long, "part of cluster/test --all") }
+}
