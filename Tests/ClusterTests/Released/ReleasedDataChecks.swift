@@ -35,6 +35,7 @@ struct ReleasedDataChecks {
             lists += [("issuers", "/1.0/issuers?recursion=1"), ("clients", "/1.0/clients?recursion=1")]
         }
         if cluster.release.featureLevel >= 3 { lists.append(("roles", "/1.0/roles")) }
+        if cluster.release.featureLevel >= 5 { lists.append(("suspensions", "/1.0/subjects/suspended")) }
         for member in cluster.members {
             _ = try await eventually("\(member.name) sees every member online") {
                 let all = try await member.callLocally("GET", "/1.0/cluster/members?recursion=1").metadata
@@ -240,6 +241,44 @@ struct ReleasedDataChecks {
             try await succeed(["revoke", "token", id, "--wait", "everywhere"])
             #expect(try await verifier.verdict(on: key)["valid"] == false)
         }
+    }
+
+    // MARK: - Data from feature level 5
+
+    /// Disabled and suspended keys can work again, and the overlaps of two rotations continue.
+    func pausedKeys() async throws {
+        let verifier = try #require(cluster.verifiers.first)
+        #expect(try await verifier.verdict(on: cluster.token("tokens.keydisabled"))["reason"] == "key_disabled")
+        #expect(try await verifier.verdict(on: cluster.token("tokens.keysuspended"))["reason"] == "subject_suspended")
+        try await succeed(["token", "edit", "keydisabled", "--enable"])
+        try await succeed(["subject", "resume", "customer/keysuspended"])
+        for name in ["tokens.keydisabled", "tokens.keysuspended", "first-secret.key", "second-secret.key"] {
+            _ = try await eventually("\(name) is valid") {
+                try await verifier.verdict(on: cluster.token(name))["valid"] == true ? true : nil
+            }
+        }
+    }
+
+    func ephemeralJoinToken() async throws {
+        let sidecar = Member(name: "sidecar", port: 18_469, directory: cluster.directory)
+        try await cluster.start(sidecar, arguments: ["--join", cluster.token("expected.ephemeral.token")])
+        #expect(try await sidecar.verdict(on: cluster.token("tokens.keyedited"))["scopes"] == ["orders", "reports"])
+        try await cluster.end(sidecar)
+    }
+
+    /// The export adds a suspension that the backup lacks.
+    func auditExport() async throws {
+        let copy = Member(name: "replayed", port: 18_468, directory: cluster.directory)
+        try await succeed(
+            [
+                "snapshot", "restore", "\(cluster.directory)/backup.credence", "--snapshot-passphrase-file",
+                "\(cluster.directory)/backup.pass", "--replay", "\(cluster.directory)/expected.export.audit",
+                "--test-copy",
+            ] + copy.restoreArguments + cluster.keystoreArguments)
+        try await cluster.start(copy)
+        let suspensions = try await copy.callLocally("GET", "/1.0/subjects/suspended").metadata
+        #expect(AnswerComparison.lost(try cluster.expected("suspensions"), in: suspensions) == [])
+        try await cluster.end(copy)
     }
 
     private var overTLS: [String] {

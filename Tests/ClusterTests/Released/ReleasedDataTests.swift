@@ -26,6 +26,11 @@ extension ClusterTests {
                     try await checks.verifier()
                 }
                 if release.featureLevel >= 4 { try await checks.apiKeys() }
+                if release.featureLevel >= 5 {
+                    try await checks.pausedKeys()
+                    try await checks.ephemeralJoinToken()
+                    try await checks.auditExport()
+                }
                 try await checks.joinToken()
                 try await checks.addToken()
                 try await checks.certificates()
