@@ -10,6 +10,9 @@ need_swift() {
 
 swift_resources() { swiftc -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p'; }
 
+# Every Swift toolchain includes clang, but it is not always on the PATH.
+swift_clang() { PATH="$(swift_resources)/../../bin:$PATH" clang "$@"; }
+
 # The scripts depend on the directory layout of the native build system, which is not the default of every toolchain.
 # The compiler spends a seventh less time with huge pages and a larger cache of freed memory.
 swift_build() { # option...
@@ -43,7 +46,7 @@ link_release() {
 static_archive() { # name
     local file
     for file in "lib$1.a" "lib$1_a.a"; do
-        file="$(gcc -print-file-name="$file")"
+        file="$(swift_clang -print-file-name="$file")"
         if [ -f "$file" ]; then say "$file" && return; fi
     done
     return 1
@@ -59,7 +62,7 @@ link_binary() { # output static-archive...
         name="${archive##*/}"
         ln -s "$archive" "$work/${name/_a.a/.a}"
     done
-    gcc -c -fPIC -x c -o "$work/hypotf.o" - <<<'float hypotf32(float, float); float hypotf(float x, float y) { return hypotf32(x, y); }'
+    swift_clang -c -fPIC -x c -o "$work/hypotf.o" - <<<'float hypotf32(float, float); float hypotf(float x, float y) { return hypotf32(x, y); }'
     swiftc -o "$work/credence" -static-stdlib -no-toolchain-stdlib-rpath -use-ld=lld -gnone -L "$work" \
         -l_FoundationCShims -l_FoundationCollections -lswiftSynchronization \
         -Xlinker --defsym=main=credence_main -Xlinker --gc-sections -Xlinker --no-export-dynamic "$work/hypotf.o" \

@@ -8,7 +8,7 @@ final class Delays {
 
     init(directory: String) throws {
         self.directory = directory
-        try Shell.run(["cc", "-shared", "-fPIC", "-o", "\(directory)/slow_sync.so", "\(Self.sources)/slow_sync.c"])
+        try Shell.run(["clang", "-shared", "-fPIC", "-o", "\(directory)/slow_sync.so", "\(Self.sources)/slow_sync.c"])
         try setRoundTrip(milliseconds: 0)
     }
 
