@@ -4,7 +4,7 @@ import Testing
 
 extension ClusterTests {
     /// The examples under `cluster/proxies`, run as they are by the programs that they are for.
-    @Suite("Pages guarded by other people's proxies", .long)
+    @Suite("Pages guarded by other people's proxies", .ci)
     struct ProxyTests {
         @Test(
             "nginx lets through whom a member vouches for, tells the application who it is, and refuses all others",
@@ -86,6 +86,30 @@ extension ClusterTests {
                     let answer = try await pages.ask(token)
                     #expect(answer.status == 200, "\(answer.summary)\n\(Files.tail(pages.log))")
                 }
+            }
+        }
+
+        @Test(
+            "nginx stops sending a frozen member its share of the requests",
+            .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
+        func nginxAvoidsFrozenMember() async throws {
+            try await withGuardedPages(.nginxTLS, members: ["m1", "m2", "m3"]) { pages in
+                let frozen = await pages.cluster[2]
+                let token = try await pages.goodToken()
+                try await pages.cluster.suspend(frozen)
+                func timeouts() -> Int {
+                    Files.text(pages.log).split(separator: "\n").count { $0.contains("timed out") && $0.contains(frozen.address) }
+                }
+                // Plain round robin would reach the frozen member within any three requests.
+                _ = try await eventually("four requests in a row avoid the frozen member") {
+                    let before = timeouts()
+                    for _ in 0..<4 {
+                        let answer = try await pages.ask(token)
+                        #expect(answer.status == 200)
+                    }
+                    return before > 0 && timeouts() == before ? true : nil
+                }
+                try await pages.cluster.resume(frozen)
             }
         }
 
