@@ -19,8 +19,9 @@ package struct ProcessLimits {
 
     /// The memory of the machine, unless a cgroup has a lower limit.
     package var memoryBytes: Int? {
-        let limits: [[Int?]] =
-            values(of: "memory", version1: ["memory.limit_in_bytes"]) + [[bytes("MemTotal:", in: "/proc/meminfo")]]
+        // In an LXC container, only the file shows the container's share.
+        let machine: Int? = bytes("MemTotal:", in: "/proc/meminfo") ?? PhysicalMemory.bytes
+        let limits: [[Int?]] = values(of: "memory", version1: ["memory.limit_in_bytes"]) + [[machine]]
         return limits.joined().compactMap(\.self).filter { $0 > 0 }.min()
     }
 

@@ -19,6 +19,12 @@ struct CPULimitTests {
         #expect(ProcessLimits.current.residentBytes ?? 0 > 1 << 20)
     }
 
+    @Test("the memory of the machine is known without /proc/meminfo")
+    func hiddenFile() throws {
+        let machine = try #require(ProcessLimits { _ in nil }.memoryBytes)
+        #expect(try machine >= #require(ProcessLimits.current.memoryBytes))
+    }
+
     @Test("follows the CPU affinity", arguments: [("5", 1), ("0-3,8,10-11", 7), ("0-255", 64), ("3-1", 64), ("x", 64)])
     func affinity(list: String, expected: Int) {
         #expect(
