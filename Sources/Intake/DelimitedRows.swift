@@ -21,6 +21,8 @@ package struct DelimitedRows: Sendable {
     private var nextLine: Int = 1
     /// The line on which the latest row begins, counted from 1.
     package private(set) var line: Int = 1
+    /// False if `next` has replaced invalid bytes in the latest row.
+    package private(set) var isRowValidUTF8: Bool = true
 
     /// - Parameter bytes: UTF-8, without a byte order mark.
     package init(_ bytes: [UInt8], isComplete: Bool = true) {
@@ -64,6 +66,7 @@ package struct DelimitedRows: Sendable {
                 cells.append(try cell(ofRowAt: start))
             }
             if position < bytes.count { skipLineEnd() }
+            isRowValidUTF8 = String(validating: bytes[start..<position], as: UTF8.self) != nil
             if cells.contains(where: { $0.utf8.contains { $0 != UInt8(ascii: " ") } }) { return cells }
         }
         return nil

@@ -83,6 +83,48 @@ struct APIKeyFileTests {
         #expect(flaw.line == line && flaw.message.contains(hint) && !flaw.message.contains(Self.key), "\(flaw)")
     }
 
+    @Test(
+        "backslashes that can be literal are kept, with a warning if they can also be escapes",
+        arguments: [
+            (#"{"sha256":"\#(hex)","subject":"CORP\\u123456"}"#, #"CORP\u123456"#, 1),
+            (#"{"sha256":"\#(hex)","subject":"\\\\host\\share"}"#, #"\\host\share"#, nil),
+            (#"{"sha256":"\#(hex)","subject":"a","metadata":{"s":"{\"c\":\"Z\\u00fcrich\"}"}}"#, "a", nil),
+            (#"sha256\#tsubject\#n\#(hex)\#tCORP\alice"#, #"CORP\alice"#, nil),
+            (#"sha256\#tsubject\#n\#(hex)\#tCORP\tom"#, #"CORP\tom"#, 2),
+            (#"sha256\#tsubject\#tmetadata\#n\#(hex)\#ta\#t{"path":"C:\\data"}"#, "a", 2),
+        ] as [(String, String, Int?)])
+    func backslashes(text: String, subject: String, warnedLine: Int?) throws {
+        var file = APIKeyFile(defaults: ["audience": ["api"]], secondsMax: 0, now: Self.now)
+        try file.read(Array(text.utf8))
+        let batches = try file.finish()
+        #expect(batches.preview.map(\.subject) == [subject])
+        #expect(batches.possiblyEscapedLine == warnedLine)
+    }
+
+    @Test(
+        "a list can have spaces around its names, apostrophes and placeholders",
+        arguments: [
+            ("{one, two}", ["one", "two"]), (#"{ "one" , "two" }"#, ["one", "two"]), ("{o'hare}", ["o'hare"]),
+            ("{tenant}:read", ["{tenant}:read"]),
+        ])
+    func lists(cell: String, names: [String]) throws {
+        let keys = try Self.keys(Array("sha256|subject|scopes|audience\n\(Self.hex)|a|\(cell)|\(cell)".utf8))
+        #expect(keys.map(\.scopes) == [names])
+        #expect(keys.map(\.audiences) == [names])
+    }
+
+    @Test(
+        "metadata can contain a replacement character, but no invalid UTF-8",
+        arguments: [
+            (#"sha256|subject|metadata\#n\#(hex)|a|{"n":"caf"#, #""}"#),
+            (#"{"sha256":"\#(hex)","subject":"a","metadata":{"n":"caf"#, #""}}"#),
+        ])
+    func replacementCharacter(before: String, after: String) throws {
+        let keys = try Self.keys(Array("\(before)\u{FFFD}\(after)".utf8))
+        #expect(keys.map(\.secret.metadata) == [Array("{\"n\":\"caf\u{FFFD}\"}".utf8)])
+        #expect(throws: APIKeyFile.Flaw.self) { try Self.keys(Array(before.utf8) + [0xE9] + Array(after.utf8)) }
+    }
+
     @Test("every key is sent once, in the order of the IDs")
     func order() throws {
         let hashes = (0..<100).map { number in

@@ -57,6 +57,11 @@ struct APIKeyImportCommand: Verb {
         guard keys.count > 0 else { throw .usage("\(fileName) contains no keys") }
         if dryRun { show(keys.preview) }
         if sample { try checkSample(among: keys) }
+        if let line = keys.possiblyEscapedLine {
+            Terminal.error(
+                "WARNING: line \(line) of \(fileName) has a backslash, which is imported literally. If that is wrong, \(APIKeyFile.escapingAdvice), and pass --update."
+            )
+        }
         if keys.hasWildcard {
             Terminal.error("WARNING: a scope contains *, which is not a wildcard in Credence. List the scopes instead.")
         }

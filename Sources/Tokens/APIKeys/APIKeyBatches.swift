@@ -26,6 +26,8 @@ package struct APIKeyBatches: Sendable {
     /// Whether a scope contains an asterisk. Other systems treat it as a wildcard.
     package private(set) var hasWildcard: Bool = false
     package private(set) var countWithoutScopes: Int = 0
+    /// The first line with a backslash that the exporting program may have added.
+    package internal(set) var possiblyEscapedLine: Int?
 
     package var count: Int { entries.count }
 

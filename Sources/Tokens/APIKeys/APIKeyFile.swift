@@ -11,7 +11,7 @@ package struct APIKeyFile: Sendable {
 
     /// The format is chosen once this much has been read.
     private static let startBytes: Int = 1_024
-    private static let escapingAdvice: String =
+    package static let escapingAdvice: String =
         "backslashes may have been doubled, as mysql and COPY in text format do; export CSV with `psql --csv`, or JSON_OBJECT rows with `mysql --raw --skip-column-names`"
 
     /// The values of the fields that an entry does not have.
@@ -63,16 +63,31 @@ package struct APIKeyFile: Sendable {
             }
             let key: ImportAPIKeys.Key = try APIKeyEntry.key(.object(entry), secondsMax: secondsMax, now: now)
             let bytes: [UInt8] = JSON.object(entry).encoded()
-            if bytes.contains(0xEF), String(decoding: bytes, as: UTF8.self).unicodeScalars.contains("\u{FFFD}") {
+            if bytes.contains(0xEF), hasDamagedText(entry) {
                 throw JSONFieldError(field: "", "must be valid UTF-8; export the file in that encoding")
             }
             batches.add(key, encoded: bytes, line: rows?.line ?? 0)
         } catch {
             throw flaw(error.message)
         }
-        guard !isJSON || !ExportedValue.isEscapedTwice(entry) else { throw flaw(Self.escapingAdvice) }
         guard batches.count <= StateLimits.namedTokensMax else {
             throw flaw("a cluster stores at most \(StateLimits.namedTokensMax) keys")
+        }
+    }
+
+    /// Metadata may already contain replacement characters. In any other field, they would identify something else.
+    private func hasDamagedText(_ entry: JSONObject) -> Bool {
+        guard isJSON || rows?.isRowValidUTF8 == true else { return true }
+        return entry.members.contains {
+            $0.name != "metadata" && $0.value.encodedString.unicodeScalars.contains("\u{FFFD}")
+        }
+    }
+
+    private mutating func check(_ escaping: BackslashEscaping) throws(Flaw) {
+        switch escaping {
+        case .absent: break
+        case .possible: batches.possiblyEscapedLine = batches.possiblyEscapedLine ?? rows?.line
+        case .evident: throw flaw(Self.escapingAdvice)
         }
     }
 
@@ -84,7 +99,10 @@ package struct APIKeyFile: Sendable {
         let text: ArraySlice<UInt8>?
         do throws(DelimitedRows.Flaw) { text = try rows?.nextWholeLine() } catch { throw flaw("\(error)") }
         guard let text else { return nil }
-        if let object: JSONObject = (try? JSON(parsing: text))?.objectValue { return object }
+        if let object: JSONObject = (try? JSON(parsing: text))?.objectValue {
+            try check(BackslashEscaping(jsonLine: text, subject: object["subject"]?.stringValue))
+            return object
+        }
         let isEscaped: Bool = text.first == UInt8(ascii: "{") && text.contains(#"\\""#.utf8)
         throw flaw(
             isEscaped ? Self.escapingAdvice : "each line must be one JSON object; `jq -c '.[]'` converts a JSON array")
@@ -106,11 +124,11 @@ package struct APIKeyFile: Sendable {
             let text: String = cell.utf8.first == 0x20 || cell.utf8.last == 0x20 ? PlainText.trimmed(cell) : cell
             // These are the ways in which databases write a missing value.
             let isMissing: Bool = text.isEmpty || text == "\\N" || text == "NULL"
-            // SQLite and spreadsheets write tabs without escaping, and nothing in the file says which program wrote it.
-            if !isMissing, rows?.separator == 0x09, !column.hasPrefix("sha"), text.utf8.contains(UInt8(ascii: "\\")) {
-                throw flaw(Self.escapingAdvice)
-            }
             entry[column] = isMissing ? .null : .string(text)
+        }
+        if rows?.separator == UInt8(ascii: "\t") {
+            let texts: [String] = entry.members.filter { !$0.name.hasPrefix("sha") }.compactMap(\.value.stringValue)
+            try check(BackslashEscaping(tabSeparated: texts, subject: entry["subject"]?.stringValue))
         }
         return entry
     }

@@ -1,3 +1,4 @@
+internal import Intake
 internal import JOSE
 
 /// Converts the forms in which databases export a value to the types of `APIKeyEntry`.
@@ -9,16 +10,6 @@ enum ExportedValue {
         case (.string(let text), "metadata"): try? JSON(parsing: text)
         case (.string(let text), "scopes"), (.string(let text), "audience"): try list(text, in: column)
         default: nil
-        }
-    }
-
-    /// Whether a line of JSON shows the signs of a second layer of backslash escapes.
-    static func isEscapedTwice(_ entry: JSONObject) -> Bool {
-        if entry["subject"]?.stringValue?.utf8.contains(#"\\"#.utf8) == true { return true }
-        let bytes: [UInt8] = JSON.array(["subject", "name", "metadata"].compactMap { entry[$0] }).encoded()
-        guard bytes.contains(UInt8(ascii: "\\")) else { return false }
-        return bytes.ranges(of: #"\\u"#.utf8).contains {
-            UInt16(String(decoding: bytes[$0.upperBound...].prefix(4), as: UTF8.self), radix: 16) != nil
         }
     }
 
@@ -34,18 +25,24 @@ enum ExportedValue {
             return list
         }
         guard text != "null" else { throw unreadable }
-        guard text.hasPrefix("{") else {
+        let beginsWithPlaceholder: Bool = text.utf8.contains(UInt8(ascii: "}")) && !text.hasSuffix("}")
+        guard text.hasPrefix("{"), !beginsWithPlaceholder else {
             return .strings(
                 text.utf8.split { $0 == 0x20 || $0 == UInt8(ascii: ",") }.map { String(decoding: $0, as: UTF8.self) })
         }
-        // PostgreSQL writes an array as {one,"two"}.
+        // PostgreSQL writes an array as {one,"two"}, and ignores spaces around the elements.
         guard text.hasSuffix("}") else { throw unreadable }
-        return .strings(
-            try text.dropFirst().dropLast().split(separator: ",").map { (element) throws(JSONFieldError) in
-                let name: Substring =
-                    element.first == "\"" && element.last == "\"" ? element.dropFirst().dropLast() : element
-                guard element != "NULL", !name.contains(where: "\"'{}\\".contains) else { throw unreadable }
-                return String(name)
-            })
+        var names: [String] = []
+        for part in text.dropFirst().dropLast().split(separator: ",") {
+            let element: String = PlainText.trimmed(String(part))
+            guard !element.isEmpty else { continue }
+            let isQuoted: Bool = element.first == "\"" && element.last == "\""
+            let name: String = isQuoted ? String(element.dropFirst().dropLast()) : element
+            guard element != "NULL", name.first != "'", !name.contains(where: "\"{}\\".contains) else {
+                throw unreadable
+            }
+            names.append(name)
+        }
+        return .strings(names)
     }
 }
