@@ -30,6 +30,26 @@ struct RevokeTests {
         }
     }
 
+    @Test(
+        "keys that are named after their subject are ambiguous only if the owner has another credential",
+        arguments: [
+            ("/1.0/tokens", ["subject": "acme", "name": "other", "scopes": ["app"]]),
+            ("/1.0/clients", ["name": "acme", "scopes": ["app"]]),
+        ] as [(String, JSON)])
+    func namedAfterSubject(path: String, other: JSON) async throws {
+        try await ServedMember.with { served in
+            let keys: [JSON] = ["a", "b", "c"].map {
+                ["sha256": .string(String(repeating: $0, count: 64)), "subject": "acme", "audience": "api"]
+            }
+            _ = try await served.operate("POST", "/1.0/tokens/import", ["keys": .array(keys)])
+            let planned = try await plan("acme", served)
+            #expect(planned["outcome"] == "planned")
+            #expect(planned["matches"]?.arrayValue?.map { $0["kind"] } == ["owner"])
+            _ = try await served.operate("POST", path, other)
+            #expect(try await plan("acme", served)["outcome"] == "ambiguous")
+        }
+    }
+
     @Test("a revoked token does not block its successor's name, and lists show the name of a revoked token")
     func successor() async throws {
         try await ServedMember.with { served in

@@ -51,11 +51,26 @@ package struct Resolver: Sendable {
         let preferred: [Match] = Self.preferred(found) {
             $0.works || $0.kind == .owner || withDescendants && canIssue($0)
         }
-        // If an owner's only token has the owner's name, both meanings end the same stored tokens.
-        let owners: [String] = preferred.filter {
-            $0.kind == .owner && Self.working(view.state.tokens(ofSubject: $0.id), view, now).count <= 1
-        }.map(\.id)
+        let owners: [String] = preferred.filter { $0.kind == .owner && isEquivalent(owner: $0.id, toTokensNamed: text) }
+            .map(\.id)
         return preferred.filter { $0.subject.map(owners.contains) != true }
+    }
+
+    /// True if a text that names both an owner and some of its tokens needs no choice between them. That is the case if the
+    /// owner has only one token, or no other stored credentials than those tokens.
+    private func isEquivalent(owner: String, toTokensNamed name: String) -> Bool {
+        let tokens: AnySequence<NamedTokenRecord> = view.state.tokens(ofSubject: owner)
+        guard Self.working(tokens, view, now).count > 1 else { return true }
+        let hasOtherToken: Bool = tokens.contains { $0.name != name && StatusList.isGood($0, in: view, at: now) }
+        return !hasOtherToken && !hasWorkingItem(owner: owner)
+    }
+
+    /// Whether the owner has a working certificate, client or enrollment token.
+    private func hasWorkingItem(owner: String) -> Bool {
+        let identifier = Identifier(owner)
+        return items.contains {
+            identifier.isOwner(of: $0, in: view.state) && view.judged($0, at: now).standing == .works
+        }
     }
 
     /// If a restore lost the renewal that issued this certificate, its entry has another fingerprint. Both are meant.
@@ -79,7 +94,9 @@ package struct Resolver: Sendable {
     package static func storedTokens(
         _ text: String, in view: TokenView, at now: Int64, where isVisible: (NamedTokenRecord) -> Bool
     ) -> [NamedTokenRecord] {
-        if let record: NamedTokenRecord = Identifier(text).token(in: view.state) { return [record].filter(isVisible) }
+        if let record: NamedTokenRecord = Identifier(text).token(in: view.state) {
+            return [record].filter(isVisible)
+        }
         return withoutActuallyEscaping(isVisible) { isVisible in
             let named = view.state.tokens(withNameOrID: text).lazy.filter(isVisible)
             let active: [NamedTokenRecord] = working(named, view, now)
@@ -224,12 +241,9 @@ package struct Resolver: Sendable {
     /// Whether the cluster knows this owner, and the owner has a working credential or was never revoked.
     func hasAccess(owner name: String) -> Bool {
         guard owner(name, way: .name) != nil else { return false }
-        let identifier = Identifier(name)
         return view.state.broadRevocations[RevocationTarget.name(ofSubject: name)] == nil
             || !Self.working(view.state.tokens(ofSubject: name), view, now).isEmpty
-            || items.contains {
-                identifier.isOwner(of: $0, in: view.state) && view.judged($0, at: now).standing == .works
-            }
+            || hasWorkingItem(owner: name)
     }
 
     /// A client that was removed. A fingerprint is not matched in this way, because its entry may have been renewed since.
