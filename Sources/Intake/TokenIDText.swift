@@ -7,12 +7,12 @@ package enum TokenIDText {
     package static let layersMax = 8
 
     /// Whether the text has the format of the IDs that Credence assigns: 16 or 32 bytes in base64url.
-    package static func isStandard(_ text: some StringProtocol) -> Bool { isStandard(bytes: text.utf8) }
+    package static func isStandard(_ text: String) -> Bool { isStandard(bytes: text.utf8) }
 
     /// Removes white space, quotes, Markdown and list punctuation around an ID.
-    package static func unwrapped(_ text: some StringProtocol) -> String {
-        guard !isStandard(text) else { return String(text) }
-        var current = PlainText.trimmed(PlainText.visible(String(text)))
+    package static func unwrapped(_ text: String) -> String {
+        guard !isBare(text), !isStandard(text) else { return text }
+        var current = PlainText.trimmed(PlainText.visible(text))
         for _ in 0..<layersMax {
             guard !isStandard(current), let inner = withoutOuterLayer(current[...]) else { break }
             current = PlainText.trimmed(inner)
@@ -22,10 +22,15 @@ package enum TokenIDText {
 
     /// Whether the text is quoted, or is a standard ID with other text around it. Such a text matches no token.
     package static func hasSurroundingText(_ text: String) -> Bool {
-        guard !isStandard(text) else { return false }
+        guard !isBare(text), !isStandard(text) else { return false }
         if let first = text.first, "\"'`".contains(first), text.last == first { return true }
         return isStandard(unwrapped(text))
             || text.utf8.split(whereSeparator: separators.contains).contains { isStandard(bytes: $0) }
+    }
+
+    /// True for the IDs that programs usually send, such as UUIDs. A leading underscore could be Markdown.
+    private static func isBare(_ text: String) -> Bool {
+        text.utf8.first != UInt8(ascii: "_") && text.utf8.allSatisfy(isBase64URL)
     }
 
     private static let separators = Array(",;|=\"'`*()[]<> \t".utf8)

@@ -104,7 +104,7 @@ struct TypedRevocation: Sendable {
         }
         changes = list.ids.reversed().map { RevokeToken(tokenID: $0, expiresAt: end, reason: reason) }
         match = .known(.token, id: list.ids[0])
-        guard roles == nil, warnings.isEmpty,
+        guard roles == nil, warnings.isEmpty, view.state.mayHaveTokens(withNameOrSubject: texts[0]),
             let other = view.state.tokens(withNameOrID: texts[0]).first(where: {
                 !list.ids.contains($0.id) && StatusList.isGood($0, in: view, at: now)
             })

@@ -30,7 +30,7 @@ enum TokenIDList {
                     "line \(offset + 1) of \(file) is longer than \(lineCharactersMax) characters. Put each ID on its own line. No token was revoked."
                 )
             }
-            let id = TokenIDText.unwrapped(line)
+            let id = TokenIDText.unwrapped(String(line))
             if !TokenIDText.isStandard(id) {
                 if isLayout(line, anyFormat: anyFormat) || ids.isEmpty && isColumnName(id) { continue }
                 if let flaw = flaw(of: id, anyFormat: anyFormat) {

@@ -26,8 +26,9 @@ package struct Identifier: Sendable {
     var fingerprint: String? { digits.flatMap { Fingerprint.isValid($0) ? $0 : nil } }
 
     /// The stored token with this ID, or the API key with this hash.
-    func token(in state: TrustState) -> NamedTokenRecord? {
-        state.namedTokens[id]
+    static func token(for text: String, in state: TrustState) -> NamedTokenRecord? {
+        let id: String = TokenIDText.unwrapped(text)
+        return state.namedTokens[id]
             ?? (APIKeyHash.parsing(text) ?? APIKeyHash.parsing(id)).flatMap { state.apiKey(withHash: $0.hash) }
     }
 

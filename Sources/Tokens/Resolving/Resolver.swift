@@ -94,7 +94,7 @@ package struct Resolver: Sendable {
     package static func storedTokens(
         _ text: String, in view: TokenView, at now: Int64, where isVisible: (NamedTokenRecord) -> Bool
     ) -> [NamedTokenRecord] {
-        if let record: NamedTokenRecord = Identifier(text).token(in: view.state) {
+        if let record: NamedTokenRecord = Identifier.token(for: text, in: view.state) {
             return [record].filter(isVisible)
         }
         return withoutActuallyEscaping(isVisible) { isVisible in
@@ -180,7 +180,7 @@ package struct Resolver: Sendable {
         }
         let hasEntry: Bool = certificates.contains { !$0.isDeleted }
         let superseded: [String?] = certificates.filter { $0.firstFingerprint != $0.id }.map(\.firstFingerprint)
-        let tokenID: String? = identifier.token(in: view.state)?.id
+        let tokenID: String? = Identifier.token(for: identifier.text, in: view.state)?.id
         let tokens: [NamedTokenRecord] = Self.storedTokens(identifier.text, in: view, at: now) { isVisible($0.subject) }
         // A revoked token can have descendants that still work.
         let ended: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).prefix(Self.namesakesMax)

@@ -17,6 +17,9 @@ package struct TokenList: Sendable {
         ids = entries
         // Users choose names, so a name never takes the place of an ID that Credence assigned.
         for (position, text) in entries.enumerated() where text.utf8.count != 22 || !TokenIDText.isStandard(text) {
+            let mayBeStored: Bool =
+                view.state.mayHaveTokens(withNameOrSubject: text) || Identifier.token(for: text, in: view.state) != nil
+            guard mayBeStored else { continue }
             let found: [NamedTokenRecord] = Resolver.storedTokens(text, in: view, at: now, where: isVisible)
             if found.count == 1 {
                 ids[position] = found[0].id

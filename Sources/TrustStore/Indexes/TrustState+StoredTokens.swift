@@ -13,6 +13,12 @@ extension TrustState {
         namedTokens.records(.expiry, in: min(time, .max - 1) + 1 ... .max)
     }
 
+    /// False if no stored token has this name or subject. This costs much less than building an empty list.
+    package func mayHaveTokens(withNameOrSubject text: String) -> Bool {
+        let rank: Int64 = TokenIndex.rank(text)
+        return namedTokens.has(.name, in: rank...rank) || namedTokens.has(.subject, in: rank...rank)
+    }
+
     /// In the order of `tokensByCreation`.
     package func tokens(withNameOrID text: String, after last: NamedTokenRecord? = nil) -> AnySequence<NamedTokenRecord>
     {
