@@ -44,6 +44,7 @@ package enum Effect: Sendable {
     case persist(StorageOperation, featureLevel: Int64)
     case load(LoadRequest)
     case snapshot(SnapshotWork)
+    case audit(AuditWork)
     /// Writes `lineage.json`. If that succeeds, the driver responds with `Input.lineageSaved`.
     case saveLineage(LineageRecord)
     /// Scans the files for damage in the background.

@@ -60,6 +60,7 @@ package enum Input: Sendable {
     case stateDamaged(String)
     /// A record of `Effect.saveLineage` with this counter is durable.
     case lineageSaved(counter: UInt64)
+    case audit(AuditEvent)
 }
 
 /// Work that the core postpones, so that several events can share it.

@@ -41,6 +41,8 @@ struct FrameTests {
                     lineageCounter: 0, digest: nil), connectivity: nil),
         ]),
         .goodbye("no"), .transfer(to: nil), .transfer(to: other), .fenced("cloned"),
+        .audit(.gaps(AuditGaps([LogIndex(1)...LogIndex(4), LogIndex(9)...LogIndex.max]))), .audit(.request(LogIndex(2)...LogIndex(7))),
+        .audit(.page(AuditBackfillTests.page)), .audit(.unavailable),
     ]
 
     static func encoded(_ frames: [PeerFrame]) -> [UInt8] {

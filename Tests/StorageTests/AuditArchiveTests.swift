@@ -154,7 +154,7 @@ struct AuditArchiveTests {
         try log.cut(at: 110)
         try archive.takeAll(of: log)
         _ = try log.purge(archived: archive.archivedThrough)
-        #expect(try archive.newestStart() == LogIndex(100))
+        #expect(archive.gaps(with: log).ranges == [LogIndex(61)...LogIndex(100)])
         let behindGap = try AuditArchive.read(path: archive.path, after: LogIndex(60), through: .max, countMax: 100, bytesMax: .max)
         #expect(behindGap?.base == point.position && behindGap?.baseChain == point.chain && behindGap?.records.count == 10)
         try log.close()
@@ -172,7 +172,7 @@ struct AuditArchiveTests {
         try log.install(point)
         archive.logWasReplaced()
         try archive.align(with: log)
-        #expect(try archive.newestStart() == LogIndex(100))
+        #expect(archive.gaps(with: log) == AuditGaps(through: LogIndex(100)))
         try log.perform([StorageOperation(id: 3, entries: Samples.entries(101...120, term: 3))])
         try log.close()
         try archive.close()
@@ -262,7 +262,7 @@ struct AuditArchiveTests {
         scratch.remove("audit.db")
         let anew = AuditArchive(path: archive.path, identity: Samples.identity)
         try anew.align(with: log)
-        #expect(try anew.newestStart() == LogIndex(40) && anew.archivedThrough == LogIndex(40))
+        #expect(anew.gaps(with: log) == AuditGaps(through: LogIndex(40)) && anew.archivedThrough == LogIndex(40))
     }
 
     // MARK: - Retention
@@ -399,7 +399,7 @@ extension LogChain {
 }
 
 extension LogStore {
-    fileprivate func cut(at index: UInt64) throws {
+    func cut(at index: UInt64) throws {
         guard index > 0 else { return }
         let term = try entries(from: LogIndex(index), through: LogIndex(index), bytesMax: .max)[0].term
         let base = LogBase(
@@ -407,7 +407,7 @@ extension LogStore {
         try perform([StorageOperation(id: 1, base: base)])
     }
 
-    fileprivate func install(_ point: AppliedPoint) throws {
+    func install(_ point: AppliedPoint) throws {
         let id = SnapshotID(position: point.position, hash: [UInt8](repeating: 0, count: 32))
         let descriptor = SnapshotDescriptor(id: id, configuration: point.configuration, byteCount: 1)
         try perform([StorageOperation(id: 2, install: descriptor)], installing: point)
@@ -415,7 +415,7 @@ extension LogStore {
 }
 
 extension AuditArchive {
-    fileprivate func takeAll(of log: LogStore, through index: UInt64? = nil) throws {
+    func takeAll(of log: LogStore, through index: UInt64? = nil) throws {
         while try takeOver(from: log, through: index.map { LogIndex($0) } ?? log.basePosition.index, outcomes: { _ in [:] }) {}
     }
 }

@@ -127,16 +127,7 @@ extension AuditKeeping {
 
     func span() -> AuditSpan {
         side.finish()
-        let fromIndex = (try? fromIndex()) ?? .zero
-        return AuditSpan(fromIndex: fromIndex, archivedThrough: archive.archivedThrough, trouble: trouble)
-    }
-
-    /// The first index of the stretch that reaches to the log's end.
-    private func fromIndex() throws(StorageError) -> LogIndex {
-        // When the archive cannot be used, what the log holds is what there is.
-        guard (try? archive.align(with: log)) != nil, let start = try? archive.newestStart() else {
-            return try log.recordStartIndex().next
-        }
-        return start.next
+        let gaps: AuditGaps = archive.gaps(with: log)
+        return AuditSpan(gaps: gaps, archivedThrough: archive.archivedThrough, trouble: trouble)
     }
 }

@@ -14,8 +14,9 @@ package enum AuditError: Error, Equatable, Sendable {
 /// Where the audit record of a member begins and ends.
 package struct AuditHead: Sendable, Equatable {
     package let end: ChainPoint
+    package let gaps: AuditGaps
     /// The first entry of the stretch that ends there without a gap.
-    package let fromIndex: LogIndex
+    package var fromIndex: LogIndex { (gaps.ranges.last?.upperBound ?? .zero).next }
     /// What the archive holds already; later entries are in the log.
     package let archivedThrough: LogIndex
     /// Why the archive cannot be written at the moment, if so.
@@ -27,7 +28,11 @@ extension Member {
         let end = await driver.ask { core, _ in ChainPoint(position: core.applied.position, chain: core.applied.digest.chain) }
         guard let span = await storage.auditSpan() else { throw .stopping }
         return AuditHead(
-            end: end, fromIndex: span.fromIndex, archivedThrough: span.archivedThrough, trouble: span.trouble)
+            end: end, gaps: span.gaps, archivedThrough: span.archivedThrough, trouble: span.trouble)
+    }
+
+    package func auditLoss(byRemoving member: MemberID) async -> AuditLoss? {
+        await driver.ask { $0.auditLoss(byRemoving: member, at: $1) }
     }
 
     /// The next consecutive records behind `after` up to `last`, which must be applied here; nil when there are none.

@@ -1,8 +1,9 @@
 import Raft
 import Storage
+import TrustStore
 
 struct AuditSpan: Sendable {
-    let fromIndex: LogIndex
+    let gaps: AuditGaps
     let archivedThrough: LogIndex
     let trouble: String?
 }

@@ -6,7 +6,7 @@ import Storage
 extension StorageWorker {
     /// A maintenance task that needs the state file or the archive, and can wait in a queue.
     enum MaintenanceTask {
-        case saveState, syncState, archive, purgeLog
+        case saveState, syncState, archive, purgeLog, reportAuditGaps, backfill
     }
 
     func record(_ changes: PackedChanges, through point: AppliedPoint) {
@@ -82,9 +82,16 @@ extension StorageWorker {
     func scheduleHousekeeping() {
         guard !isDead, !housekeepingTimer.isScheduled else { return }
         housekeepingTimer.schedule(after: Self.housekeepingDelay) { [unowned self] in
-            queue([.syncState, .archive, .purgeLog])
+            queue([.syncState, .archive, .purgeLog, .reportAuditGaps])
         }
     }
+
+    func perform(_ work: AuditWork) {
+        backfill.add(work)
+        queue([.backfill])
+    }
+
+    private var isSpaceShort: Bool { reserve.isReleased || reserve.isShort }
 
     private func queue(_ due: [MaintenanceTask]) {
         maintenanceTasks += due.filter { !maintenanceTasks.contains($0) }
@@ -97,10 +104,15 @@ extension StorageWorker {
             case .saveState: beginSaving()
             case .syncState: beginSyncIfDue()
             case .archive:
-                audit.keepHouse(isSpaceShort: reserve.isReleased || reserve.isShort) { [unowned self] in
+                audit.keepHouse(isSpaceShort: isSpaceShort) { [unowned self] in
                     scheduleHousekeeping()
                 }
             case .purgeLog: purgeLog()
+            // This can create the archive, which must not take the last free space.
+            case .reportAuditGaps: if !isSpaceShort { backfill.reportGaps() }
+            case .backfill:
+                backfill.beginNext()
+                if !backfill.isEmpty { maintenanceTasks.append(.backfill) }
             }
         }
     }

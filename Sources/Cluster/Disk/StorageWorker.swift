@@ -27,6 +27,7 @@ enum StorageEvent: Sendable {
     case archiveRecovered
     /// A scrub found the archive damaged.
     case archiveDamaged(String)
+    case audit(AuditEvent)
     /// Nothing can be written for now; what waits is tried again until it can.
     case troubled(String)
     case recovered
@@ -69,6 +70,7 @@ final class StorageWorker {
     let entriesPerSync: Int
     let reserve: DiskReserve
     let audit: AuditKeeping
+    let backfill: AuditBackfillQueue
     private let takeVerified: (SnapshotDescriptor) -> VerifiedSnapshot?
     let deliver: (StorageEvent) -> Void
 
@@ -111,6 +113,7 @@ final class StorageWorker {
         storedThrough = stores.state.applied.position.index
         side = SideWork(loop: loop)
         audit = AuditKeeping(loop: loop, stores: stores, side: side, retention: retention, deliver: deliver)
+        backfill = AuditBackfillQueue(stores: stores, side: side, retention: retention) { deliver(.audit($0)) }
         side.onFree = { [weak self] in self?.runMaintenanceTasks() }
         keepReserve()
         if let trouble = stores.archiveTrouble {
@@ -214,6 +217,7 @@ final class StorageWorker {
         installing = nil
         storedThrough = stateStore.applied.position.index
         audit.logWasReplaced()
+        backfill.reportGaps()
         syncedThrough = snapshot.point.position.index
         deliver(.installed(snapshot))
         deliver(.persisted(operation.id))

@@ -48,6 +48,7 @@ actor MemberDriver {
 
     func start() {
         storage.onEvent { [weak self] event in self?.assumeIsolated { $0.received(event) } }
+        storage.onWorker { $0.backfill.repeatLastReport() }
         tickTimer = LoopTimer(on: shared.loop)
         batchTimer = LoopTimer(on: shared.loop)
         applier.start()
@@ -219,6 +220,7 @@ actor MemberDriver {
         case .persist(let operation, let featureLevel): storage.append(operation, featureLevel: featureLevel)
         case .load(let request): storage.load(request)
         case .snapshot(let work): storage.perform(work)
+        case .audit(let work): storage.onWorker { $0.perform(work) }
         case .saveLineage(let record): save(record)
         case .scrub: storage.scrub()
 

@@ -15,6 +15,7 @@ extension StorageEvent {
         case .snapshotStaged(let id, let byteCount): .storage(.snapshotStaged(id, byteCount: byteCount))
         case .snapshotVerified(let id, let isSound): .storage(.snapshotVerified(id, isSound: isSound))
         case .installed(let snapshot): .snapshotInstalled(snapshot.state, AppliedPosition(snapshot.point))
+        case .audit(let event): .audit(event)
         case .damaged(let reason): .stateDamaged(reason)
         case .troubled(let reason): .diskFull(reason)
         case .recovered: .diskRecovered

@@ -26,6 +26,7 @@ extension PeerFrame {
         static let relayWanted: UInt8 = 23
         static let use: UInt8 = 24
         static let detoured: UInt8 = 25
+        static let audit: UInt8 = 26
     }
 
     /// Appends the whole frame, length first.
@@ -100,6 +101,9 @@ extension PeerFrame {
         case .detoured(let message):
             bytes.append(Kind.detoured)
             message.encode(into: &bytes)
+        case .audit(let message):
+            bytes.append(Kind.audit)
+            message.encode(into: &bytes)
         case .use(let message):
             bytes.append(Kind.use)
             message.encode(into: &bytes)
@@ -130,6 +134,7 @@ extension PeerFrame {
         case Kind.relayWanted: frame = reader.index().map(PeerFrame.relayWanted)
         case Kind.use: frame = UseMessage(from: &reader).map(PeerFrame.use)
         case Kind.detoured: frame = (try? Message(decoding: Array(reader.takeRest()))).map(PeerFrame.detoured)
+        case Kind.audit: frame = AuditMessage(from: &reader).map(PeerFrame.audit)
         default: throw .unknownKind(kind)
         }
         guard let frame, reader.isAtEnd else { throw .malformed(kind: kind) }

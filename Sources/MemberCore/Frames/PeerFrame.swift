@@ -35,11 +35,13 @@ package enum PeerFrame: Equatable, Sendable {
     case use(UseMessage)
     /// A Raft message on its way to or from a voter that passes it on (`Detours`). Sent only at feature level 5.
     case detoured(Message)
+    /// Sent only to members that report feature level 6.
+    case audit(AuditMessage)
 
     /// What closes the connection of a member that does not know it.
     package var needsBothWays: Bool {
         switch self {
-        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured: true
+        case .reached, .rosterAsked, .roster, .connectivity, .relayAsked, .relayed, .reportWanted, .relayWanted, .use, .detoured, .audit: true
         case .hello, .raft, .proposal, .proposalRejected, .status, .goodbye, .transfer, .fenced: false
         }
     }

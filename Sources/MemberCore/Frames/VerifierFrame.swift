@@ -31,7 +31,7 @@ enum VerifierFrame: Equatable {
             default: self = .ignored
             }
         case .hello, .goodbye, .proposalRejected, .transfer, .fenced, .reached, .roster, .relayed, .reportWanted,
-            .relayWanted, .use(.reportTimes):
+            .relayWanted, .use(.reportTimes), .audit:
             self = .ignored
         }
     }

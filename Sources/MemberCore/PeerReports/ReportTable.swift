@@ -80,10 +80,14 @@ struct ReportTable {
         }
     }
 
-    /// Returns true if the peer has recently reported a version that can parse `PeerReport.trouble`. An older report may
-    /// be from before a rollback.
+    /// Returns true if the peer has recently reported at least this level. An older report may be from before a rollback.
+    func supports(featureLevel: Int64, _ peer: MemberID, now: MonotonicInstant) -> Bool {
+        isReachable(peer, now: now) && (direct[peer]?.report.featureLevel ?? 0) >= featureLevel
+    }
+
+    /// Returns true if the peer can parse `PeerReport.trouble`.
     func understandsTrouble(_ peer: MemberID, now: MonotonicInstant) -> Bool {
-        isReachable(peer, now: now) && (direct[peer]?.report.featureLevel ?? 0) >= MemberTrouble.featureLevel
+        supports(featureLevel: Int64(MemberTrouble.featureLevel), peer, now: now)
     }
 
     /// Returns the applied index of each replica that currently accepts tokens, in no particular order.

@@ -45,6 +45,7 @@ extension MemberCore {
     func greeted(_ peer: MemberID) {
         step(.connected(peer))
         sendReport(to: [peer])
+        backfill.greeted(peer)
         effects.append(.later(.retry))
     }
 
@@ -90,6 +91,7 @@ extension MemberCore {
         case .status(let report): received(report, from: peer)
         case .connectivity(let connectivity): reports.received(connectivity, from: peer)
         case .use(let message): received(message, from: peer)
+        case .audit(let message): backfill.received(message, from: peer, context, &effects)
         case .relayAsked: relayReports(to: peer)
         case .relayed(let relayed): received(relayed, from: peer)
         case .reportWanted(let index):
@@ -185,6 +187,7 @@ extension MemberCore {
         integrity.membershipChanged(context)
         reports.retain(peers.allowed)
         propagation.retain(peers.allowed, context)
+        backfill.retain(peers.allowed)
         timekeeper.retain(peers.allowed)
         effects.append(.setPeers(peers))
     }

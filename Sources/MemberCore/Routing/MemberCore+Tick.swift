@@ -26,6 +26,7 @@ extension MemberCore {
         announceAddresses()
         let isFresh = reads.freshness(context).isFresh
         if discovery.search(isFresh: isFresh, reports.table, context, &effects) { peersChanged() }
+        if isFresh, backfillSteps.admits(context.now) { backfill.tick(reports.table, context, &effects) }
         if removalSaves.admits(context.now) { saveRemovals() }
         integrity.tick(now: context.now, &effects)
         if let input = integrity.nextRepairStep(reports.table, context) { step(input) }

@@ -23,6 +23,7 @@ package final class MemberCore {
     var ticks = TickSchedule()
     var monitor = StatusMonitor()
     var uses: UseReporting
+    var backfill: AuditBackfill = AuditBackfill()
 
     var effects = Effects()
     /// The entries that Raft has committed and that are not applied yet.
@@ -33,6 +34,7 @@ package final class MemberCore {
     /// replica's timer, because a timer may fire early.
     var slowChecks = Throttle(.milliseconds(180))
     var useSteps = Throttle(.milliseconds(180))
+    var backfillSteps: Throttle = Throttle(.milliseconds(180))
     var removalSaves = Throttle(.seconds(5))
     var useRequestIDs: SplitMix64
 
@@ -105,6 +107,7 @@ package final class MemberCore {
         case .diskFailed(let reason): diskFailed(reason)
         case .stateDamaged(let reason): stateDamaged(reason)
         case .lineageSaved(let counter): integrity.lineageSaved(counter: counter)
+        case .audit(let event): backfill.handle(event, context, &effects)
         }
     }
 
@@ -152,6 +155,11 @@ package final class MemberCore {
     package func obstacle(toRemoving member: MemberID, at clocks: ClockReading) -> String? {
         context.clocks = clocks
         return Leadership.obstacle(toRemoving: member, reports.table, context)
+    }
+
+    package func auditLoss(byRemoving member: MemberID, at clocks: ClockReading) -> AuditLoss? {
+        context.clocks = clocks
+        return backfill.loss(byRemoving: member, reports.table, context)
     }
 
     /// Returns true if the replicas have kept up, so that the next part of a long import may be proposed.

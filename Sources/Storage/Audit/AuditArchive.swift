@@ -22,6 +22,8 @@ package final class AuditArchive {
     private var isAligned = false
     /// Up to here the archive is known to say what the log says, and so the log may be cut.
     package private(set) var archivedThrough = LogIndex.zero
+    /// The newest entry that this run has deleted or declined because of the retention.
+    package internal(set) var expiredThrough: LogIndex = .zero
 
     package init(path: String, identity: StoreIdentity) {
         self.path = path
@@ -193,6 +195,7 @@ package final class AuditArchive {
         }
         guard let last else { return false }
         try write { try ArchiveSchema.forget($0, through: last) }
+        expiredThrough = max(expiredThrough, last.position.index)
         return count == Self.forgottenMax
     }
 
@@ -213,7 +216,7 @@ package final class AuditArchive {
     }
 
     /// Nil for entries that have no time; they go with the ones behind them.
-    private static func isUnwanted(_ entry: Entry, _ retention: AuditRetention, newest: LogIndex, now: Int64) -> Bool? {
+    static func isUnwanted(_ entry: Entry, _ retention: AuditRetention, newest: LogIndex, now: Int64) -> Bool? {
         switch retention {
         case .everything: return false
         case .entries(let count): return entry.index.distance(to: newest) >= Int(clamping: count)
@@ -224,14 +227,6 @@ package final class AuditArchive {
     }
 
     // MARK: - Reading
-
-    /// The entry after which the stretch begins that reaches into the log; nil in a new archive.
-    package func newestStart() throws(StorageError) -> LogIndex? {
-        let path = path
-        return try inArchive { () throws(StorageError) in
-            try opened().read { try ArchiveSchema.starts($0, file: path).last?.position.index }
-        }
-    }
 
     /// The next consecutive records behind `after`, through another connection; nil when the archive has none.
     package static func read(
@@ -259,7 +254,11 @@ package final class AuditArchive {
         return try inArchive { () throws(StorageError) in try opened().read { try ArchiveSchema.point($0, at: index, file: path) } }
     }
 
-    private func write(_ work: (Database) throws -> Void) throws(StorageError) {
+    func read<Value>(_ work: (Database) throws -> Value) throws(StorageError) -> Value {
+        try inArchive { () throws(StorageError) in try opened().read(work) }
+    }
+
+    func write(_ work: (Database) throws -> Void) throws(StorageError) {
         try inArchive { () throws(StorageError) in try opened().write(work) }
     }
 

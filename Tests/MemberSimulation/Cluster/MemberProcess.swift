@@ -155,7 +155,7 @@ final class MemberProcess {
             handle(
                 .proposeAsLeader(RemoveMember(member, keepUntil: SimulatedTokens.expiresAt), cluster.makeRequestID()))
         case .notifyApplied(let changes): cluster.checker.applied(changes.commands)
-        case .flush, .scrub, .stopDuties, .refreshIssuerKeys, .caughtUp, .notify, .log: break
+        case .flush, .scrub, .audit, .stopDuties, .refreshIssuerKeys, .caughtUp, .notify, .log: break
         }
     }
 

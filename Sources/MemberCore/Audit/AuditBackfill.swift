@@ -1,0 +1,155 @@
+import HashTreeCollections
+import Instants
+import Raft
+import TrustStore
+
+/// Copies the audit log entries that a snapshot skipped from the other voters and replicas.
+///
+/// Members announce their gaps to each other. A member fills a gap from its end, so that each page can be verified against
+/// a hash that it already has. The entries are never applied, and only one page is in transit, so Raft does not wait for the copy.
+struct AuditBackfill {
+    static let featureLevel: Int64 = 6
+    /// The number of pages that a member reads for its peers at one time.
+    static let readersMax: Int = 2
+    static let responseTimeout: Duration = .seconds(10)
+    static let delayAfterUnavailable: Duration = .seconds(1)
+    static let delayAfterFailure: Duration = .seconds(60)
+    /// Announcements are repeated, because any frame can be lost.
+    static let announcementPeriod: Duration = .seconds(30)
+
+    private enum Transfer {
+        case idle
+        case requested(from: MemberID, deadline: MonotonicInstant)
+        case storing(from: MemberID)
+    }
+
+    /// Nil until the disk has reported them.
+    private var ownGaps: AuditGaps?
+    private var wanted: AuditGaps = .none
+    private var peerGaps: [MemberID: AuditGaps] = [:]
+    /// The peers to which the current gaps were sent.
+    private var informed: Set<MemberID> = []
+    private var announcements: Throttle = Throttle(announcementPeriod)
+    private var transfer: Transfer = .idle
+    /// When each peer that failed to deliver a page may be asked again.
+    private var retryAt: [MemberID: MonotonicInstant] = [:]
+    /// The peers for which the disk is reading a page.
+    private var readers: Set<MemberID> = []
+
+    /// Call this a few times per second while this member is up to date. Each call requests at most one page.
+    mutating func tick(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) {
+        guard let ownGaps, !context.setup.isVerifier else { return }
+        if announcements.admits(context.now) { informed = [] }
+        let peers: [MemberID] = Self.participants(reports, context)
+        for peer in peers where !informed.contains(peer) {
+            informed.insert(peer)
+            effects.send(.audit(.gaps(ownGaps)), to: peer)
+        }
+        switch transfer {
+        case .idle: requestPage(among: peers, context, &effects)
+        case .requested(let peer, let deadline) where deadline <= context.now:
+            endTransfer(avoiding: peer, until: context.now + Self.responseTimeout)
+        case .requested, .storing: break
+        }
+    }
+
+    /// The peer may have restarted, and forgotten this member's gaps.
+    mutating func greeted(_ peer: MemberID) { informed.remove(peer) }
+
+    /// Forgets all other peers.
+    mutating func retain(_ peers: Set<MemberID>) {
+        peerGaps = peerGaps.filter { peers.contains($0.key) }
+        retryAt = retryAt.filter { peers.contains($0.key) }
+    }
+
+    mutating func received(
+        _ message: AuditMessage, from peer: MemberID, _ context: MemberContext, _ effects: inout Effects
+    ) {
+        switch message {
+        case .gaps(let gaps): peerGaps[peer] = gaps
+        case .request(let range):
+            let isBusy: Bool = readers.count >= Self.readersMax || readers.contains(peer)
+            guard !isBusy, Self.isDiskHealthy(context) else { return effects.send(.audit(.unavailable), to: peer) }
+            readers.insert(peer)
+            effects.append(.audit(.read(range, for: peer)))
+        case .page(let page):
+            guard case .requested(peer, _) = transfer else { return }
+            transfer = .storing(from: peer)
+            effects.append(.audit(.store(page)))
+        case .unavailable:
+            guard case .requested(peer, _) = transfer else { return }
+            endTransfer(avoiding: peer, until: context.now + Self.delayAfterUnavailable)
+        }
+    }
+
+    mutating func handle(_ event: AuditEvent, _ context: MemberContext, _ effects: inout Effects) {
+        switch event {
+        case .gapsChanged(let gaps, let wanted):
+            ownGaps = gaps
+            self.wanted = wanted
+            informed = []
+        case .read(let page, let peer):
+            readers.remove(peer)
+            effects.send(.audit(page.map(AuditMessage.page) ?? .unavailable), to: peer)
+        case .stored:
+            transfer = .idle
+            if wanted.isEmpty { effects.logNotice("finished copying earlier audit log entries") }
+        case .notStored(let reason):
+            guard case .storing(let peer) = transfer else { return }
+            effects.logWarning(
+                "cannot copy earlier audit log entries", ["from": context.name(of: peer), "reason": reason])
+            endTransfer(avoiding: peer, until: context.now + Self.delayAfterFailure)
+        }
+    }
+
+    /// Returns nil if the remaining voters and replicas have all of the member's entries. Offline members may never return,
+    /// so their copies do not count.
+    func loss(byRemoving member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> AuditLoss? {
+        guard !context.isVerifier(member), !context.setup.isVerifier else { return nil }
+        var known: [MemberID: AuditGaps] = peerGaps
+        known[context.id] = ownGaps
+        var lost = AuditGaps(through: context.appliedIndex).subtracting(known[member] ?? .none)
+        var isCertain: Bool = known[member] != nil
+        for other in context.state.members.values where other.id != member && !other.isVerifier && !other.isLeaving {
+            let isOnline: Bool = other.id == context.id || reports.isReachable(other.id, now: context.now)
+            if isOnline, let gaps = known[other.id] {
+                lost = lost.intersection(gaps)
+            } else {
+                isCertain = false
+            }
+        }
+        return lost.isEmpty ? nil : AuditLoss(entries: lost, isCertain: isCertain)
+    }
+
+    private mutating func requestPage(among peers: [MemberID], _ context: MemberContext, _ effects: inout Effects) {
+        guard Self.isDiskHealthy(context) else { return }
+        for range in wanted.ranges.reversed() {
+            let sources: [MemberID] = peers.filter { canServe($0, range.upperBound, now: context.now) }
+            // Every change waits for the leader, so its disk is the last choice.
+            guard let source = sources.first(where: { $0 != context.raft.leader }) ?? sources.first else { continue }
+            transfer = .requested(from: source, deadline: context.now + Self.responseTimeout)
+            return effects.send(.audit(.request(range)), to: source)
+        }
+    }
+
+    private func canServe(_ peer: MemberID, _ index: LogIndex, now: MonotonicInstant) -> Bool {
+        guard let gaps = peerGaps[peer], gaps.range(containing: index) == nil else { return false }
+        return retryAt[peer, default: now] <= now
+    }
+
+    private mutating func endTransfer(avoiding peer: MemberID, until instant: MonotonicInstant) {
+        transfer = .idle
+        retryAt[peer] = instant
+    }
+
+    private static func isDiskHealthy(_ context: MemberContext) -> Bool {
+        !context.raft.isDiskSlow && context.storageTrouble == nil
+    }
+
+    /// The reachable voters and replicas that understand `AuditMessage`, sorted by ID.
+    private static func participants(_ reports: ReportTable, _ context: MemberContext) -> [MemberID] {
+        context.state.members.values.filter {
+            !$0.isVerifier && reports.supports(featureLevel: featureLevel, $0.id, now: context.now)
+        }.map(\.id).sorted()
+    }
+}
