@@ -1,7 +1,7 @@
 openapi: "3.1.0"
 info:
   title: Credence
-  version: "0.5.0"
+  version: "0.6.0"
   description: "Responses under /1.0 are wrapped in an envelope, whose metadata field holds the result. Later versions may add fields to any result, and values to any x-extensible-enum. Every response has the headers Credence-Member, Credence-Index, Credence-Age and X-Request-Id. A request may set Credence-Min-Index, Credence-Timeout (5, 5s or 250ms), Idempotency-Key (for writes) and ?consistency=linearizable (for GET). x-credence-scope is the scope that an operation requires, x-credence-role is the permission with which a role can use it, and x-credence-needs lists the other credentials that it accepts (see docs/reference/permissions.md). Under /1.0, a request without credentials gets 403, as in Incus. Any operation may return 405, 408, 414 or 431 for a request that is invalid at the HTTP level."
   license:
     name: Apache-2.0
@@ -4851,7 +4851,7 @@ paths:
           content:
             "application/json":
               schema:
-                "$ref": "#/components/schemas/EmptyResponse"
+                "$ref": "#/components/schemas/MemberRemovalResponse"
         "400":
           description: "Invalid request; the error gives the reason"
           content:
@@ -14210,6 +14210,21 @@ components:
           type: string
           description: "The subject of the token, if it is stored."
       description: "An entry of the audit log."
+    AuditGap:
+      type: object
+      required:
+        - first
+        - last
+      properties:
+        first:
+          type: integer
+          format: int64
+          description: "The index of the first missing entry."
+        last:
+          type: integer
+          format: int64
+          description: "The index of the last missing entry."
+      description: "Consecutive entries that a member's audit log lacks."
     AuditHead:
       type: object
       required:
@@ -14242,6 +14257,11 @@ components:
         refused_calls:
           type: integer
           format: int64
+        missing:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AuditGap"
+          description: "The entries that this member lacks. Absent if it has all of them."
       description: "The extent of a member's audit log."
     AuditHeadResponse:
       type: object
@@ -14299,7 +14319,12 @@ components:
             - integer
             - "null"
           format: int64
-      description: "One page of the audit log. With before, it has only entries and next_before."
+        missing:
+          type: array
+          items:
+            "$ref": "#/components/schemas/AuditGap"
+          description: "The entries that this member lacks. Absent if it has all of them."
+      description: "One page of the audit log. With before, it has only entries, next_before and missing."
     AuditPageResponse:
       type: object
       required:
@@ -16821,6 +16846,9 @@ components:
             - voter
             - replica
           description: "The requested role."
+        removal_warning:
+          type: string
+          description: "Present if removing the member could lose audit log entries. Lists omit it."
       description: "A member of the cluster."
     MemberEffect:
       type: object
@@ -16844,6 +16872,41 @@ components:
           format: int64
           description: "Milliseconds that the member took to apply the revocation."
       description: "Whether one member enforces a revocation."
+    MemberRemoval:
+      type: object
+      properties:
+        warning:
+          type: string
+          description: "Present if the member may have had the last copy of audit log entries."
+      description: "The result of removing a member."
+    MemberRemovalResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/MemberRemoval"
+      description: "An envelope whose metadata field holds the result."
     MemberResponse:
       type: object
       required:

@@ -27,6 +27,10 @@ extension ClusterTests {
             }
         }
 
+        private func awaitAllEntries(on member: Member) async throws {
+            _ = try await eventually("\(member.name) has all entries") { try await head(member)["from_index"] == 1 ? true : nil }
+        }
+
         private func expectVerified(_ member: Member, from index: Int64 = 1, _ arguments: String...) async throws {
             let verified = try await Command.run(
                 Binary.path, ["audit", "verify", "--format", "json"] + arguments, environment: ["CREDENCE_ADDRESS": "unix:\(member.socket)"])
@@ -74,12 +78,10 @@ extension ClusterTests {
                     chains.insert(answer.metadata["entries"]?.arrayValue?.first?["chain"]?.stringValue ?? "none of \(member.name)")
                 }
                 #expect(chains.count == 1, "\(chains)")
-                // The two that were there from the start hold all of it; so does one that joined before the cut.
                 for member in members {
-                    let from = try #require(try await head(member)["from_index"]?.integerValue)
-                    try await expectVerified(member, from: from)
+                    try await awaitAllEntries(on: member)
+                    try await expectVerified(member)
                 }
-                try await expectVerified(members[0])
 
                 let listed = try await members[1].operate("audit", "list", "--kind", "revoke", "--limit", "1000", "--format", "json")
                 let entries = (try JSON(parsing: listed.output).arrayValue ?? []).filter { $0["outcome"] != "repeated" }
@@ -171,7 +173,47 @@ extension ClusterTests {
             }
         }
 
-        @Test("a member that joined by snapshot begins its record there and says so; one with --audit-keep forgets the oldest")
+        @Test("a member that joined by snapshot copies the earlier entries, which outlive the first member")
+        func backfill() async throws {
+            try await withCluster(["m1"], arguments: Self.keep) { cluster in
+                let first = await cluster[0]
+                try await change(first, count: 40)
+                try await awaitArchive(of: first, through: 30)
+                let expected = try await first.operate("audit", "list", "--kind", "revoke", "--format", "json")
+                let second = try await cluster.join("m2", with: cluster.joinToken(for: "m2", madeOn: first))
+                try await cluster.awaitVoters(2, accordingTo: first)
+                #expect(Files.text(second.log).contains("replaced the log and state with a snapshot"))
+                try await awaitAllEntries(on: second)
+                let removed = try await second.operate("cluster", "remove", "m1", "--yes")
+                #expect(removed.exitCode == 0 && !removed.errorOutput.contains("audit"), "\(removed.transcript)")
+                let listed = try await second.operate("audit", "list", "--kind", "revoke", "--format", "json")
+                #expect(listed.output == expected.output && listed.errorOutput.isEmpty)
+                try await expectVerified(second)
+            }
+        }
+
+        @Test("a verifier names the entries that it missed, and lists those on both sides of the gap")
+        func gap() async throws {
+            try await withCluster(["m1"], arguments: ["--log-keep", "16"]) { cluster in
+                let first = await cluster[0]
+                let token = try await cluster.joinToken(for: "v", madeOn: first, options: ["--verifier"])
+                let verifier = try await cluster.join("v", with: token)
+                _ = try await cluster.end(verifier, by: .terminate)
+                try await change(first, count: 60)
+                try await awaitArchive(of: first, through: 30)
+                try await cluster.start(verifier)
+                try await change(first, count: 1, from: 100)
+                let last = try #require(try await head(first)["index"]?.integerValue)
+                let path = "/1.0/audit?before=\(last + 1)&limit=20"
+                let page = try await verifier.callLocally("GET", path, options: ["--header", "Credence-Min-Index: \(last)"]).metadata
+                let gap = try #require(page["missing"]?.arrayValue?.first)
+                let missing = try #require(gap["first"]?.integerValue)...#require(gap["last"]?.integerValue)
+                #expect(missing.lowerBound > 1)
+                #expect(page["entries"]?.arrayValue?.compactMap { $0["index"]?.integerValue } == (1...last).reversed().filter { !missing.contains($0) })
+            }
+        }
+
+        @Test("a member with --audit-keep lacks the oldest entries and says so, and removing their last holder warns")
         func beginnings() async throws {
             try await withCluster(["m1"], arguments: Self.keep) { cluster in
                 let first = await cluster[0]
@@ -191,6 +233,19 @@ extension ClusterTests {
                 let verified = try await second.operate("audit", "verify")
                 #expect(verified.exitCode == 0 && !verified.output.contains("entries 1 to"), "\(from): \(verified.transcript)")
                 try await expectVerified(first)
+
+                for command in [["audit", "list"], ["audit", "export", "\(cluster.directory)/partial"]] {
+                    let done = try await second.operate(command)
+                    #expect(done.exitCode == 0 && done.errorOutput.contains("lacks the entries 1 to"), "\(done.transcript)")
+                }
+                let removed = try await second.operate("cluster", "remove", "m1", "--yes")
+                #expect(removed.exitCode == 0 && removed.errorOutput.contains("Only m1 has the audit log entries 1 to"), "\(removed.transcript)")
+                // The warning's advice must work after the removal.
+                _ = try await cluster.end(first, by: .terminate)
+                let export = "\(cluster.directory)/whole"
+                let exported = try await Command.run(Binary.path, ["audit", "export", export, "--from-directory", first.data])
+                #expect(exported.exitCode == 0, "\(exported.transcript)")
+                try await expectVerified(first, from: 1, "--file", export)
             }
         }
     }

@@ -6,8 +6,10 @@ import tempfile
 
 import crowd
 import looks
+from browser import Browser
+from desk import Desk
 from flow import flow
-from members import until
+from members import Cluster, until
 from samples import mint
 
 BANNER_COLOR = "getComputedStyle(document.querySelector('.banner')).backgroundColor"
@@ -81,6 +83,27 @@ def replace_member(desk, cluster):
     new.start("--join", token)
     cluster.members[cluster.members.index(lost)] = new
     page.sees("3 of 3 voters are online")
+
+
+@flow("an incomplete audit log says so, and removing the member with the oldest entries warns")
+def incomplete_audit_log(_, shared):
+    with Cluster(shared.binary, options=[*shared.options, "--log-keep", "4"]) as cluster, Browser(cluster.public_key_pin()) as browser:
+        for member in cluster.members[:2]:
+            member.stop()
+            member.start("--audit-keep", "5")
+            until("all members are ready", lambda: all(one.is_ready() for one in cluster.members))
+        for number in range(40):
+            mint(cluster, subject="fleet", name=f"device-{number}")
+        until("only m3 has the oldest entries", lambda: "Only m3" in cluster.members[0].get("/1.0/cluster/members/m3").get("removal_warning", ""))
+        desk = Desk(browser, cluster)
+        page = desk.admin("audit")
+        page.sees("It lacks the entries 1 to")
+        page.press("Verify integrity")
+        page.sees("are intact")
+        desk.go(page, "members/m3")
+        page.open_dialog("Remove")
+        page.sees("credence audit export FILE")
+        assert not desk.complaints()
 
 
 @flow("long lists are shown 100 rows at a time", long=True)

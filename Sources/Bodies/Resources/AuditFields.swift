@@ -10,18 +10,32 @@ package struct AuditHeadFields: Fields {
     package let archivedThrough = Field("archived_through", .integer)
     package let trouble = NullableField("trouble", .string)
     package let refusedCalls = Field("refused_calls", .integer)
+    package let missing = OptionalField(
+        "missing", .objects(AuditGapFields.self), "The entries that this member lacks. Absent if it has all of them.")
 
     package init() {}
 }
 
 package struct AuditPageFields: Fields {
-    package static let summary: String = "One page of the audit log. With before, it has only entries and next_before."
+    package static let summary: String =
+        "One page of the audit log. With before, it has only entries, next_before and missing."
 
     package let entries = Field("entries", .objects(AuditEntryFields.self))
     package let base = NullableField("base", .object(AuditPositionFields.self), mayBeOmitted: true)
     package let through = OptionalField("through", .integer)
     package let nextAfter = NullableField("next_after", .integer, mayBeOmitted: true)
     package let nextBefore = NullableField("next_before", .integer, mayBeOmitted: true)
+    package let missing = OptionalField(
+        "missing", .objects(AuditGapFields.self), "The entries that this member lacks. Absent if it has all of them.")
+
+    package init() {}
+}
+
+package struct AuditGapFields: Fields {
+    package static let summary: String = "Consecutive entries that a member's audit log lacks."
+
+    package let first = Field("first", .integer, "The index of the first missing entry.")
+    package let last = Field("last", .integer, "The index of the last missing entry.")
 
     package init() {}
 }

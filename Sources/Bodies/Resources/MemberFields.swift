@@ -17,6 +17,17 @@ package struct MemberFields: Fields {
     package let config = Field("config", .map(.string))
     package let groups = Field("groups", .strings)
     package let role = Field("role", .values(RoleWish.self), "The requested role.")
+    package let removalWarning = OptionalField(
+        "removal_warning", .string, "Present if removing the member could lose audit log entries. Lists omit it.")
+
+    package init() {}
+}
+
+package struct MemberRemovalFields: Fields {
+    package static let summary: String = "The result of removing a member."
+
+    package let warning = OptionalField(
+        "warning", .string, "Present if the member may have had the last copy of audit log entries.")
 
     package init() {}
 }

@@ -198,6 +198,9 @@ extension ClusterCommand {
             guard let member = before.first(where: { $0.name == name }) else {
                 throw .refused("Cluster member not found; see `credence cluster list`")
             }
+            if let warning = try await remote.get(ClusterCommand.path(name), as: MemberFields.self).removalWarning {
+                Terminal.error("WARNING: \(Table.printable(warning))")
+            }
             if !yes { try Terminal.confirm("Remove \(name) from the cluster? Its data directory cannot be used afterwards.") }
             _ = try await remote.delete(ClusterCommand.path(name))
             guard member.role != "verifier" else { return Terminal.error("removed \(name). It was a verifier and held none of the cluster's keys") }

@@ -1,6 +1,6 @@
 // The dialogs that manage members and download a backup.
 
-import { patch, path, post, remove, request } from './api.js';
+import { get, patch, path, post, remove, request } from './api.js';
 import { openDialog, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { encodeInvitation } from './invitations.js';
@@ -8,6 +8,7 @@ import { presentSecret } from './secret.js';
 import { cli } from './shell.js';
 import { dateTime } from './text.js';
 import { member } from './transport.js';
+import { notice } from './widgets.js';
 
 const backupTimeoutMs = 600_000;
 const downloadStartMs = 60_000;
@@ -23,9 +24,19 @@ export const addMember = () => openDialog({
     h('p.small.muted', `It can be used once, until ${dateTime(metadata.expiresAt)} UTC.`)),
 });
 
-export const removeMember = ({ name }) => openDialog({
+export async function removeMember({ name }) {
+  const warning = await get(path`/cluster/members/${name}`).then(
+    record => record.removal_warning,
+    () => `The console could not check whether other members have all entries. To keep them, run \`credence audit export FILE\` on ${name}.`);
+  confirmRemoval(name, warning);
+}
+
+const confirmRemoval = (name, warning) => openDialog({
   title: `Remove member ${name}?`,
-  description: 'The member can no longer vote or authenticate to the cluster. To rejoin, it needs an empty data directory and a new join token.',
+  description: [
+    'The member can no longer vote or authenticate to the cluster. To rejoin, it needs an empty data directory and a new join token.',
+    warning && notice('warn', 'Export the audit log first', h('p', warning.split('`').map((part, i) => (i % 2 ? h('code', part) : part)))),
+  ],
   confirmation: () => name,
   command: () => cli('cluster remove', {}, name),
   button: 'Remove', isDestructive: true,

@@ -27,16 +27,22 @@ async function nextHash(previous, entry) {
 /**
  * Yields the progress after each page of entries.
  *
- * @returns {AsyncGenerator<{ first: number, index: number, last: number, hash: string }>}
+ * @returns {AsyncGenerator<{ verified: { first: number, last: number }[], index: number, last: number, hash: string }>}
  * @throws {BrokenChain}
  */
 export async function* verifyChain() {
   const { index: last } = await get('/audit/head');
-  let hash = null, index = 0, first = 0;
+  const verified = [];
+  let hash = null, index = 0;
   for (let after = 0; after != null;) {
     const page = await get('/audit', { after, limit: pageSize, raw: 1 });
     if (!page.entries.length) return;
-    if (hash == null) [hash, index, first] = [page.base.chain, page.base.index, page.base.index + 1];
+    const followsGap = page.base.index > index && page.missing?.some(gap => gap.first <= index + 1 && page.base.index <= gap.last);
+    if (hash == null || followsGap) {
+      hash = page.base.chain;
+      index = page.base.index;
+      verified.push({ first: index + 1, last: index });
+    }
     if (page.base.index !== index || page.base.chain !== hash) throw new BrokenChain(index + 1, 'does not follow the previous entry');
     for (const entry of page.entries) {
       if (entry.index !== index + 1) throw new BrokenChain(index + 1, 'is missing');
@@ -45,6 +51,7 @@ export async function* verifyChain() {
       index = entry.index;
     }
     after = page.next_after;
-    yield { first, index, last, hash };
+    verified.at(-1).last = index;
+    yield { verified, index, last, hash };
   }
 }

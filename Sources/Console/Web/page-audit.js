@@ -28,6 +28,7 @@ export default async view => {
   return [
     pageHeader(view.title, 'Every change to the cluster, newest first. The entries form a hash chain, so that tampering can be detected.',
       h('button', { onclick: () => verify(view), disabled: state.isVerifying }, 'Verify integrity')),
+    page.missing && incomplete(page.missing),
     h('div', { role: 'status', hidden: !state.report }, state.report?.()),
     panel(null, null,
       searchForm(view, { name: 'actor', label: 'Actor' }, { name: 'subject', label: 'Subject' }, { name: 'kind', label: 'Type', options: kinds },
@@ -40,6 +41,11 @@ export default async view => {
       pager(view, 'before', page.next_before)),
   ];
 };
+
+const ranges = gaps => gaps.map(({ first, last }) => `${number(first)} to ${number(last)}`).join(', ');
+
+const incomplete = missing => notice('warn', 'This member’s audit log is incomplete',
+  h('p', `It lacks the entries ${ranges(missing)}. Another member or an earlier export may have them.`));
 
 async function verify({ state, refresh }) {
   const report = (render, isVerifying) => {
@@ -61,6 +67,6 @@ async function verify({ state, refresh }) {
   }
 }
 
-const intact = ({ first, index, hash }) => notice('ok', `Entries ${number(first)} to ${number(index)} are intact`,
+const intact = ({ verified, index, hash }) => notice('ok', `Entries ${ranges(verified)} are intact`,
   h('p', `The hash at index ${number(index)} starts with `, h('code', hash.slice(0, 16)), '. It must be the same on every member. To check from the CLI, run:'),
   copyable('credence audit verify'));

@@ -30,16 +30,18 @@ extension AuditCommand {
             guard Self.limitRange.contains(limit) else { throw .usage("--limit must be a number from 1 to \(Self.limitRange.upperBound)") }
             let query = try filter.query(now: WallClock.nowSeconds())
             var pages = AuditPages(remote: try connection.remote(), query: query + "&limit=1000")
+            let head: AuditPages.Head = try await pages.head()
             // Without a filter the newest are known by their index.
-            if query.isEmpty { pages.after = max(0, try await pages.head().index - Int64(limit)) }
+            if query.isEmpty { pages.after = max(0, head.index - Int64(limit)) }
             var newest: [Body<AuditEntryFields>] = []
-            var isCut: Bool = pages.after > 0
+            var isCut: Bool = pages.after >= head.missing.firstStored
             while let page = try await pages.next() {
                 newest += page.entries
                 isCut = isCut || newest.count > limit
                 newest.removeFirst(max(0, newest.count - limit))
             }
             connection.format.show(newest, columns: AuditTable.columns)
+            head.missing.warn()
             if isCut { Terminal.error("Only the newest \(newest.count) entries are shown. Raise --limit to see more.") }
             if newest.isEmpty, filter.actor != nil { Terminal.error("No entry has this actor. If it was renamed or deleted, try its ID or fingerprint.") }
         }
@@ -67,7 +69,9 @@ extension AuditCommand {
         func perform() async throws(CommandFailure) {
             let query = try filter.query(now: WallClock.nowSeconds())
             var pages = AuditPages(remote: try connection.remote(), query: query + "&wait=\(Self.waitSeconds)")
-            pages.after = if let after { after } else { try await pages.head().index }
+            let extent: AuditPages.Head = try await pages.head()
+            pages.after = after ?? extent.index
+            extent.missing.warn(after: pages.after)
             if let head = AuditTable.head(connection.format) { Terminal.out(head) }
             while true {
                 for entry in try await pages.waitForMore().entries {

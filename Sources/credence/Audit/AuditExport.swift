@@ -92,6 +92,7 @@ extension AuditCommand {
             }
             try writer.finish(check)
             Terminal.error("exported \(check.entryCount) entries, up to index \(check.index)")
+            if backup == nil { MissingAuditEntries(check).warn() }
         }
     }
 }

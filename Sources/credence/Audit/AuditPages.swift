@@ -10,6 +10,7 @@ struct AuditPages {
     struct Head {
         let index: Int64
         let chain: [UInt8]
+        let missing: MissingAuditEntries
     }
 
     let remote: Remote
@@ -28,7 +29,7 @@ struct AuditPages {
         guard let chain = Hex.decode(head.chain) else {
             throw Self.strange
         }
-        return Head(index: head.index, chain: chain)
+        return Head(index: head.index, chain: chain, missing: MissingAuditEntries(head))
     }
 
     /// Nil when there are no more.

@@ -9,6 +9,7 @@ import TrustStore
 /// window at a time.
 struct AuditBackwards {
     private let query: AuditQuery
+    private let gaps: AuditGaps
     private let exchange: Exchange
     /// The entries before this index have not been scanned yet.
     private var end: LogIndex
@@ -16,13 +17,14 @@ struct AuditBackwards {
     private var scanned = 0
     private var isAtBeginning = false
 
-    init(_ query: AuditQuery, before: LogIndex?, _ exchange: Exchange) {
+    init(_ query: AuditQuery, before: LogIndex?, gaps: AuditGaps, _ exchange: Exchange) {
         self.query = query
+        self.gaps = gaps
         self.exchange = exchange
         end = min(before ?? .max, exchange.view.index.next)
     }
 
-    consuming func answer() async throws(Problem) -> Answer {
+    consuming func read() async throws(Problem) -> Body<AuditPageFields> {
         var search = AuditTimeSearch(query, in: exchange.state)
         while items.count < query.limit, !isAtBeginning, scanned < AuditQuery.scannedMax {
             if end > LogIndex(1) {
@@ -36,7 +38,7 @@ struct AuditBackwards {
         var page = Body<AuditPageFields>()
         page.entries = shown.map(\.body)
         page.nextBefore = next.map { Int64(clamping: $0.rawValue) }
-        return .sync(page.json)
+        return page
     }
 
     private mutating func readWindow() async throws(Problem) {
@@ -58,15 +60,12 @@ struct AuditBackwards {
                 throw Problem(error)
             }
             guard let run, let newest = run.records.last?.entry.index else { break }
-            // A gap means that the audit log starts here, so any earlier records are discarded.
-            if let first = run.records.first?.entry.index, first > after.next { records = [] }
             records += run.records
             after = newest
         }
         scanned += Int(size)
-        let first = records.first?.entry.index
-        isAtBeginning = start == .zero || first.map { $0 > start.next } ?? true
-        end = start.next
+        end = gaps.range(containing: start)?.lowerBound ?? start.next
+        isAtBeginning = end <= LogIndex(1)
         items += try await AuditPage.shown(records, query, exchange, exchange.view.state).reversed()
     }
 }

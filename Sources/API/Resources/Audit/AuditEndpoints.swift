@@ -13,15 +13,21 @@ enum AuditEndpoints {
         .getWaiting("/1.0/audit", listing) { (exchange) async throws(Problem) in
             var query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
             if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
-            if let before = query.before { return try await AuditBackwards(query, before: before, exchange).answer() }
-            return try await AuditPage(query, exchange).answer()
+            let gaps: AuditGaps = try await head(of: exchange.member).gaps
+            var page: Body<AuditPageFields>
+            if let before = query.before {
+                page = try await AuditBackwards(query, before: before, gaps: gaps, exchange).read()
+            } else {
+                page = try await AuditPage(query, exchange).read()
+            }
+            page.missing = describe(gaps)
+            return .sync(page.json)
         },
         .getWaiting("/1.0/audit/head", EndpointDocument(
             id: "getAuditHead", tag: .audit, access: .admin, role: .audit, availability: .onVerifierSocket, result: AuditHeadFields.schema,
             summary: "Get the first and last positions of this member's audit log")) {
             (exchange) async throws(Problem) in
-            let head: AuditHead
-            do throws(AuditError) { head = try await exchange.member.auditHead() } catch { throw Problem(error) }
+            let head: AuditHead = try await head(of: exchange.member)
             var body = Body<AuditHeadFields>()
             body.index = Int64(clamping: head.end.position.index.rawValue)
             body.term = Int64(clamping: head.end.position.term.rawValue)
@@ -30,6 +36,7 @@ enum AuditEndpoints {
             body.archivedThrough = Int64(clamping: head.archivedThrough.rawValue)
             body.trouble = head.trouble
             body.refusedCalls = Int64(clamping: exchange.settings.counters.refusedCallsCount)
+            body.missing = describe(head.gaps)
             return .sync(body.json)
         },
     ]
@@ -39,6 +46,20 @@ enum AuditEndpoints {
         summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). "
             + "through is the last entry scanned, and base is the position that precedes the first entry scanned",
         query: EndpointDocument.Parameter.audit)
+
+    private static func head(of member: Member) async throws(Problem) -> AuditHead {
+        do throws(AuditError) { return try await member.auditHead() } catch { throw Problem(error) }
+    }
+
+    private static func describe(_ gaps: AuditGaps) -> [Body<AuditGapFields>]? {
+        guard !gaps.isEmpty else { return nil }
+        return gaps.ranges.map { range in
+            Body {
+                $0.first = Int64(clamping: range.lowerBound.rawValue)
+                $0.last = Int64(clamping: range.upperBound.rawValue)
+            }
+        }
+    }
 }
 
 /// One answer to `GET /1.0/audit`, put together from as many reads as its bounds allow.
@@ -57,7 +78,7 @@ struct AuditPage {
         after = query.after
     }
 
-    consuming func answer() async throws(Problem) -> Answer {
+    consuming func read() async throws(Problem) -> Body<AuditPageFields> {
         try await waitForMore()
         // What this member has applied by now; behind it there may be entries that are not committed.
         let view = exchange.member.view
@@ -71,7 +92,7 @@ struct AuditPage {
         page.base = base
         page.through = Int64(clamping: after.rawValue)
         page.nextAfter = isAtEnd ? nil : page.through
-        return .sync(page.json)
+        return page
     }
 
     private func waitForMore() async throws(Problem) {

@@ -11,7 +11,7 @@ struct MemberDescription {
     /// For so long a member vouches by what it knew.
     let stalenessMax: Int64
 
-    var json: JSON {
+    var body: Body<MemberFields> {
         Body<MemberFields> {
             $0.serverName = record.name
             $0.url = record.addresses.first.map { "https://\($0)" } ?? ""
@@ -27,7 +27,7 @@ struct MemberDescription {
             $0.config = [:]
             $0.groups = ["default"]
             $0.role = record.role.rawValue
-        }.json
+        }
     }
 
     private var own: MemberStatus? { status.members.first { $0.id == record.id } }

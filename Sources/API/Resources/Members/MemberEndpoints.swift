@@ -18,14 +18,16 @@ enum MemberEndpoints {
                 return .sync(.strings(members.map { "\(path)/\($0.name)" }))
             }
             let status = await exchange.member.status(), bound = exchange.state.settings.maxStalenessMilliseconds
-            return .sync(.array(members.map { MemberDescription(record: $0, status: status, stalenessMax: bound).json }))
+            return .sync(.array(members.map { MemberDescription(record: $0, status: status, stalenessMax: bound).body.json }))
         },
         .getWaiting("\(path)/{name}", EndpointDocument(id: "getMember", tag: .members, access: .scopeOrRestricted(.read), result: MemberFields.schema, summary: "Get a member")) {
             (exchange) async throws(Problem) in
             let record = try MemberResource(exchange: exchange).memberOfPath()
             let description = MemberDescription(
                 record: record, status: await exchange.member.status(), stalenessMax: exchange.state.settings.maxStalenessMilliseconds)
-            return Answer.sync(description.json).with(.eTag, MemberResource(exchange: exchange).entityTag(of: record, isVoter: description.isVoter))
+            var body: Body<MemberFields> = description.body
+            body.removalWarning = await RemovalWarning.text(for: record, on: exchange.member)
+            return Answer.sync(body.json).with(.eTag, MemberResource(exchange: exchange).entityTag(of: record, isVoter: description.isVoter))
         },
         .put("\(path)/{name}", replacement, reading: MemberChangeFields.self) { (exchange, body) async throws(Problem) in
             guard body.roles != nil || body.role != nil, body.groups != nil else {
@@ -46,12 +48,14 @@ enum MemberEndpoints {
             let record = try MemberResource(exchange: exchange).memberOfPath()
             let version = try await MemberResource(exchange: exchange).expectedVersion(of: record)
             let requestID = try exchange.requestID
+            var result = Body<MemberRemovalFields>()
+            result.warning = await RemovalWarning.text(for: record, on: exchange.member)
             do throws(RemovalError) {
                 try await exchange.member.removeMember(record.id, expectedVersion: version, by: exchange.actor, requestID: requestID)
             } catch {
                 throw Problem(error)
             }
-            return .sync(.object([:]))
+            return .sync(result.json)
         },
     ]
 
@@ -74,7 +78,7 @@ enum MemberEndpoints {
         statuses: [201, 404, 409, 412])
 
     private static let removal = EndpointDocument(
-        id: "deleteMember", tag: .members, access: .admin, result: .empty,
+        id: "deleteMember", tag: .members, access: .admin, result: MemberRemovalFields.schema,
         summary: "Remove a member, even if it is offline or the leader. Responds once the member's key no longer grants any access. Fails if too few reachable voters would remain",
         statuses: [200, 404, 409, 503])
 }

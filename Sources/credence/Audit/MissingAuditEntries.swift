@@ -1,0 +1,39 @@
+import Bodies
+import Commands
+
+/// The entries that a member's audit log lacks.
+struct MissingAuditEntries {
+    private var ranges: [(first: Int64, last: Int64)] = []
+
+    init(_ head: Body<AuditHeadFields>) {
+        if let missing = head.missing {
+            ranges = missing.map { ($0.first, $0.last) }
+        } else if head.fromIndex > 1 {
+            // Members before 0.6.0 report only where their last gap ends.
+            ranges = [(1, head.fromIndex - 1)]
+        }
+    }
+
+    init(_ check: AuditCheck) {
+        var end: Int64 = 0
+        for stretch in check.stretches {
+            if end < stretch.after { ranges.append((end + 1, stretch.after)) }
+            end = stretch.end
+        }
+    }
+
+    /// The index of the oldest entry that the member has.
+    var firstStored: Int64 {
+        guard let oldest = ranges.first, oldest.first == 1 else { return 1 }
+        return min(oldest.last, .max - 1) + 1
+    }
+
+    /// Prints a warning if an entry after this index is missing.
+    func warn(after index: Int64 = 0) {
+        let list: [String] = ranges.filter { $0.last > index }.map { "\($0.first) to \($0.last)" }
+        guard !list.isEmpty else { return }
+        Terminal.error(
+            "WARNING: this member's audit log lacks the entries \(list.joined(separator: ", ")). Another member or an earlier export may have them."
+        )
+    }
+}
