@@ -1,0 +1,26 @@
+# shellcheck shell=bash
+# Functions for the steps of script.txt. $0 is the CLI under test.
+
+credence() { "$0" "$@"; }
+
+new_key() { credence token create --api-key --name "$1" --subject "customer/$1" --scope orders --audience api "${@:2}"; } # name option...
+
+legacy_key() { printf 'sk_live_0123456789abcdef0123456789abcdef_%s' "$1"; } # label
+
+is_rejected() { # token
+    credence token verify "$1" >/dev/null
+    [ "$?" = 4 ]
+}
+
+# Imports a file in which HASH stands for the hash of a key, and prints what the key then grants.
+imports() { # label line...
+    local hash
+    hash="$(legacy_key "$1" | sha256sum | cut -c 1-64)"
+    printf '%s\n' "${@:2}" | sed "s/HASH/$hash/" | credence token import - --audience api >/dev/null &&
+        credence token verify "$(legacy_key "$1")" --format json | jq --compact-output '[.subject, .scopes, .claims.aud, .claims.metadata]'
+}
+
+# Pipes a text in which SECRET stands for the token into `credence revoke -`, and checks the effect.
+revokes_in() { # token line...
+    printf '%s\n' "${@:2}" | sed "s/SECRET/$1/" | credence revoke - >/dev/null && is_rejected "$1"
+}
