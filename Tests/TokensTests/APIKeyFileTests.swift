@@ -105,7 +105,8 @@ struct APIKeyFileTests {
         "a list can have spaces around its names, apostrophes and placeholders",
         arguments: [
             ("{one, two}", ["one", "two"]), (#"{ "one" , "two" }"#, ["one", "two"]), ("{o'hare}", ["o'hare"]),
-            ("{tenant}:read", ["{tenant}:read"]),
+            ("{tenant}:read", ["{tenant}:read"]), (#"{"users/{id}",b}"#, ["users/{id}", "b"]),
+            ("{one two}", ["one", "two"]),
         ])
     func lists(cell: String, names: [String]) throws {
         let keys = try Self.keys(Array("sha256|subject|scopes|audience\n\(Self.hex)|a|\(cell)|\(cell)".utf8))

@@ -59,7 +59,7 @@ struct APIKeyImportCommand: Verb {
         if sample { try checkSample(among: keys) }
         if let line = keys.possiblyEscapedLine {
             Terminal.error(
-                "WARNING: line \(line) of \(fileName) has a backslash, which is imported literally. If that is wrong, \(APIKeyFile.escapingAdvice), and pass --update."
+                "WARNING: line \(line) of \(fileName) has a backslash, which is imported literally. If the database added it as an escape, export with `psql --csv` or `mysql --raw`, and import again with --update."
             )
         }
         if keys.hasWildcard {

@@ -11,7 +11,7 @@ package struct APIKeyFile: Sendable {
 
     /// The format is chosen once this much has been read.
     private static let startBytes: Int = 1_024
-    package static let escapingAdvice: String =
+    private static let escapingAdvice: String =
         "backslashes may have been doubled, as mysql and COPY in text format do; export CSV with `psql --csv`, or JSON_OBJECT rows with `mysql --raw --skip-column-names`"
 
     /// The values of the fields that an entry does not have.

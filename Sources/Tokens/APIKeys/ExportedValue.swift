@@ -35,13 +35,17 @@ enum ExportedValue {
         var names: [String] = []
         for part in text.dropFirst().dropLast().split(separator: ",") {
             let element: String = PlainText.trimmed(String(part))
-            guard !element.isEmpty else { continue }
-            let isQuoted: Bool = element.first == "\"" && element.last == "\""
-            let name: String = isQuoted ? String(element.dropFirst().dropLast()) : element
-            guard element != "NULL", name.first != "'", !name.contains(where: "\"{}\\".contains) else {
-                throw unreadable
+            if element.first == "\"", element.last == "\"" {
+                let name = String(element.dropFirst().dropLast())
+                guard !name.contains(where: "\"\\".contains) else { throw unreadable }
+                names.append(name)
+            } else {
+                guard element != "NULL", element.first != "'", !element.contains(where: "\"{}\\".contains) else {
+                    throw unreadable
+                }
+                // PostgreSQL would have quoted a name with a space.
+                names += element.split(separator: " ").map(String.init)
             }
-            names.append(name)
         }
         return .strings(names)
     }
