@@ -202,6 +202,8 @@ extension ClusterTests {
                 try await change(first, count: 60)
                 try await awaitArchive(of: first, through: 30)
                 try await cluster.start(verifier)
+                let verified = try await verifier.operate("audit", "verify")
+                #expect(verified.exitCode == 0 && verified.output.contains("received a snapshot"), "\(verified.transcript)")
                 try await change(first, count: 1, from: 100)
                 let last = try #require(try await head(first)["index"]?.integerValue)
                 let path = "/1.0/audit?before=\(last + 1)&limit=20"
@@ -234,7 +236,11 @@ extension ClusterTests {
                 #expect(verified.exitCode == 0 && !verified.output.contains("entries 1 to"), "\(from): \(verified.transcript)")
                 try await expectVerified(first)
 
-                for command in [["audit", "list"], ["audit", "export", "\(cluster.directory)/partial"]] {
+                for options in [["--limit", "2"], ["--since", "2090-01-01"]] {
+                    let recent = try await second.operate(["audit", "list"] + options)
+                    #expect(recent.exitCode == 0 && !recent.errorOutput.contains("lacks"), "\(recent.transcript)")
+                }
+                for command in [["audit", "list"], ["audit", "list", "--since", "1d"], ["audit", "export", "\(cluster.directory)/partial"]] {
                     let done = try await second.operate(command)
                     #expect(done.exitCode == 0 && done.errorOutput.contains("lacks the entries 1 to"), "\(done.transcript)")
                 }

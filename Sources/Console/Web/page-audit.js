@@ -45,7 +45,7 @@ export default async view => {
 const ranges = gaps => gaps.map(({ first, last }) => `${number(first)} to ${number(last)}`).join(', ');
 
 const incomplete = missing => notice('warn', 'This member’s audit log is incomplete',
-  h('p', `It lacks the entries ${ranges(missing)}. Another member or an earlier export may have them.`));
+  h('p', `It lacks the entries ${ranges(missing)}. A snapshot skipped them, or the option audit-keep deleted them. Another member or an earlier export may have them.`));
 
 async function verify({ state, refresh }) {
   const report = (render, isVerifying) => {

@@ -41,9 +41,22 @@ extension AuditCommand {
                 newest.removeFirst(max(0, newest.count - limit))
             }
             connection.format.show(newest, columns: AuditTable.columns)
-            head.missing.warn()
+            if try await periodMayInclude(head.missing, at: pages.remote) {
+                let isFull: Bool = newest.count == limit
+                head.missing.warn(after: isFull ? newest[0].index : 0)
+            }
             if isCut { Terminal.error("Only the newest \(newest.count) entries are shown. Raise --limit to see more.") }
             if newest.isEmpty, filter.actor != nil { Terminal.error("No entry has this actor. If it was renamed or deleted, try its ID or fingerprint.") }
+        }
+
+        /// False if the member has an entry that is newer than the missing ones, and older than `--since`.
+        private func periodMayInclude(_ missing: MissingAuditEntries, at remote: Remote) async throws(CommandFailure) -> Bool {
+            guard let since = filter.since, let last = missing.last else { return true }
+            let start: Int64 = try AuditFilter.seconds(since, now: WallClock.nowSeconds())
+            var following = AuditPages(remote: remote, query: "&limit=100")
+            following.after = last
+            guard let oldest: Int64 = try await following.next()?.entries.compactMap({ $0.time }).first else { return true }
+            return start <= oldest
         }
     }
 

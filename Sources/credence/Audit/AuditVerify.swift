@@ -66,6 +66,10 @@ extension AuditCommand {
                     try each(text)
                 }
             }
+            let endsWithSnapshot: Bool = head.missing.last == head.index
+            if endsWithSnapshot {
+                do throws(AuditFault) { try check.begin(at: head.index, chain: head.chain) } catch { throw failure(error) }
+            }
             guard check.index == head.index else {
                 throw failure(.entry(index: UInt64(check.index + 1), what: "the entry is missing, although the member reports entries up to \(head.index)"))
             }

@@ -28,12 +28,15 @@ struct MissingAuditEntries {
         return min(oldest.last, .max - 1) + 1
     }
 
+    /// The index of the newest missing entry.
+    var last: Int64? { ranges.last?.last }
+
     /// Prints a warning if an entry after this index is missing.
     func warn(after index: Int64 = 0) {
         let list: [String] = ranges.filter { $0.last > index }.map { "\($0.first) to \($0.last)" }
         guard !list.isEmpty else { return }
         Terminal.error(
-            "WARNING: this member's audit log lacks the entries \(list.joined(separator: ", ")). Another member or an earlier export may have them."
+            "WARNING: this member's audit log lacks the entries \(list.joined(separator: ", ")). A snapshot skipped them, or --audit-keep deleted them. Another member or an earlier export may have them."
         )
     }
 }
