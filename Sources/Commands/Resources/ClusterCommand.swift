@@ -198,7 +198,7 @@ extension ClusterCommand {
             guard let member = before.first(where: { $0.name == name }) else {
                 throw .refused("Cluster member not found; see `credence cluster list`")
             }
-            if let warning = try await remote.get(ClusterCommand.path(name), as: MemberFields.self).removalWarning {
+            if member.role != "verifier", let warning = try await auditWarning(remote) {
                 Terminal.error("WARNING: \(Table.printable(warning))")
             }
             if !yes { try Terminal.confirm("Remove \(name) from the cluster? Its data directory cannot be used afterwards.") }
@@ -211,6 +211,14 @@ extension ClusterCommand {
             if voters > 0, voters < 3, voters.isMultiple(of: 2) {
                 Terminal.error("\(voters) voters remain, so the cluster loses its quorum if one fails. Add a member: credence cluster add NAME")
             }
+        }
+
+        private func auditWarning(_ remote: Remote) async throws(CommandFailure) -> String? {
+            guard let version = try await remote.olderVersion(than: 6) else {
+                return try await remote.get(ClusterCommand.path(name), as: MemberFields.self).removalWarning
+            }
+            return "Version \(version) cannot check whether \(name) has the last copy of audit log entries. "
+                + "Run `credence audit export FILE --from-directory DATA_DIRECTORY` there before you delete its data."
         }
     }
 

@@ -108,11 +108,12 @@ struct AuditBackfill {
         guard !context.isVerifier(member), !context.setup.isVerifier else { return nil }
         var known: [MemberID: AuditGaps] = peerGaps
         known[context.id] = ownGaps
-        var lost = AuditGaps(through: context.appliedIndex).subtracting(known[member] ?? .none)
-        var isCertain: Bool = known[member] != nil
+        func isOnline(_ id: MemberID) -> Bool { id == context.id || reports.isReachable(id, now: context.now) }
+        let applied: LogIndex = reports.latest(of: member)?.report.appliedIndex ?? context.appliedIndex
+        var lost = AuditGaps(through: applied).subtracting(known[member] ?? .none)
+        var isCertain: Bool = isOnline(member) && known[member] != nil
         for other in context.state.members.values where other.id != member && !other.isVerifier && !other.isLeaving {
-            let isOnline: Bool = other.id == context.id || reports.isReachable(other.id, now: context.now)
-            if isOnline, let gaps = known[other.id] {
+            if isOnline(other.id), let gaps = known[other.id] {
                 lost = lost.intersection(gaps)
             } else {
                 isCertain = false

@@ -22,6 +22,6 @@ package enum AuditEvent: Equatable, Sendable {
 /// The audit log entries that would leave the cluster with a member.
 package struct AuditLoss: Equatable, Sendable {
     package let entries: AuditGaps
-    /// False if that member, or one that remains, has not reported which entries it has.
+    /// False if that member, or one that remains, is offline or has not reported which entries it has.
     package let isCertain: Bool
 }

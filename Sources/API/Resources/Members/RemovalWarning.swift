@@ -10,6 +10,6 @@ enum RemovalWarning {
             ? "Only \(record.name) has the audit log entries \(loss.entries)."
             : "\(record.name) may have the last copy of the audit log entries \(loss.entries)."
         return finding + " To keep them, run `credence audit export FILE` on \(record.name)."
-            + " If it has stopped, add `--from-directory` with its data directory."
+            + " Once it is removed or stopped, run `credence audit export FILE --from-directory DATA_DIRECTORY` instead."
     }
 }
