@@ -26,12 +26,14 @@ extension ClusterTests {
                 async let newCLI = run(steps, Pairing(name: "cli", port: 18_473, cli: new, server: old), cluster)
                 async let newMember = run(steps, Pairing(name: "srv", port: 18_474, cli: old, server: new), cluster)
                 let expected = try await released
+                let olderCLI = "released CLI, current member"
                 let runs = try await [
                     ("released", expected), ("current", current), ("current CLI, released member", newCLI),
-                    ("released CLI, current member", newMember),
+                    (olderCLI, newMember),
                 ]
                 for (name, results) in runs {
                     for (step, (before, now)) in zip(steps, zip(expected, results)) {
+                        if name == olderCLI, step.needsNewerCLI(than: release) { continue }
                         if step.mayRefuseMember(of: release), now.transcript.contains("this member runs version") {
                             continue
                         }

@@ -3,7 +3,9 @@ import JOSE
 /// One line of `Tests/Released/script.txt`.
 struct ScriptStep {
     /// The columns that a release inserted in the middle of a row, by its feature level. They are released, so they stay.
-    private static let insertedColumns: [Int64: Set<String>] = [5: ["status", "undo_ids", "previous_secrets"]]
+    private static let insertedColumns: [Int64: Set<String>] = [
+        5: ["status", "disabled", "undo_ids", "previous_secrets"]
+    ]
 
     private let featureLevel: Int64
     /// The level of a release in which the step was broken.
@@ -31,6 +33,15 @@ struct ScriptStep {
     /// A member of 0.2.0 cannot plan the revocation of an owner, so later CLIs refuse to send it.
     func mayRefuseMember(of release: Release) -> Bool {
         release.version == "0.2.0" && line.hasPrefix("credence access revoke ")
+    }
+
+    /// The CLI of 0.1.0 cannot read later backups, and that of 0.3.0 cannot apply the later settings that it exports.
+    func needsNewerCLI(than release: Release) -> Bool {
+        switch release.version {
+        case "0.1.0": line.hasPrefix("credence snapshot ")
+        case "0.3.0": line.hasPrefix("credence apply ")
+        default: false
+        }
     }
 
     func lost(from old: String, of release: Release, in new: String) -> [String] {
