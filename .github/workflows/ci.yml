@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade tests build the previous release.
+          # The upgrade tests build the previous releases.
           fetch-depth: 0
           persist-credentials: false
       - name: Prepare the container
@@ -49,7 +49,7 @@ jobs:
         with:
           path: ${{ env.CREDENCE_RELEASED }}
           key: released-${{ runner.arch }}-${{ hashFiles('Tests/Released/releases.json') }}
-      - name: Build the previous release
+      - name: Build the previous releases
         run: Tests/Scripts/build-released "$CREDENCE_RELEASED"
       - name: Run the tests
         run: .ci/run "$SUITE" --fail-on-skip

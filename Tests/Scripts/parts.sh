@@ -21,7 +21,7 @@ end_lanes() {
 trap end_lanes EXIT
 
 skipped() { say "$*" >>"$skips"; }
-skips_are_expected() { ! grep -v -F -f Tests/Scripts/expected-skips.txt "$skips"; }
+skips_are_expected() { ! grep -v -F -f Tests/Scripts/expected-skips.txt "${@/#/--regexp=}" "$skips"; } # other-reason...
 has_passed() { grep -q -x "1 0 [0-9]* $1" "$results"; } # name
 
 progress() { printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
