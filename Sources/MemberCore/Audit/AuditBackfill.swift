@@ -106,13 +106,16 @@ struct AuditBackfill {
     /// so their copies do not count.
     func loss(byRemoving member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> AuditLoss? {
         guard !context.isVerifier(member), !context.setup.isVerifier else { return nil }
+        let others: [MemberRecord] = context.state.members.values.filter { $0.id != member && !$0.isVerifier }
+        // The last voter cannot be removed.
+        guard !others.isEmpty else { return nil }
         var known: [MemberID: AuditGaps] = peerGaps
         known[context.id] = ownGaps
         func isOnline(_ id: MemberID) -> Bool { id == context.id || reports.isReachable(id, now: context.now) }
         let applied: LogIndex = reports.latest(of: member)?.report.appliedIndex ?? context.appliedIndex
         var lost = AuditGaps(through: applied).subtracting(known[member] ?? .none)
         var isCertain: Bool = isOnline(member) && known[member] != nil
-        for other in context.state.members.values where other.id != member && !other.isVerifier && !other.isLeaving {
+        for other in others where !other.isLeaving {
             if isOnline(other.id), let gaps = known[other.id] {
                 lost = lost.intersection(gaps)
             } else {
