@@ -43,7 +43,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "1cf43983f432920b" } }
+metadata: { name: credence, labels: { app: credence }, annotations: { credence/template-hash: "02a083b8db5d6b6f" } }
 spec:
   serviceName: credence-members
   replicas: 3
