@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Functions for the steps of script.txt. $0 is the CLI under test.
 
-credence() { "$0" "$@"; }
+# The CLI of 0.1.0 loses its arguments if libfaketime sets a variable at its start. With env, that happens before the exec.
+credence() { env "$0" "$@"; }
 
 new_key() { credence token create --api-key --name "$1" --subject "customer/$1" --scope orders --audience api "${@:2}"; } # name option...
 
