@@ -25,3 +25,11 @@ imports() { # label line...
 revokes_in() { # token line...
     printf '%s\n' "${@:2}" | sed "s/SECRET/$1/" | credence revoke - >/dev/null && is_rejected "$1"
 }
+
+# Runs the CLI over HTTPS, with a token that has only the role.
+with_role() { # role argument...
+    local server token
+    server="$(curl --silent --unix-socket "${CREDENCE_ADDRESS#unix:}" http://localhost/1.0 | jq .metadata.environment)"
+    token="$(credence token create --subject "$1" --scope "role:$1")"
+    credence "${@:2}" --token "$token" --address "$(jq -r '.addresses[0]' <<<"$server")" --fingerprint "$(jq -r .certificate_fingerprint <<<"$server")"
+}

@@ -9,8 +9,6 @@ struct RevocationInput {
     /// Below the limit of a request body.
     private static let secretsBytesMax: Int = 900_000
     private static let nameBytesMax: Int = 1_024
-    /// A member of 0.4.0 needs one request for each candidate.
-    private static let separateLookupsMax: Int = 1_000
 
     let remote: Remote
     /// The request with its options.
@@ -48,7 +46,8 @@ struct RevocationInput {
                 "the input has \(candidates.count) strings that could be secrets, which is too many for one plan, so nothing was revoked; split it into smaller parts"
             )
         }
-        if try await remote.olderVersion(than: 5) != nil, let secrets = try await lookUp(candidates, from: text) {
+        let lookup = SeparateSecretLookup(remote: remote, base: base)
+        if try await remote.olderVersion(than: 5) != nil, let secrets = try await lookup.find(candidates, in: text) {
             if secrets.count == 1 { return with(text: secrets[0]) }
             if secrets.isEmpty, mayBeName { return with(text: text) }
         }
@@ -57,28 +56,6 @@ struct RevocationInput {
         request.secrets = candidates
         guard mayBeName, try await remote.plan(request).outcome == .noMatch else { return request }
         return with(text: text)
-    }
-
-    /// Returns one secret for each credential that a member of 0.4.0 recognizes. Returns nil if that member could overlook one.
-    private func lookUp(_ candidates: [String], from text: String) async throws(CommandFailure) -> [String]? {
-        guard candidates.count <= Self.separateLookupsMax, !Self.needsNewerMember(text) else { return nil }
-        var secretsByID: [String: String] = [:]
-        for candidate in candidates {
-            for match in try await remote.plan(with(text: candidate)).matches where match.matchedBy == "secret" {
-                secretsByID[match.id] = candidate
-            }
-        }
-        return Array(secretsByID.values)
-    }
-
-    /// True for certificates, join tokens, enrollment tokens, and several tokens of which a role might see only one.
-    private static func needsNewerMember(_ text: String) -> Bool {
-        do throws(PastedToken.Flaw) {
-            _ = try PastedToken.jws(in: text)
-            return try PastedToken.object(in: text) != nil || !LeakedText.certificates(in: text).isEmpty
-        } catch {
-            return true
-        }
     }
 
     private func with(text: String) -> Request {
