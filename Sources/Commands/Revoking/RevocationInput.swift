@@ -51,7 +51,7 @@ struct RevocationInput {
             if secrets.count == 1 { return with(text: secrets[0]) }
             if secrets.isEmpty, mayBeName { return with(text: text) }
         }
-        try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time")
+        try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
         var request: Request = base
         request.secrets = candidates
         guard mayBeName, try await remote.plan(request).outcome == .noMatch else { return request }

@@ -1,5 +1,6 @@
 import Bodies
 import Intake
+import JOSE
 import Notation
 
 /// Finds the secrets in a text with a member of 0.4.0, which looks up only one string per request.
@@ -8,8 +9,8 @@ import Notation
 /// is a secret outside that role's limits.
 struct SeparateSecretLookup {
     private static let requestsMax: Int = 1_000
-    /// The size of the secret in a join or enrollment token, which is written in hexadecimal.
-    private static let joinSecretBytes: Int = 32
+    /// The size of the secret of a join token, an enrollment token or an OAuth client, which is written in hexadecimal.
+    private static let randomSecretBytes: Int = 32
 
     let remote: Remote
     /// The request with its options.
@@ -20,19 +21,29 @@ struct SeparateSecretLookup {
         guard candidates.count <= Self.requestsMax, !Self.needsNewerMember(text) else { return nil }
         var secretsByID: [String: String] = [:]
         var unmatched: [String] = []
-        // The shortest candidate that matches a credential comes last, and is its secret without any surrounding text.
-        for candidate in candidates.sorted(by: { $0.utf8.count > $1.utf8.count }) {
+        for candidate in candidates {
             let matches = try await remote.plan(request(for: candidate)).matches.filter { $0.matchedBy == "secret" }
             for match in matches { secretsByID[match.id] = candidate }
             if matches.isEmpty { unmatched.append(candidate) }
         }
         let secrets = Array(secretsByID.values)
-        guard let secret: String = secrets.first else { return [] }
-        let others: [String] = unmatched.filter { !$0.contains(secret) && !secret.contains($0) }
-        if others.isEmpty { return secrets }
-        let mayHaveJoinSecret: Bool = others.contains { Hex.decode($0)?.count == Self.joinSecretBytes }
-        guard !mayHaveJoinSecret, try await isAdministrator(lookingUp: secret) else { return nil }
-        return secrets
+        guard secrets.count == 1, !unmatched.isEmpty else { return secrets }
+        return try await mayHaveSecret(among: unmatched, besides: secrets[0]) ? nil : secrets
+    }
+
+    private func mayHaveSecret(among unmatched: [String], besides secret: String) async throws(CommandFailure) -> Bool {
+        let hasRandomValue: Bool = unmatched.contains { Hex.decode($0)?.count == Self.randomSecretBytes }
+        if try await isAdministrator(lookingUp: secret) {
+            guard hasRandomValue else { return false }
+            return try await !remote.operations().isEmpty
+        }
+        // A role can verify a token that it cannot see, but it cannot check any other secret.
+        guard !hasRandomValue else { return true }
+        for candidate in unmatched {
+            let verdict: JSON = try await remote.post("/1.0/tokens/verify", ["token": .string(candidate)])
+            if verdict["valid"] != false { return true }
+        }
+        return false
     }
 
     /// Only an administrator may plan the revocation of descendants.

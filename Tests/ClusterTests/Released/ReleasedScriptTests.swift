@@ -51,6 +51,7 @@ extension ClusterTests {
         func severalSecrets(with release: Release) async throws {
             let steps = try [
                 "4 0 imports other sha256,subject HASH,other && new_key first >first",
+                #"4 0 revokes_in "$(new_key logged)" "image=app@sha256:$(openssl rand -hex 32) KEY=SECRET""#,
                 #"4 1 echo "A=$(cat first) B=$(legacy_key other)" | credence revoke -"#,
                 #"4 1 echo "A=$(cat first) B=$(credence cluster add m2)" | credence revoke -"#,
                 #"4 1 echo "A=$(cat first) B=$(credence cluster add m3 | base64 -d | jq -r .secret)" | credence revoke -"#,
@@ -58,7 +59,7 @@ extension ClusterTests {
                 #"4 1 echo "A=$(cat first) B=$(legacy_key other)" | with_role support revoke -"#,
                 #"4 1 { cat first; credence client create billing --scope read; } | with_role support revoke -"#,
                 #"4 0 credence token verify "$(cat first)""#,
-                #"4 0 echo "Authorization: Bearer $(cat first)" | with_role support revoke -"#,
+                #"4 0 echo "export CREDENCE_API_TOKEN=$(cat first)" | with_role support revoke -"#,
                 #"4 0 is_rejected "$(cat first)""#,
             ].map(ScriptStep.init)
             try await withReleasedCluster(release) { cluster in
