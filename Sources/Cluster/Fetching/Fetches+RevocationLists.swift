@@ -35,18 +35,8 @@ extension Fetches {
         let begun = try await change(BeginRevocationList(authority: authority, contents: contents), by: actor)
         let id = begun.result.id
         do throws(ProposeError) {
-            var sequence: Int64 = 0
-            for group in list.serials.groups {
-                let stride = StateLimits.revokedSerialsBytesMax / group.length * group.length
-                var start = 0
-                while start < group.bytes.count {
-                    let end = min(start + stride, group.bytes.count)
-                    let chunk = RevokedSerialsRecord(
-                        list: id, sequence: sequence, length: group.length, bytes: Array(group.bytes[start..<end]))
-                    _ = try await driver.propose(part: chunk, by: actor, timeout: Member.defaultTimeout)
-                    sequence += 1
-                    start = end
-                }
+            for part in await parts(of: list, asList: id) {
+                _ = try await driver.propose(part: part, by: actor, timeout: Member.defaultTimeout)
             }
             return try await change(CommitRevocationList(id: id), by: actor)
         } catch {
@@ -57,6 +47,14 @@ extension Fetches {
             _ = try? await change(RemoveRevocationList(id: id), by: actor)
             throw error
         }
+    }
+
+    /// Comparing two large CRLs takes too long for a request loop, so it runs there only if no other thread is free.
+    private func parts(of list: RevocationList, asList id: String) async -> [any Change] {
+        let plan: @Sendable () -> [any Change] = { [state = shared.view.state] in
+            RevocationListParts.plan(list.serials.groups.map { PackedSerials(length: $0.length, bytes: $0.bytes) }, asList: id, in: state)
+        }
+        return (try? await shared.loop.runLong(plan)) ?? plan()
     }
 
     /// Waits until somebody else has put the same list in force; nil when nobody does in time.

@@ -68,6 +68,7 @@ const sentences = {
   remove_authority: 'removed trusted CA {fingerprint}',
   begin_revocation_list: 'started to import a CRL',
   add_revoked_serials: 'imported part of a CRL',
+  revise_revoked_serials: 'imported the changes to a CRL',
   commit_revocation_list: 'imported a CRL',
   remove_revocation_list: 'removed a CRL',
   publish_cluster_list: 'published CRL number {number}',

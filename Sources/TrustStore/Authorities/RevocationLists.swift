@@ -183,8 +183,7 @@ package struct RevokedSerialsRecord: AppliedChange {
 
     /// Whether the serial numbers ascend and follow the last one of `other`. They are ordered by length, then by bytes.
     func follows(_ other: RevokedSerialsRecord?) -> Bool {
-        for position in 1..<max(1, count)
-        where !serial(at: position - 1).lexicographicallyPrecedes(serial(at: position)) { return false }
+        guard PackedSerials(length: length, bytes: bytes).isAscending else { return false }
         guard let other else { return true }
         guard other.length == length else { return other.length < length }
         return other.serial(at: other.count - 1).lexicographicallyPrecedes(serial(at: 0))
@@ -312,7 +311,7 @@ extension Step {
                 + "held are number \(held.contents.number ?? "none") and \(held.contents.thisUpdateAt)")
     }
 
-    fileprivate func pendingList(_ id: String) throws(CommandRefusal) -> RevocationListRecord {
+    func pendingList(_ id: String) throws(CommandRefusal) -> RevocationListRecord {
         guard let list = state.revocationLists[id], !list.isInForce else {
             throw CommandRefusal(
                 .revocationListUnknown, "no such CRL is on its way: it was replaced, given up, or is in force already")

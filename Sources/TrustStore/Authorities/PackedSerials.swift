@@ -1,0 +1,81 @@
+import Notation
+
+/// Serial numbers of one length, packed in strictly ascending order.
+package struct PackedSerials: Sendable, Equatable {
+    /// The length of each serial number in bytes.
+    package let length: Int
+    package private(set) var bytes: [UInt8]
+
+    package init(length: Int, bytes: [UInt8] = []) {
+        self.length = length
+        self.bytes = bytes
+    }
+
+    package var count: Int { bytes.count / length }
+
+    /// The most serial numbers of this length that one log entry or one row holds.
+    var chunkCountMax: Int { StateLimits.revokedSerialsBytesMax / length }
+
+    var isAscending: Bool {
+        (1..<max(1, count)).allSatisfy { order(of: $0 - 1, and: $0, in: self) == .before }
+    }
+
+    enum Order { case before, equal, after }
+
+    /// Compares one of these serial numbers with one of `other`, which must have the same length.
+    func order(of position: Int, and otherPosition: Int, in other: PackedSerials) -> Order {
+        var offset: Int = 0
+        while offset < length {
+            let own: UInt8 = bytes[position * length + offset]
+            let theirs: UInt8 = other.bytes[otherPosition * length + offset]
+            if own != theirs { return own < theirs ? .before : .after }
+            offset += 1
+        }
+        return .equal
+    }
+
+    mutating func append(_ positions: Range<Int>, of other: PackedSerials) {
+        bytes += other.bytes[positions.lowerBound * length..<positions.upperBound * length]
+    }
+
+    /// The serial numbers that are in exactly one of the two lists. It is fast if `toggled` is short.
+    func symmetricDifference(_ toggled: PackedSerials) -> PackedSerials {
+        var result = PackedSerials(length: length)
+        result.bytes.reserveCapacity(bytes.count + toggled.bytes.count)
+        var copied: Int = 0
+        for position in 0..<toggled.count {
+            let place: Int = (0..<count).partitioningIndex { order(of: $0, and: position, in: toggled) != .before }
+            result.append(copied..<place, of: self)
+            let isRemoved: Bool = place < count && order(of: place, and: position, in: toggled) == .equal
+            if !isRemoved { result.append(position..<position + 1, of: toggled) }
+            copied = isRemoved ? place + 1 : place
+        }
+        result.append(copied..<count, of: self)
+        return result
+    }
+
+    /// Divides the serial numbers into the chunks of a CRL, numbered from `first`.
+    func chunks(ofList id: String, from first: Int) -> [RevokedSerialsRecord] {
+        let size: Int = chunkCountMax * length
+        return stride(from: 0, to: bytes.count, by: size).enumerated().map { number, start in
+            RevokedSerialsRecord(
+                list: id, sequence: Int64(first + number), length: length,
+                bytes: Array(bytes[start..<min(start + size, bytes.count)]))
+        }
+    }
+}
+
+extension RevokedSerials {
+    /// The serial numbers of one length that have these positions. The result is shorter if the CRL has too few.
+    func serials(ofLength length: Int, at positions: Range<Int> = 0..<Int.max) -> PackedSerials {
+        var found = PackedSerials(length: length)
+        var start: Int = 0
+        for chunk in chunks where chunk.length == length {
+            let wanted: Range<Int> = positions.clamped(to: start..<start + chunk.count)
+            let packed = PackedSerials(length: length, bytes: chunk.bytes)
+            found.append(wanted.lowerBound - start..<wanted.upperBound - start, of: packed)
+            start += chunk.count
+        }
+        return found
+    }
+}

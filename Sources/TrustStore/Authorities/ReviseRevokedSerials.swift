@@ -1,0 +1,64 @@
+import HashTreeCollections
+
+/// Continues the upload of a CRL with a range of the serial numbers of the active CRL, and the changes to that range.
+///
+/// Only the changes are in the log. The active CRL stays as it is until `CommitRevocationList` replaces it.
+struct ReviseRevokedSerials: AppliedChange {
+    static let kind: ChangeKind = ChangeKind("revise_revoked_serials", event: "crl-revised", since: 6)
+    var facts: ChangeFacts { .neutral }
+
+    /// Bounds the time for which one log entry occupies a member. It is about 4 MiB of the longest serial numbers.
+    static let copiedMax: Int = 210_000
+
+    /// The ID of the CRL that is being uploaded.
+    var list: String = ""
+    /// The ID of the active CRL.
+    var base: String = ""
+    /// The length in bytes of every serial number in this change.
+    var length: Int64 = 1
+    /// The range of the base, counted among its serial numbers of this length.
+    var start: Int64 = 0
+    var count: Int64 = 0
+    /// Packed in ascending order. Those that are in the range are removed, and the others are added.
+    var toggled: [UInt8] = []
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("list", &list, .key, shown: true)
+        visit("base", &base, .key)
+        visit("length", &length, .range(1...Int64(RevokedSerialsRecord.lengthMax)))
+        visit("start", &start, .range(0...Int64(StateLimits.revokedSerialsMax)))
+        visit("count", &count, .range(0...Int64(Self.copiedMax)))
+        visit("toggled", &toggled, max: StateLimits.revokedSerialsBytesMax)
+    }
+
+    private var toggledSerials: PackedSerials { PackedSerials(length: Int(length), bytes: toggled) }
+
+    func checkWhole() throws(CommandRefusal) {
+        guard toggled.count <= StateLimits.revokedSerialsBytesMax, toggled.count % Int(length) == 0,
+            toggledSerials.isAscending
+        else {
+            throw .invalid(
+                "toggled", "must be at most \(StateLimits.revokedSerialsBytesMax) bytes of ascending serial numbers")
+        }
+    }
+
+    func summarize(to writer: inout RecordWriter) { writer.put("changed", Int64(toggled.count) / max(1, length)) }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        let authority: String = try step.pendingList(list).authority
+        guard step.state.revocationList(ofAuthority: authority)?.id == base else {
+            throw .invalid("base", "must be the active CRL of the same CA")
+        }
+        let active: RevokedSerials = step.state.revokedSerials[base] ?? RevokedSerials()
+        let copied: PackedSerials = active.serials(ofLength: Int(length), at: Int(start)..<Int(start + count))
+        guard copied.count == Int(count) else { throw .invalid("count", "must not reach beyond the active CRL") }
+        let next: Int = step.state.revokedSerials[list]?.chunks.count ?? 0
+        for chunk in copied.symmetricDifference(toggledSerials).chunks(ofList: list, from: next) {
+            try chunk.checkFields()
+            _ = try chunk.apply(to: &step)
+        }
+        return step.done(list)
+    }
+}

@@ -1,0 +1,61 @@
+import HashTreeCollections
+
+/// Plans the log entries between `BeginRevocationList` and `CommitRevocationList`.
+package enum RevocationListParts {
+    /// Returns the difference from the CA's active CRL if that is smaller than the new CRL, and otherwise all of it.
+    ///
+    /// - Parameters:
+    ///   - groups: The serial numbers of the new CRL, shortest first.
+    ///   - id: The ID of the upload.
+    ///   - state: A state in which the upload has begun.
+    package static func plan(_ groups: [PackedSerials], asList id: String, in state: TrustState) -> [any Change] {
+        guard state.featureLevel >= ReviseRevokedSerials.kind.featureLevel,
+            let authority: String = state.revocationLists[id]?.authority,
+            let base: String = state.revocationList(ofAuthority: authority)?.id,
+            let active: RevokedSerials = state.revokedSerials[base]
+        else { return whole(groups, asList: id) }
+        let revisions: [ReviseRevokedSerials] = groups.flatMap { group in
+            self.revisions(from: active.serials(ofLength: group.length), to: group, list: id, base: base)
+        }
+        let differenceBytes: Int = revisions.reduce(0) { $0 + $1.toggled.count }
+        let wholeBytes: Int = groups.reduce(0) { $0 + $1.bytes.count }
+        return differenceBytes < wholeBytes ? revisions : whole(groups, asList: id)
+    }
+
+    private static func whole(_ groups: [PackedSerials], asList id: String) -> [RevokedSerialsRecord] {
+        groups.reduce(into: []) { chunks, group in chunks += group.chunks(ofList: id, from: chunks.count) }
+    }
+
+    /// Walks through both lists in order, and ends a revision whenever it reaches one of its limits.
+    private static func revisions(from old: PackedSerials, to new: PackedSerials, list: String, base: String)
+        -> [ReviseRevokedSerials]
+    {
+        var revisions: [ReviseRevokedSerials] = []
+        var oldPosition: Int = 0
+        var newPosition: Int = 0
+        while newPosition < new.count {
+            let start: Int = oldPosition
+            var toggled = PackedSerials(length: new.length)
+            while newPosition < new.count, toggled.count < toggled.chunkCountMax,
+                oldPosition - start < ReviseRevokedSerials.copiedMax
+            {
+                switch oldPosition < old.count ? old.order(of: oldPosition, and: newPosition, in: new) : .after {
+                case .before:
+                    toggled.append(oldPosition..<oldPosition + 1, of: old)
+                    oldPosition += 1
+                case .after:
+                    toggled.append(newPosition..<newPosition + 1, of: new)
+                    newPosition += 1
+                case .equal:
+                    oldPosition += 1
+                    newPosition += 1
+                }
+            }
+            revisions.append(
+                ReviseRevokedSerials(
+                    list: list, base: base, length: Int64(new.length), start: Int64(start),
+                    count: Int64(oldPosition - start), toggled: toggled.bytes))
+        }
+        return revisions
+    }
+}
