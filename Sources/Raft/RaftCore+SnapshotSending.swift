@@ -119,10 +119,16 @@ extension RaftCore {
         stateDurableIndex = max(stateDurableIndex, min(durable, appliedIndex))
         var target = min(stateDurableIndex, disk.durable)
         target = LogIndex(target.rawValue > UInt64(settings.trailingEntries) ? target.rawValue - UInt64(settings.trailingEntries) : 0)
+        cutLog(through: target, entriesMin: settings.compactionStepEntries)
+    }
+
+    /// - Parameter last: An entry that is durable in the applied state and in the log.
+    mutating func cutLog(through last: LogIndex, entriesMin: Int) {
+        var target = last
         for peer in reign.peers where isSnapshotHeld(for: peer) {
             if let offered = peer.transfer?.offered { target = min(target, offered.position.index) }
         }
-        guard incoming?.holdsLog != true, log.base.index.distance(to: target) >= settings.compactionStepEntries,
+        guard incoming?.holdsLog != true, log.base.index.distance(to: target) >= entriesMin,
             let term = log.term(at: target) else { return }
         let base = LogBase(
             position: LogPosition(term: term, index: target), configuration: configurations.configuration(asOf: target))

@@ -118,6 +118,7 @@ package struct RaftCore: Sendable {
         case .loaded(let loaded): receive(loaded)
         case .transferLeadership(let id, let member): transferLeadership(id: id, to: member)
         case .stateDurable(let index): compact(through: index)
+        case .logTooLarge(let index): cutLog(through: min(index, stateDurableIndex, disk.durable), entriesMin: 1)
         case .snapshotReady(let id, let descriptor): snapshotReady(id, descriptor)
         case .snapshotUnavailable(let id): snapshotUnavailable(id)
         case .chunkRead(let chunk): chunkRead(chunk)

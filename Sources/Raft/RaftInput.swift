@@ -28,6 +28,8 @@ package enum RaftInput: Sendable {
     case transferLeadership(id: UInt64, to: MemberID?)
     /// The applied state is durable through here, so the log may forget what lies before (§8).
     case stateDurable(through: LogIndex)
+    /// The log takes too many bytes, so it may forget the entries through here even if they are trailing entries (§8).
+    case logTooLarge(through: LogIndex)
     /// Answers to `SnapshotWork.prepare`.
     case snapshotReady(id: UInt64, SnapshotDescriptor)
     case snapshotUnavailable(id: UInt64)

@@ -19,7 +19,8 @@ final class TestDirectory: Sendable {
     }
 
     func start(
-        joinToken: String? = nil, passphrase other: String?? = nil, logKept: Int? = nil, holdsFeatureLevel: Bool = false
+        joinToken: String? = nil, passphrase other: String?? = nil, logKept: Int? = nil, holdsFeatureLevel: Bool = false,
+        logKeptBytes: Int? = nil
     ) async throws -> StartedMember {
         let passphrase = other ?? self.passphrase
         var logger = Logger(label: "test")
@@ -28,6 +29,7 @@ final class TestDirectory: Sendable {
             dataDirectory: path, name: "n1", advertise: ["127.0.0.1:8443"], joinToken: joinToken,
             encryptsKeystore: self.passphrase != nil, passphrase: passphrase.map { SecretBytes(Array($0.utf8)) })
         if let logKept { options.logKeptEntries = logKept }
+        if let logKeptBytes { options.logKeptBytesMin = logKeptBytes }
         options.holdsFeatureLevel = holdsFeatureLevel
         options.timing.heartbeatTicks = 2
         return try await Member.start(options, logger: logger) { reason in Issue.record("halted: \(reason)") }

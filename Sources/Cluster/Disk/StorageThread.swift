@@ -54,6 +54,7 @@ final class StorageThread: Sendable {
                         retention: settings.auditRetention,
                         takeVerified: { snapshots?.takeVerified($0) },
                         deliver: { [self] in deliver($0) })
+                    worker.logKeptBytes = settings.logKeptBytes
                     worker.syncs = syncs
                     self.worker.withLock { $0 = LoopBound(confined: worker, on: loop) }
                     done.resume(returning: .success(value))
@@ -179,4 +180,5 @@ struct StorageSettings: Sendable {
     let isReserveReleased: Bool
     let archivePath: String
     let auditRetention: AuditRetention
+    var logKeptBytes: Int?
 }

@@ -117,14 +117,22 @@ extension StorageWorker {
         }
     }
 
+    /// The last entry to remove for the limit in bytes. Each removal syncs the state, so it waits for a quarter more.
+    private var excessOfLog: LogIndex? {
+        guard let logKeptBytes, log.index(followedBy: logKeptBytes + logKeptBytes / 4) != nil else { return nil }
+        return log.index(followedBy: logKeptBytes)
+    }
+
     private func beginSyncIfDue() {
         let applied = storedThrough
-        guard syncedThrough.distance(to: applied) >= entriesPerSync else { return }
+        let excess: LogIndex? = excessOfLog
+        guard syncedThrough.distance(to: applied) >= entriesPerSync || excess != nil else { return }
         beginWithReserve(stateStore.sync) { [unowned self] result in
             switch result {
             case .success(true):
                 syncedThrough = applied
                 deliver(.stateDurable(applied))
+                if let excess { deliver(.logTooLarge(excess)) }
             case .success(false): break
             case .failure(let error): failed(error, isLogWaiting: false)
             }

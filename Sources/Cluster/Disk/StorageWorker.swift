@@ -10,6 +10,8 @@ enum StorageEvent: Sendable {
     case loaded(LoadedEntries)
     /// The applied state is on disk by itself through here.
     case stateDurable(LogIndex)
+    /// The entries through here exceed the log's limit in bytes.
+    case logTooLarge(LogIndex)
     /// A snapshot has taken the place of log and state; comes before the `persisted` of its operation.
     case installed(VerifiedSnapshot)
     // Answers to `SnapshotWork`.
@@ -68,6 +70,8 @@ final class StorageWorker {
     let stateStore: StateStore
     private let files: InstallationPaths
     let entriesPerSync: Int
+    /// See `MemberOptions.logKeptBytes`.
+    var logKeptBytes: Int?
     let reserve: DiskReserve
     let audit: AuditKeeping
     let backfill: AuditBackfillQueue

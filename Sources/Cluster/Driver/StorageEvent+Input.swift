@@ -9,6 +9,7 @@ extension StorageEvent {
         case .persisted(let operation): .storage(.persisted(upTo: operation))
         case .loaded(let entries): .storage(.loaded(entries))
         case .stateDurable(let index): .storage(.stateDurable(through: index))
+        case .logTooLarge(let index): .storage(.logTooLarge(through: index))
         case .snapshotReady(let id, let descriptor): .storage(.snapshotReady(id: id, descriptor))
         case .snapshotUnavailable(let id): .storage(.snapshotUnavailable(id: id))
         case .chunkRead(let chunk): .storage(.chunkRead(chunk))

@@ -32,8 +32,13 @@ package struct MemberOptions: Sendable {
     package var timing: MemberTiming
     /// Entries of the log that are kept behind the applied state, for members that are a little behind; one that
     /// is further behind gets a snapshot.
-    package var logKeptEntries = 16_384
+    package var logKeptEntries = MemberOptions.logKeptEntriesDefault
 
+    /// The log keeps fewer entries if they are larger than this together. It grows with a raised number of entries.
+    var logKeptBytes: Int { logKeptBytesMin * max(1, logKeptEntries / Self.logKeptEntriesDefault) }
+    package var logKeptBytesMin: Int = 64 << 20
+
+    private static let logKeptEntriesDefault: Int = 16_384
     package static let logKeptEntriesRange = 1...10_000_000
     /// Space kept for what must be written when the disk is full: a sixteenth of the file system at most; 0 keeps none.
     package var reserveBytesMax: UInt64 = 64 << 20

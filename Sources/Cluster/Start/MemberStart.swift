@@ -245,7 +245,7 @@ struct MemberStart {
                 settings: StorageSettings(
                     entriesPerSync: max(1, options.logKeptEntries / 4), reservePath: directory.reservePath,
                     reserveBytesMax: options.reserveBytesMax, isReserveReleased: isReserveReleased,
-                    archivePath: directory.archivePath, auditRetention: options.auditRetention))
+                    archivePath: directory.archivePath, auditRetention: options.auditRetention, logKeptBytes: options.logKeptBytes))
         } catch {
             throw .internalFailure("cannot start the storage thread: \(error)")
         }

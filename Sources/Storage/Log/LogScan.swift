@@ -6,6 +6,7 @@ struct LogScan {
     private(set) var tail = LogTail()
     private(set) var termRuns: [TermRun] = []
     private(set) var configurations: [ConfigurationRecord] = []
+    private(set) var sizeMarks: LogSizeMarks = LogSizeMarks()
     let file: String
 
     init(file: String) {
@@ -37,6 +38,7 @@ struct LogScan {
         // The first one names its term even when it is that of the base: the core asks for terms from there on.
         if termRuns.isEmpty || entry.term != tail.position.term { termRuns.append(TermRun(term: entry.term, first: entry.index)) }
         if entry.kind == .configuration { configurations.append(try configuration(in: entry)) }
+        sizeMarks.add(entry)
         tail = LogTail(position: entry.position, chain: chain)
         return entry
     }

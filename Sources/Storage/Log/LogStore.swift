@@ -25,6 +25,7 @@ package final class LogStore {
     /// The cluster's, as far as this member has applied.
     package var featureLevel: Int64 = 1
     private var bytesSinceCheckpoint = 0
+    private var sizeMarks: LogSizeMarks
     /// Operations up to this one are in the log, and their caller does not know: journal or mark, which come after them, found no
     /// space. Kept until a call with that very one has succeeded.
     private var untoldThrough: UInt64?
@@ -38,6 +39,9 @@ package final class LogStore {
     package var basePosition: LogPosition { base.tail.position }
     package var mark: AckMark? { acknowledged.mark }
 
+    /// An entry that has at least this many bytes of payload after it, and not many more. Nil if the log is too small.
+    package func index(followedBy byteCount: Int) -> LogIndex? { sizeMarks.index(followedBy: byteCount) }
+
     private init(file: SQLiteFile, acknowledged: Acknowledgements, base: StoredBase, scan: LogScan, hardState: HardState) throws(StorageError) {
         self.file = file
         self.acknowledged = acknowledged
@@ -45,6 +49,7 @@ package final class LogStore {
         self.scan = scan
         self.hardState = hardState
         tail = scan.tail
+        sizeMarks = scan.sizeMarks
         isRecovering = false
         if let mark { isRecovering = try !holds(mark.position) }
         try acknowledgeTail()
@@ -262,6 +267,7 @@ package final class LogStore {
         var bytes = 0
         let path = file.path
         var newBase = base
+        var newMarks: LogSizeMarks = sizeMarks
         let cuts = Self.laterCuts(operations)
         try file.write { db in
             let insertion = try db.repeated(LogSchema.insertion)
@@ -271,16 +277,19 @@ package final class LogStore {
                         throw StorageError.outOfOrder(expected: newTail.position.index.next, found: snapshot.position.index)
                     }
                     try LogSchema.clear(db)
+                    newMarks = LogSizeMarks()
                     newTail = LogTail(position: point.position, chain: point.chain)
                     newBase = StoredBase(tail: newTail, configuration: point.configuration)
                     try LogSchema.put(db, newBase)
                 }
                 if let first = operation.truncateFrom, first <= newTail.position.index {
                     try LogSchema.truncate(db, from: first)
+                    newMarks.truncate(from: first)
                     newTail = try LogSchema.tail(db, at: first.previous, file: path)
                 }
                 for entry in operation.entries where entry.index < cut {
                     try Self.append(insertion, entry, to: &newTail)
+                    newMarks.add(entry)
                     bytes += entry.payload.count + LogSchema.rowBytes
                 }
                 if let state = operation.hardState {
@@ -292,9 +301,11 @@ package final class LogStore {
                     newBase = StoredBase(
                         tail: try LogSchema.tail(db, at: base.position.index, file: path), configuration: base.configuration)
                     try LogSchema.put(db, newBase)
+                    newMarks.compact(through: base.position.index)
                 }
             }
         }
+        sizeMarks = newMarks
         if newBase != base { hasGarbage = true }
         base = newBase
         tail = newTail
