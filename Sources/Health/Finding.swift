@@ -66,8 +66,10 @@ package enum StateCheck {
     package static let libraries: String = "libraries"
     package static let backup: String = "backup"
     package static let memory: String = "memory"
+    package static let clusterList: String = "entries of the cluster's CRL"
+    package static let administrators: String = "administrators"
     package static let all: [String] = [
         issuerURL, capacity, issuerName, renewal, expiry, previousMember, peerList, serviceNames, libraries, backup,
-        memory,
+        memory, clusterList, administrators,
     ]
 }

@@ -54,6 +54,7 @@ enum Registry {
         Thing(IssuedCertificateRecord.self, changes: IssueCertificate.self, ForgetIssuedCertificates.self),
         Thing(SupersededCertificateRecord.self, changes: RenewCertificate.self, NoteRenewalConflict.self),
         Thing(ClusterListRecord.self, changes: ClusterListRecord.self),
+        Thing(ClusterListEntry.self, changes: ReviseClusterList.self),
         Thing(RequestRecord.self),
     ]
 

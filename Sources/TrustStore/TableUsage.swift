@@ -45,7 +45,7 @@ package struct TableUsage: Sendable, Equatable {
                 "serial numbers in imported CRLs", serials, of: StateLimits.revokedSerialsTotalMax,
                 remedy: "Remove CAs that you no longer use."),
             TableUsage(
-                "bytes in the cluster's CRL", state.clusterList?.byteCount ?? 0, of: StateLimits.clusterListBytesMax,
+                "bytes in the cluster's CRL", state.clusterList?.usedBytes ?? 0, of: state.clusterListBytesMax,
                 remedy:
                     "Issue certificates with shorter lifetimes. Revoked certificates leave the CRL when they expire."),
         ]

@@ -41,6 +41,16 @@ enum StateFindings {
         ]
     }
 
+    static func clusterList(in state: TrustState, at now: Int64) -> [Finding] {
+        guard ClusterListDelay(in: state, at: now) == .behind else { return [] }
+        return [
+            Finding(
+                check: StateCheck.clusterList, outcome: .warning,
+                detail: "the CRL lacks revoked certificates, so other software may still accept them",
+                advice: ClusterListDelay.advice(in: state), alarm: "the-clusters-own-crl")
+        ]
+    }
+
     private static func backup(of state: TrustState) -> Finding? {
         guard state.cluster?.backupNeededFrom != nil else { return nil }
         return Finding(

@@ -47,6 +47,7 @@ struct EndpointTable: Sendable {
             IssuerEndpoints.all,
             BackChannelLogout.all,
             IssuingEndpoints.all,
+            ClusterListEndpoints.all,
             RenewalEndpoint.all,
             ClientEndpoints.all,
             RoleEndpoints.all,

@@ -186,6 +186,9 @@ struct TypedRevocation: Sendable {
                 }
             } else {
                 entries = nil
+                if view.state.issuedCertificates[match.id] != nil {
+                    notes += [ClusterListDelay.warning(in: view.state, at: now)].compactMap(\.self)
+                }
                 notes.append(
                     "This cluster \(mayScan ? "stores too many credentials" : "is too busy") to check here what still works. Use `credence revoke --dry-run`."
                 )

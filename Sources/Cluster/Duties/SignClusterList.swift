@@ -12,48 +12,50 @@ struct SignClusterList: Duty {
     /// still serves one that holds.
     static let seconds: Int64 = 7 * 86_400
 
+    private static let inputs: Set<StateCollection> = [
+        .broadRevocations, .issuedCertificates, .members, .cluster, .clusterList, .clusterListEntries,
+    ]
+
     /// What the list says may have changed since this leader looked.
     private var mayDiffer = true
     /// After an attempt to sign it that came to nothing.
     private var hold = HoldBack()
+    private var featureLevel: Int64 = 0
 
     mutating func perform(_ round: inout Round) {
-        if !round.changed.isDisjoint(with: [.broadRevocations, .issuedCertificates, .members, .cluster, .clusterList]) { mayDiffer = true }
-        guard let cluster = round.state.cluster else { return }
-        let (time, former) = (round.logTime, round.state.clusterList)
-        let isOld = former.map { time >= $0.thisUpdateAt + Self.seconds / 2 || $0.thisUpdateAt > time + SetTime.aheadSecondsMin } ?? false
-        guard mayDiffer || isOld, !hold.isOn(now: round.now), round.proposals.begin("cluster list", now: round.now) else { return }
-        let entries = ClusterList.entries(of: round.state)
-        // Nobody looks for the list of a CA that issued nothing besides the members' own certificates.
-        let isWanted = former != nil || !entries.isEmpty || !round.state.issuedCertificates.isEmpty
-        let hash = ClusterList.hash(of: entries, by: [cluster.caCertificate] + (cluster.formerAuthority.map { [$0.certificate] } ?? []))
-        // Until the log has the list, this is tried again.
-        mayDiffer = isWanted && (isOld || former?.hash != hash)
-        guard mayDiffer else { return }
-        do {
-            guard ClusterList.mayFit(entries.count) else { return sayTooLong(entries.count, round) }
-            let draft = RevocationListDraft(number: (former?.number ?? 0) + 1, thisUpdateAt: time, nextUpdateAt: time + Self.seconds, entries: entries)
-            func signed(_ authority: [UInt8], _ sealedKey: [UInt8]) throws -> [UInt8] {
-                let key = try PrivateKey(pkcs8: round.identity.custody.open(sealedKey, for: .authorityKey))
-                return try draft.signed(by: key, issuer: Certificate(der: authority))
+        if !round.changed.isDisjoint(with: Self.inputs) { mayDiffer = true }
+        // A higher level lifts the limit on the size.
+        if round.state.featureLevel != featureLevel { hold = HoldBack() }
+        featureLevel = round.state.featureLevel
+        let signer = ClusterListSigner(state: round.state, custody: round.identity.custody, time: round.logTime)
+        guard signer.mayBeWanted, mayDiffer || signer.isOld, !hold.isOn(now: round.now) else { return }
+        let isSent: Bool = round.send("cluster list") { [logger = round.logger] context in
+            let outcome: ClusterListSigner.Outcome? = try? await context.shared.loop.runLong { signer.next() }
+            return { duties, now in
+                duties.with(Self.self) { $0.ended(with: outcome, logger: logger, now: now) }
+                guard case .change(let change)? = outcome else { return [] }
+                return [change]
             }
-            let list = ClusterListRecord(
-                number: draft.number, thisUpdateAt: draft.thisUpdateAt, nextUpdateAt: draft.nextUpdateAt, hash: hash, count: Int64(entries.count),
-                der: try signed(cluster.caCertificate, cluster.sealedCAKey),
-                formerDER: try cluster.formerAuthority.map { try signed($0.certificate, $0.sealedKey) })
-            guard list.byteCount <= StateLimits.clusterListBytesMax else { return sayTooLong(entries.count, round) }
-            round.propose(list)
-        } catch {
-            hold.begin(now: round.now)
-            round.logger.error("failed to sign the cluster's CRL; retrying in ten minutes", metadata: ["reason": "\(error)"])
         }
+        if isSent { mayDiffer = false }
     }
 
-    private mutating func sayTooLong(_ count: Int, _ round: Round) {
-        hold.begin(now: round.now)
-        round.logger.error(
-            "cannot renew the cluster's CRL: it would exceed \(StateLimits.clusterListBytesMax) bytes; retrying every ten minutes until enough revoked certificates have expired",
-            metadata: ["entries": "\(count)"])
+    /// - Parameter outcome: Nil if no thread was free.
+    private mutating func ended(with outcome: ClusterListSigner.Outcome?, logger: Logger, now: MonotonicInstant) {
+        switch outcome {
+        case .upToDate?: return
+        case .change?, nil: break
+        case .tooLong(let count)?:
+            hold.begin(now: now)
+            logger.error(
+                "cannot renew the cluster's CRL: it would exceed \(StateLimits.clusterListBytesMax) bytes; upgrade every member to version 0.6.0 or later",
+                metadata: ["entries": "\(count)"])
+        case .failed(let reason)?:
+            hold.begin(now: now)
+            logger.error("failed to sign the cluster's CRL; retrying in ten minutes", metadata: ["reason": "\(reason)"])
+        }
+        // Until the log has the list, this is tried again.
+        mayDiffer = true
     }
 }
 
@@ -67,43 +69,19 @@ enum ClusterList {
 
     /// The revoked ones among the certificates that the CA signed: clients' on record, those of members, and those of
     /// members that were removed, those from before a renewal among them, while they would hold.
-    static func entries(of state: TrustState) -> [RevocationListDraft.Entry] {
-        var entries: [RevocationListDraft.Entry] = []
-        var members: [String: [UInt8]]?
-        for record in state.certificateRevocations {
-            guard case .certificate(let fingerprint) = record.target else { continue }
-            if let issued = state.issuedCertificates[fingerprint] {
-                entries.append(RevocationListDraft.Entry(serial: issued.serial, revokedAt: record.createdAt))
-                continue
-            }
-            let known = members ?? memberSerials(state)
-            members = known
-            if let serial = known[fingerprint] { entries.append(RevocationListDraft.Entry(serial: serial, revokedAt: record.createdAt)) }
+    static func entries(of state: TrustState) -> [ClusterListEntry] {
+        var times: [[UInt8]: Int64] = [:]
+        let members: [String: [UInt8]] = memberSerials(state)
+        // The oldest revocation of a certificate comes last.
+        for record in state.certificateRevocations() {
+            for issued in state.issuedCertificates(endedBy: record) { times[issued.serial] = record.createdAt }
+            if case .certificate(let fingerprint) = record.target, let serial = members[fingerprint] { times[serial] = record.createdAt }
         }
-        var listed = Set(entries.map(\.serial))
-        entries += renewalEntries(of: state).filter { !listed.contains($0.serial) }
-        listed = Set(entries.map(\.serial))
         for removed in state.removedMembers.values where !removed.isEphemeral {
             let serials = (SerialNumber.octets(ofCertificate: removed.certificate).map { [$0] } ?? []) + removed.formerCertificates.map(\.serial)
-            for serial in serials where listed.insert(serial).inserted {
-                entries.append(RevocationListDraft.Entry(serial: serial, revokedAt: removed.removedAt))
-            }
+            for serial in serials where times[serial] == nil { times[serial] = removed.removedAt }
         }
-        return entries.sorted { $0.serial.lexicographicallyPrecedes($1.serial) }
-    }
-
-    /// Revoking any certificate of a renewed entry revokes all of its unexpired ones.
-    private static func renewalEntries(of state: TrustState) -> [RevocationListDraft.Entry] {
-        var times: [[UInt8]: Int64] = [:]
-        for record in state.certificateRevocations {
-            guard case .certificate(let fingerprint) = record.target, let entry = state.certificateEntry(everNamed: fingerprint),
-                let history = entry.history
-            else { continue }
-            for issued in ([entry.fingerprint] + history.recentFingerprints).compactMap({ state.issuedCertificates[$0] }) {
-                times[issued.serial] = min(times[issued.serial] ?? .max, record.createdAt)
-            }
-        }
-        return times.map { RevocationListDraft.Entry(serial: $0.key, revokedAt: $0.value) }
+        return times.map { ClusterListEntry(serial: $0.key, revokedAt: $0.value) }.sorted { $0.serial.lexicographicallyPrecedes($1.serial) }
     }
 
     private static func memberSerials(_ state: TrustState) -> [String: [UInt8]] {
@@ -111,7 +89,7 @@ enum ClusterList {
     }
 
     /// - Parameter authorities: DER, of those that sign the list.
-    static func hash(of entries: [RevocationListDraft.Entry], by authorities: [[UInt8]]) -> [UInt8] {
+    static func hash(of entries: [ClusterListEntry], by authorities: [[UInt8]]) -> [UInt8] {
         let lines = authorities.map { Hex.encode(SHA256.hash($0)) } + entries.map { "\(Hex.encode($0.serial)) \($0.revokedAt)" }
         return SHA256.hash(lines.flatMap { Array("\($0)\n".utf8) })
     }

@@ -72,6 +72,7 @@ const sentences = {
   commit_revocation_list: 'imported a CRL',
   remove_revocation_list: 'removed a CRL',
   publish_cluster_list: 'published CRL number {number}',
+  revise_cluster_list: 'updated the cluster’s CRL',
 
   add_oauth_client: 'created client {name}',
   change_oauth_client: 'changed client {client}',
@@ -103,7 +104,8 @@ const revocationSentences = {
 
 const routineKinds = new Set([
   'leader_began', 'voters_changed', 'note_issued_token', 'note_use', 'forget_revocations', 'forget_broad_revocations', 'forget_issued_certificates',
-  'publish_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers',
+  'publish_cluster_list', 'revise_cluster_list', 'begin_revocation_list', 'add_revoked_serials', 'revise_revoked_serials',
+  'note_issuer_fetch', 'ask_for_issuer_keys', 'forget_verifiers',
 ]);
 
 const isSignIn = entry => entry.kind === 'record_token' && entry.summary?.name === 'console';

@@ -46,6 +46,10 @@ package struct RevocationPlan: Sendable {
         let stopped = Set(stopping.map { [$0.kind.rawValue, $0.id] })
         stillWorks = stillWorks.distinct.filter { !stopped.contains([$0.kind, $0.id]) }
         warnings = Self.warnings(about: holder, in: view, at: now) + others.warnings
+        let needsCRL: Bool = graph.items.contains {
+            revocation.includes($0) && view.state.issuedCertificates[$0.id] != nil
+        }
+        if needsCRL, let delay: String = ClusterListDelay.warning(in: view.state, at: now) { warnings.append(delay) }
     }
 
     private static func isRevoked(_ holder: Match, in view: TokenView, at now: Int64) -> Bool {

@@ -15,6 +15,8 @@ package struct ClusterListRecord: AppliedChange {
     package var der: [UInt8] = []
     /// The same CRL signed by the previous CA, during the overlap of a CA rotation.
     package var formerDER: [UInt8]?
+    /// Set if `der` and `formerDER` lack their entries, which are then stored as `ClusterListEntry` rows.
+    package var layout: ClusterListLayout?
 
     init() {}
 
@@ -31,7 +33,10 @@ package struct ClusterListRecord: AppliedChange {
         self.formerDER = formerDER
     }
 
-    /// The size of both CRLs, which must fit in one log entry.
+    /// The size of the CRL for quotas and for the doctor.
+    var usedBytes: Int { layout.map { Int($0.byteCount) } ?? byteCount }
+
+    /// The size of `der` and `formerDER`, which must fit in one log entry.
     package var byteCount: Int { der.count + (formerDER?.count ?? 0) }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -42,6 +47,7 @@ package struct ClusterListRecord: AppliedChange {
         visit("count", &count, shown: true)
         visit("der", &der, max: StateLimits.clusterListBytesMax)
         visit("former_der", &formerDER, max: StateLimits.clusterListBytesMax)
+        visit("layout", &layout, since: ReviseClusterList.featureLevel)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -52,8 +58,13 @@ package struct ClusterListRecord: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
 
-    /// Two leaders may concurrently sign CRLs with the same number. Only the first one to be applied is accepted.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard layout == nil else { throw .invalid("layout", "must be absent from a whole CRL") }
+        return try publish(in: &step)
+    }
+
+    /// Two leaders may concurrently sign CRLs with the same number. Only the first one to be applied is accepted.
+    func publish(in step: inout Step) throws(CommandRefusal) -> CommandResult {
         let held = step.state.clusterList
         guard number == (held?.number ?? 0) + 1, thisUpdateAt >= held?.thisUpdateAt ?? 0 else {
             throw CommandRefusal(

@@ -56,6 +56,11 @@ package enum StateLimits {
     /// The cluster's own CRL, which is one entry of the log: some 5,200 revoked certificates, and in base64 as much as
     /// an entry holds.
     package static let clusterListBytesMax = 192_512
+    /// Every certificate that the cluster CA can have issued to clients, members and removed members.
+    package static let clusterListEntriesMax: Int =
+        issuedCertificatesMax + membersMax + removedMembersMax * (1 + formerCertificatesMax)
+    /// More than twice the size of a CRL with that many entries, so that the quota of roles never applies to it.
+    package static let assembledClusterListBytesMax: Int = 16 << 20
     package static let authoritiesMax = 64
     /// Serial numbers in one revocation list, and in all of them together, those on their way included.
     package static let revokedSerialsMax = 2_000_000

@@ -19,7 +19,10 @@ extension BroadRevocationRecord {
         SignOuts.issuer(of: record) == nil ? nil : record.target.before.map { IndexRank($0) }
     }
     static let ofCertificates = TableIndex<Self>("revoked certificates") { record in
-        if case .certificate = record.target { IndexRank(0) } else { nil }
+        switch record.target {
+        case .certificate, .formerCertificate: IndexRank(record.createdAt, Int64(clamping: record.index.rawValue))
+        default: nil
+        }
     }
 }
 
@@ -46,8 +49,9 @@ extension TrustState {
         records(DescendantRevocationRecord.byPlace, past: place, newestFirst: newestFirst)
     }
 
-    package var certificateRevocations: AnySequence<BroadRevocationRecord> {
-        records(BroadRevocationRecord.ofCertificates)
+    /// The revocations and removals of certificates up to and including this second, newest first. The sequence is lazy.
+    package func certificateRevocations(through time: Int64 = .max) -> AnySequence<BroadRevocationRecord> {
+        records(BroadRevocationRecord.ofCertificates, isDescending: true) { $0.rank.major <= time }
     }
 
     private func records<Record: TableRow>(

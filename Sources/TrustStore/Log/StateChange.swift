@@ -35,6 +35,7 @@ package struct StateCollection: Sendable, Hashable {
     package static let authorities = AuthorityRecord.collection
     package static let issuedCertificates = IssuedCertificateRecord.collection
     package static let clusterList = ClusterListRecord.collection
+    package static let clusterListEntries: StateCollection = ClusterListEntry.collection
 }
 
 /// The log entry that created a row. It accompanies every change in collections that can have millions of rows, so that

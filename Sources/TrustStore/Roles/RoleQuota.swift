@@ -92,7 +92,7 @@ extension RoleQuota.Table {
         case .roleRevocations: RoleRevocationRecord.countMax
         case .broadRevocations: StateLimits.broadRevocationsMax
         case .suspensions: SuspensionRecord.countMax
-        case .clusterList: StateLimits.clusterListBytesMax
+        case .clusterList: state.clusterListBytesMax
         }
     }
 
@@ -118,7 +118,7 @@ extension RoleQuota.Table {
         case .roleRevocations: state[RoleRevocationRecord.self].count
         case .broadRevocations: state.broadRevocations.count
         case .suspensions: state.suspensions.count
-        case .clusterList: state.clusterList?.byteCount ?? 0
+        case .clusterList: state.clusterList?.usedBytes ?? 0
         }
     }
 

@@ -8,7 +8,7 @@ import JOSE
 import Notation
 import TrustStore
 
-/// Client certificates from the cluster's own CA, and its CRL.
+/// Client certificates from the cluster's own CA.
 enum IssuingEndpoints {
     static let all: [Endpoint] = [
         .post("/1.0/certificates/issue", issuing, reading: IssueRequestFields.self) { (received, body) async throws(Problem) in
@@ -28,21 +28,8 @@ enum IssuingEndpoints {
             } catch {
                 throw Problem(error)
             }
-            return .created(IssuingResponses(exchange: exchange).describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
-        },
-        .get("/crl/cluster.crl", EndpointDocument(
-            id: "getClusterCRL", tag: .certificates, access: .open, result: .noJSON,
-            summary: "Get the CRL of the cluster CA in DER format. It is identical on every member", statuses: [200, 304, 404], plainType: "application/pkix-crl")) {
-            (exchange) throws(Problem) in
-            guard let list = exchange.state.clusterList else { throw .notFound("the cluster CA has not issued any client certificates yet, so it has no CRL") }
-            return IssuingResponses(exchange: exchange).answer(list: list.der)
-        },
-        .get("/crl/cluster-former.crl", EndpointDocument(
-            id: "getPreviousClusterCRL", tag: .certificates, access: .open, result: .noJSON,
-            summary: "Get the same CRL signed by the previous cluster CA, during a CA rotation", statuses: [200, 304, 404], plainType: "application/pkix-crl")) {
-            (exchange) throws(Problem) in
-            guard exchange.state.cluster?.formerAuthority != nil, let list = exchange.state.clusterList?.formerDER else { throw .notFound("no CA rotation is in progress, so there is no previous CA") }
-            return IssuingResponses(exchange: exchange).answer(list: list)
+            return Answer.created(IssuingResponses(exchange: exchange).describe(issued: record), location: "/1.0/certificates/\(record.fingerprint)")
+                .noting(Notice.administratorCertificate, if: record.grantsAdministration)
         },
     ]
 
@@ -79,20 +66,16 @@ extension ClusterListRecord {
             $0.thisUpdate = thisUpdateAt
             $0.nextUpdate = nextUpdateAt
             $0.entries = count
-            $0.sha256 = Hex.encode(SHA256.hash(der))
+            $0.sha256 = Hex.encode(layout?.sha256 ?? SHA256.hash(der))
             $0.authority = nil
             $0.issuer = "cluster"
         }.json
     }
 }
 
-/// Builds the responses for issued certificates and CRLs.
+/// Builds the responses for issued certificates.
 struct IssuingResponses {
     let exchange: Exchange
-
-    func answer(list der: [UInt8]) -> Answer {
-        Answer(status: .ok, body: .plain(der, contentType: "application/pkix-crl")).tagged()
-    }
 
     func describe(issued record: TrustedCertificateRecord, recovery: Certificate? = nil) -> JSON {
         // Of the newest view: this exchange's is older than the entry.

@@ -1,0 +1,112 @@
+import Bodies
+import Cluster
+import EventLoop
+import HTTPTypes
+import Raft
+import Synchronization
+import TrustStore
+
+/// Serves the CRL of the cluster CA.
+enum ClusterListEndpoints {
+    static let all: [Endpoint] = [
+        .getWaiting(
+            "/crl/cluster.crl",
+            document(
+                id: "getClusterCRL",
+                summary: "Get the CRL of the cluster CA in DER format. It is identical on every member")
+        ) { (exchange) async throws(Problem) in
+            guard let answers = try await answers(exchange) else {
+                throw .notFound("the cluster CA has not issued any client certificates yet, so it has no CRL")
+            }
+            return answers.current
+        },
+        .getWaiting(
+            "/crl/cluster-former.crl",
+            document(
+                id: "getPreviousClusterCRL",
+                summary: "Get the same CRL signed by the previous cluster CA, during a CA rotation")
+        ) { (exchange) async throws(Problem) in
+            guard exchange.state.cluster?.formerAuthority != nil, let answer = try await answers(exchange)?.former
+            else { throw .notFound("no CA rotation is in progress, so there is no previous CA") }
+            return answer
+        },
+    ]
+
+    private static let mediaType: String = "application/pkix-crl"
+    /// The leader signs a CRL at most every two seconds.
+    private static let waitMax: Duration = .seconds(4)
+
+    private static func document(id: String, summary: String) -> EndpointDocument {
+        EndpointDocument(
+            id: id, tag: .certificates, access: .open, result: .noJSON, summary: summary, statuses: [200, 304, 404],
+            plainType: mediaType)
+    }
+
+    /// Nil if the cluster has no CRL.
+    private static func answers(_ exchange: Exchange) async throws(Problem) -> ClusterListCache.Answers? {
+        let state: TrustState = try await stateWithRecentRevocations(exchange)
+        guard let list: ClusterListRecord = state.clusterList else { return nil }
+        let cache: ClusterListCache = exchange.settings.clusterList
+        if let answers: ClusterListCache.Answers = cache.answers(for: list) { return answers }
+        try exchange.limitStrangers()
+        return try await exchange.offLoop {
+            try cache.answers(for: list) { () throws(Problem) in
+                let bytes: ClusterListBytes
+                do throws(ClusterListBytes.Mismatch) {
+                    bytes = try ClusterListBytes(list, entries: state.clusterListEntries)
+                } catch {
+                    throw .unavailable("\(error); the leader will sign a new CRL, so try again")
+                }
+                return ClusterListCache.Answers(current: answer(bytes.der), former: bytes.formerDER.map(answer))
+            }
+        }
+    }
+
+    /// Waits for the leader's next CRL, so that a client that fetches it after a revocation finds the certificate in it.
+    private static func stateWithRecentRevocations(_ exchange: Exchange) async throws(Problem) -> TrustState {
+        let member: Member = exchange.member
+        let deadline: MonotonicInstant = .now() + waitMax
+        var view: MemberView = exchange.view
+        func isPending() -> Bool { ClusterListDelay(in: view.state, at: member.time.roughSeconds) == .pending }
+        guard isPending() else { return view.state }
+        try exchange.limitStrangers()
+        // Later revocations do not prolong the wait, because a CRL with this number was signed after the request began.
+        let certainNumber: Int64 = (view.state.clusterList?.number ?? 0) + 2
+        while isPending(), view.state.clusterList?.number ?? 0 < certainNumber, deadline > .now() {
+            guard (try? await member.waitUntilApplied(view.index.next, timeout: deadline - .now())) != nil else {
+                break
+            }
+            view = member.view
+        }
+        return view.state
+    }
+
+    private static func answer(_ der: [UInt8]) -> Answer {
+        Answer(status: .ok, body: .plain(der, contentType: mediaType)).tagged()
+    }
+}
+
+/// Keeps the responses for the newest CRL of the cluster CA. All request loops share one instance.
+final class ClusterListCache: Sendable {
+    struct Answers: Sendable {
+        let current: Answer
+        let former: Answer?
+    }
+
+    private let newest: Mutex<(list: ClusterListRecord, answers: Answers)?> = Mutex(nil)
+    /// Held while a CRL is assembled, so that concurrent requests assemble it once. No request loop takes it.
+    private let assembly: Mutex<Void> = Mutex(())
+
+    func answers(for list: ClusterListRecord) -> Answers? {
+        newest.withLock { $0?.list == list ? $0?.answers : nil }
+    }
+
+    func answers(for list: ClusterListRecord, assemble: () throws(Problem) -> Answers) throws(Problem) -> Answers {
+        try assembly.withLock { (_) throws(Problem) in
+            if let known: Answers = answers(for: list) { return known }
+            let assembled: Answers = try assemble()
+            newest.withLock { $0 = (list, assembled) }
+            return assembled
+        }
+    }
+}

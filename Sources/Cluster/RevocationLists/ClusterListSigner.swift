@@ -1,0 +1,92 @@
+import Crypto
+import HashTreeCollections
+import TrustStore
+
+/// Signs the next CRL of the cluster CA. The time that this takes grows with the CRL, so it must not run on a loop.
+struct ClusterListSigner: Sendable {
+    enum Outcome: Sendable {
+        case upToDate
+        case change(any Change)
+        /// Below feature level 6, the whole CRL must fit in one log entry.
+        case tooLong(count: Int)
+        case failed(reason: String)
+    }
+
+    let state: TrustState
+    let custody: KeyCustody
+    /// Unix seconds.
+    let time: Int64
+
+    /// False if the CA has issued nothing except the certificates of its current members, and none of them is revoked.
+    var mayBeWanted: Bool {
+        state.clusterList != nil || !state.issuedCertificates.isEmpty || !state.removedMembers.isEmpty
+            || state.certificateRevocations().contains { _ in true }
+    }
+
+    /// Whether the CRL must be signed again even if its entries are unchanged.
+    var isOld: Bool {
+        guard let signedAt: Int64 = state.clusterList?.thisUpdateAt else { return false }
+        return time >= signedAt + SignClusterList.seconds / 2 || signedAt > time + SetTime.aheadSecondsMin
+    }
+
+    func next() -> Outcome {
+        guard let cluster: ClusterRecord = state.cluster else { return .upToDate }
+        let wanted: [ClusterListEntry] = ClusterList.entries(of: state)
+        guard state.clusterList != nil || !wanted.isEmpty || !state.issuedCertificates.isEmpty else { return .upToDate }
+        let hasStrayEntries: Bool = state.clusterList?.layout != nil && Set(state.clusterListEntries) != Set(wanted)
+        guard isOld || hasStrayEntries || state.clusterList?.hash != hash(of: wanted, cluster) else { return .upToDate }
+        do {
+            if state.featureLevel >= ReviseClusterList.featureLevel {
+                return .change(try revision(toward: wanted, cluster))
+            }
+            guard ClusterList.mayFit(wanted.count) else { return .tooLong(count: wanted.count) }
+            let list: ClusterListRecord = try signed(wanted, cluster)
+            return list.byteCount <= StateLimits.clusterListBytesMax ? .change(list) : .tooLong(count: wanted.count)
+        } catch {
+            return .failed(reason: "\(error)")
+        }
+    }
+
+    /// Takes as many changes as one log entry holds, beginning with the oldest revocations.
+    private func revision(toward wanted: [ClusterListEntry], _ cluster: ClusterRecord) throws -> ReviseClusterList {
+        let stored = Set<ClusterListEntry>(state.clusterListEntries)
+        let wantedSerials = Set<[UInt8]>(wanted.map(\.serial))
+        let obsolete: [ClusterListEntry] = stored.filter { !wantedSerials.contains($0.serial) }
+        let missing: [ClusterListEntry] = wanted.filter { !stored.contains($0) }.sorted { $0.revokedAt < $1.revokedAt }
+        // Removals go first only if the table needs the room, because a missing entry is worse than an obsolete one.
+        let room: Int = max(0, StateLimits.clusterListEntriesMax - stored.count)
+        let added = Array(missing.prefix(min(room, ReviseClusterList.changesMax)))
+        let removed = Array(obsolete.prefix(ReviseClusterList.changesMax - added.count))
+
+        // A partial CRL must not replace a whole one, which may list certificates that are not stored yet.
+        if state.clusterList?.layout == nil, added.count < missing.count {
+            return ReviseClusterList(removed: removed, added: added, list: nil)
+        }
+        let replaced = Set<[UInt8]>((removed + added).map(\.serial))
+        let entries: [ClusterListEntry] = stored.filter { !replaced.contains($0.serial) } + added
+        let list: ClusterListRecord = try signed(
+            entries.sorted { $0.serial.lexicographicallyPrecedes($1.serial) }, cluster)
+        return ReviseClusterList(removed: removed, added: added, list: try ClusterListBytes.split(list, entries))
+    }
+
+    private func signed(_ entries: [ClusterListEntry], _ cluster: ClusterRecord) throws -> ClusterListRecord {
+        let draft = RevocationListDraft(
+            number: (state.clusterList?.number ?? 0) + 1, thisUpdateAt: time,
+            nextUpdateAt: time + SignClusterList.seconds,
+            entries: entries.map { RevocationListDraft.Entry(serial: $0.serial, revokedAt: $0.revokedAt) })
+        func sign(as authority: [UInt8], _ sealedKey: [UInt8]) throws -> [UInt8] {
+            let key = try PrivateKey(pkcs8: custody.open(sealedKey, for: .authorityKey))
+            return try draft.signed(by: key, issuer: Certificate(der: authority))
+        }
+        return ClusterListRecord(
+            number: draft.number, thisUpdateAt: draft.thisUpdateAt, nextUpdateAt: draft.nextUpdateAt,
+            hash: hash(of: entries, cluster), count: Int64(entries.count),
+            der: try sign(as: cluster.caCertificate, cluster.sealedCAKey),
+            formerDER: try cluster.formerAuthority.map { try sign(as: $0.certificate, $0.sealedKey) })
+    }
+
+    private func hash(of entries: [ClusterListEntry], _ cluster: ClusterRecord) -> [UInt8] {
+        ClusterList.hash(
+            of: entries, by: [cluster.caCertificate] + (cluster.formerAuthority.map { [$0.certificate] } ?? []))
+    }
+}

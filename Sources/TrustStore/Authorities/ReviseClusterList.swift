@@ -1,0 +1,138 @@
+import HashTreeCollections
+import Notation
+
+/// One revoked certificate in the published CRL of the cluster CA.
+package struct ClusterListEntry: Sendable, Hashable {
+    /// The content octets of the serial number's ASN.1 INTEGER.
+    package var serial: [UInt8] = []
+    /// Unix seconds.
+    package var revokedAt: Int64 = 0
+
+    init() {}
+
+    package init(serial: [UInt8], revokedAt: Int64) {
+        self.serial = serial
+        self.revokedAt = revokedAt
+    }
+}
+
+extension ClusterListEntry: TableRow {
+    static let collection: StateCollection = StateCollection("cluster_list_entries")
+    var key: String { Hex.encode(serial) }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("serial", &serial, max: RevokedSerialsRecord.lengthMax)
+        visit("revoked_at", &revokedAt, .time)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        guard (1...RevokedSerialsRecord.lengthMax).contains(serial.count) else {
+            throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
+        }
+    }
+}
+
+/// How a member assembles the cluster's CRL from a `ClusterListRecord` and the `ClusterListEntry` rows.
+package struct ClusterListLayout: Sendable, Equatable, Record {
+    /// The offsets in `der` and `formerDER` at which the entries belong.
+    package var offset: Int64 = 0
+    package var formerOffset: Int64?
+    /// The size and the SHA-256 hash of the assembled CRL of the current CA.
+    package var byteCount: Int64 = 0
+    package var sha256: [UInt8] = []
+
+    init() {}
+
+    package init(offset: Int64, formerOffset: Int64?, byteCount: Int64, sha256: [UInt8]) {
+        self.offset = offset
+        self.formerOffset = formerOffset
+        self.byteCount = byteCount
+        self.sha256 = sha256
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("offset", &offset, max: StateLimits.clusterListBytesMax)
+        visit("former_offset", &formerOffset, max: StateLimits.clusterListBytesMax)
+        visit("byte_count", &byteCount, .range(0...Int64(StateLimits.assembledClusterListBytesMax)))
+        visit("sha256", &sha256, .hash)
+    }
+}
+
+/// Changes the entries of the cluster's CRL, and publishes the result. The log has only the changed entries and the
+/// signature.
+package struct ReviseClusterList: AppliedChange {
+    static let kind: ChangeKind = ChangeKind("revise_cluster_list", event: "crl-published", since: featureLevel)
+    var facts: ChangeFacts { .neutral }
+
+    package static let featureLevel: Int64 = 6
+    /// The most entries that one revision adds or removes. They fit in a log entry together with two signatures.
+    package static let changesMax: Int = 2_500
+
+    var removed: [ClusterListEntry] = []
+    var added: [ClusterListEntry] = []
+    /// Nil if the entries are only stored. Members serve a whole CRL from below feature level 6 until enough entries are
+    /// stored to replace it.
+    var list: ClusterListRecord?
+
+    init() {}
+
+    package init(removed: [ClusterListEntry], added: [ClusterListEntry], list: ClusterListRecord?) {
+        self.removed = removed
+        self.added = added
+        self.list = list
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("removed", &removed, absent: [], max: Self.changesMax)
+        visit("added", &added, absent: [], max: Self.changesMax)
+        visit("list", &list)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        guard removed.count + added.count <= Self.changesMax else {
+            throw .invalid("added", "must have at most \(Self.changesMax) entries together with removed")
+        }
+        guard let list else { return }
+        guard let layout = list.layout, layout.offset <= list.der.count,
+            (layout.formerOffset == nil) == (list.formerDER == nil),
+            layout.formerOffset ?? 0 <= list.formerDER?.count ?? 0
+        else { throw .invalid("layout", "must have an offset within each CRL") }
+    }
+
+    func summarize(to writer: inout RecordWriter) {
+        writer.put("added", Int64(added.count))
+        writer.put("removed", Int64(removed.count))
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        for entry in removed { step.remove(ClusterListEntry.self, entry.key) }
+        for entry in added { step.put(entry) }
+        let count: Int = step.state[ClusterListEntry.self].count
+        try step.checkRoom(count - 1, below: StateLimits.clusterListEntriesMax, "entries in the cluster's CRL")
+        guard let list else {
+            guard step.state.clusterList?.layout == nil else {
+                throw .invalid("list", "is required, because the published CRL consists of the stored entries")
+            }
+            return step.done("")
+        }
+        guard list.count == Int64(count) else { throw .invalid("count", "must be the number of stored entries") }
+        return try list.publish(in: &step)
+    }
+}
+
+extension TrustState {
+    /// The stored entries of the cluster's CRL, in no particular order.
+    package var clusterListEntries: [ClusterListEntry] { Array(self[ClusterListEntry.self].values) }
+
+    package func hasClusterListEntry(serial: [UInt8]) -> Bool {
+        self[ClusterListEntry.self].keys.contains(Hex.encode(serial))
+    }
+
+    /// The limit for `ClusterListRecord.usedBytes`.
+    var clusterListBytesMax: Int {
+        featureLevel >= ReviseClusterList.featureLevel
+            ? StateLimits.assembledClusterListBytesMax : StateLimits.clusterListBytesMax
+    }
+}

@@ -1,0 +1,138 @@
+import HashTreeCollections
+import Notation
+import Raft
+import Testing
+
+@testable import TrustStore
+
+@Suite("Replicating the difference between two CRLs")
+struct RevocationListDifferenceTests {
+    private static let authority = Fixtures.fingerprint("a")
+
+    static var changes: [any Change] {
+        var list = Fixtures.clusterList(3)
+        list.layout = ClusterListLayout(offset: 1, formerOffset: 2, byteCount: 40, sha256: Fixtures.secretHash(5))
+        let entries = [ClusterListEntry(serial: [1], revokedAt: 5), ClusterListEntry(serial: [2], revokedAt: 6)]
+        return [
+            ReviseRevokedSerials(
+                list: "0000000000000003", base: "0000000000000002", length: 1, start: 0, count: 2, toggled: [2, 3]),
+            ReviseClusterList(removed: [], added: [entries[0]], list: nil),
+            ReviseClusterList(removed: [entries[0]], added: [entries[1]], list: list),
+        ]
+    }
+
+    private func log(atLevel level: Int64 = 6) -> Log {
+        var log = Log.founded()
+        log.apply(RaiseFeatureLevel(level))
+        log.apply(Fixtures.authority("a"))
+        return log
+    }
+
+    private func groups(_ serials: Set<[UInt8]>) -> [PackedSerials] {
+        Dictionary(grouping: serials, by: \.count).sorted { $0.key < $1.key }.map { length, all in
+            PackedSerials(length: length, bytes: all.sorted { $0.lexicographicallyPrecedes($1) }.flatMap(\.self))
+        }
+    }
+
+    private func active(in state: TrustState) -> [PackedSerials] {
+        let serials = state.revocationList(ofAuthority: Self.authority).flatMap { state.revokedSerials[$0.id] }
+        return (1...20).compactMap { serials?.serials(ofLength: $0) }.filter { $0.count > 0 }
+    }
+
+    /// Begins an upload, and returns the changes that complete it.
+    private func begin(_ groups: [PackedSerials], in log: inout Log) throws -> [any Change] {
+        let contents = Fixtures.list(nil, count: Int64(groups.map(\.count).reduce(0, +)))
+        let id = try #require(log.apply(BeginRevocationList(authority: Self.authority, contents: contents)).result?.id)
+        return RevocationListParts.plan(groups, asList: id, in: log.state) + [CommitRevocationList(id: id)]
+    }
+
+    /// Returns the size of the changes in the log.
+    @discardableResult
+    private func upload(_ groups: [PackedSerials], to log: inout Log) throws -> Int {
+        var byteCount = 0
+        for change in try begin(groups, in: &log) {
+            let encoded = TrustStore.Proposal(
+                requestID: log.nextRequest(), proposedAfter: LogIndex(log.index), actor: Fixtures.actor, change: change
+            ).encode()
+            byteCount += encoded.count
+            let command = Command(try TrustStore.Proposal(decoding: encoded), stampedAtMilliseconds: log.clock)
+            try #require(log.apply(command).refusal == nil)
+        }
+        #expect(active(in: log.state) == groups)
+        return byteCount
+    }
+
+    private func numbers(_ numbers: some Sequence<Int>, length: Int) -> PackedSerials {
+        let padding = [UInt8](repeating: 1, count: length - 3)
+        return PackedSerials(
+            length: length,
+            bytes: numbers.flatMap { padding + [UInt8($0 >> 16), UInt8($0 >> 8 & 255), UInt8($0 & 255)] })
+    }
+
+    @Test("after random changes and abandoned uploads, the active CRL is exactly the last whole one", arguments: 0..<20)
+    func randomChanges(seed: UInt64) throws {
+        var random = SplitMix64(seed: seed)
+        var log = log()
+        var serials: Set<[UInt8]> = []
+        var revisionCount = 0
+        for _ in 0..<25 {
+            let committed = active(in: log.state)
+            let keptPercent = [100, 100, 95, 95, 50, 0].randomElement(using: &random) ?? 100
+            let sorted = serials.sorted { $0.lexicographicallyPrecedes($1) }
+            serials = Set(sorted.filter { _ in Int.random(in: 0..<100, using: &random) < keptPercent })
+            for _ in 0..<([0, 1, 3, 40].randomElement(using: &random) ?? 0) {
+                let length = [1, 2, 20].randomElement(using: &random) ?? 1
+                serials.insert((0..<length).map { _ in UInt8.random(in: 0...40, using: &random) })
+            }
+            let changes = try begin(groups(serials), in: &log)
+            revisionCount += changes.count { $0 is ReviseRevokedSerials }
+            let isAbandoned = Int.random(in: 0..<4, using: &random) == 0
+            for change in isAbandoned ? changes.prefix(.random(in: 0..<changes.count, using: &random)) : changes[...] {
+                #expect(active(in: log.state) == committed, "an upload has no effect before its last entry")
+                #expect(log.apply(change).refusal == nil)
+            }
+            #expect(active(in: log.state) == (isAbandoned ? committed : groups(serials)))
+            #expect(try log.reloaded() == log.state)
+        }
+        #expect(revisionCount > 0)
+    }
+
+    @Test("one new serial number takes little of the log, even if the CRL needs several revisions")
+    func oneAddition() throws {
+        var log = log()
+        let count = ReviseRevokedSerials.copiedMax + 10
+        #expect(try upload([numbers(1...count, length: 3)], to: &log) > 3 * count)
+        #expect(try upload([numbers(0...count, length: 3)], to: &log) < 2_048)
+    }
+
+    @Test("a difference that exceeds one log entry is divided")
+    func largeDifference() throws {
+        var log = log()
+        let whole = try upload([numbers(0..<24_000, length: 20)], to: &log)
+        let difference = try upload([numbers((0..<27_000).filter { $0 % 8 != 0 }, length: 20)], to: &log)
+        #expect(difference > StateLimits.revokedSerialsBytesMax && difference < whole / 3)
+    }
+
+    @Test("below feature level 6, the whole CRL is uploaded")
+    func olderCluster() throws {
+        var log = log(atLevel: 5)
+        try upload([numbers(1...100, length: 3)], to: &log)
+        #expect(try begin([numbers(0...100, length: 3)], in: &log).allSatisfy { $0.isKnown(at: 5) })
+    }
+
+    @Test("a revision of another base, beyond the base or out of order is rejected")
+    func invalidRevisions() throws {
+        var log = log()
+        try upload([numbers(1...100, length: 3)], to: &log)
+        let valid = try #require(try begin([numbers(0...100, length: 3)], in: &log).first as? ReviseRevokedSerials)
+        var invalid = [ReviseRevokedSerials](repeating: valid, count: 5)
+        invalid[0].base = valid.list
+        invalid[1].count += 1
+        invalid[2].toggled = [0, 0, 2, 0, 0, 1]
+        invalid[3].toggled = [0, 0]
+        invalid[4].length = 0
+        for change in invalid { #expect(log.apply(change).refusal == .invalid) }
+        #expect(log.apply(valid).refusal == nil)
+        #expect(log.apply(valid).refusal == .invalid, "a repetition does not ascend")
+    }
+}
