@@ -3,6 +3,7 @@ import Cluster
 import HashTreeCollections
 import Health
 import JOSE
+import Tokens
 import TrustStore
 
 /// Runs the checks of `credence doctor` on this member's view of itself and the cluster. It sends no requests, because
@@ -47,10 +48,15 @@ enum DoctorEndpoint {
     }
 
     private static func certificateFindings(_ exchange: Exchange) async -> [Finding] {
-        guard !exchange.state.certificates.isEmpty else { return [] }
         let (view, now) = (exchange.view.tokens, exchange.member.time.roughSeconds)
+        guard !view.state.certificates.isEmpty || !view.state.issuedCertificates.isEmpty else {
+            return AdministratorFindings.all(in: view, at: now)
+        }
         do throws(Problem) {
-            return try await exchange.offLoop { RenewalFindings.all(in: view, at: now) }
+            return try await exchange.offLoop {
+                RenewalFindings.all(in: view, at: now) + AdministratorFindings.all(in: view, at: now)
+                    + StateFindings.clusterList(in: view.state, at: now)
+            }
         } catch {
             return [
                 Finding(

@@ -63,14 +63,19 @@ enum RenewalFindings {
         return [Finding(check: check, outcome: .good, detail: detail)]
     }
 
+    /// The first few names, and the number of the others.
+    static func list(_ names: [String]) -> String {
+        let more: String = names.count > namesMax ? " and \(names.count - namesMax) more" : ""
+        return names.sorted().prefix(namesMax).joined(separator: ", ") + more
+    }
+
     private static func warning(_ problem: String, _ names: [String]?, check: String = Self.check, advice: String)
         -> Finding?
     {
         guard let names, !names.isEmpty else { return nil }
-        let more = names.count > namesMax ? " and \(names.count - namesMax) more" : ""
         return Finding(
             check: check, outcome: .warning,
-            detail: "\(problem): \(names.sorted().prefix(namesMax).joined(separator: ", "))\(more)", advice: advice,
+            detail: "\(problem): \(list(names))", advice: advice,
             alarm: "a-client-certificate-needs-attention")
     }
 }

@@ -70,7 +70,7 @@ struct OperationHeaders {
             endpoint.method == .get
             && EndpointTable.all.endpoints.contains { $0.path.template == path && $0.document.statuses.contains(412) }
         return (accepts ? [Header.validFor] : []) + (isVersioned ? [Header.entityTag] : [])
-            + (isChange ? [Header.index] : [])
+            + (isChange ? [Header.index, Header.notice] : [])
     }
 
     private static func components(_ headers: [Header], _ define: (Header) -> JSONObject) -> JSONObject {
@@ -113,6 +113,9 @@ extension OperationHeaders.Header {
             "Present if the credential is accepted. The caller may rely on that for this many milliseconds, counted from when it sent the request."
     )
     fileprivate static let entityTag = Self(name: "ETag", summary: "The version of the resource, for If-Match.")
+    fileprivate static let notice: Self = Self(
+        name: Notice.headerName,
+        summary: "A sentence for the operator, such as that the change has granted cluster administration.")
     fileprivate static let index = Self(
         name: "Credence-Index", schema: .integer,
         summary:

@@ -95,9 +95,11 @@ enum IssuerEndpoints {
             let new = try IssuerRule(body).asNew(in: exchange.state)
             let issuer = try named(exchange)
             let rule = try await exchange.propose(AddIssuerRule(new, to: issuer.name)).result.id
-            return .created(
+            return Answer.created(
                 Body<CreatedIssuerRuleFields> { ($0.name, $0.version) = (rule, new.version) }.json,
-                location: "\(path)/\(issuer.name)/rules/\(rule)")
+                location: "\(path)/\(issuer.name)/rules/\(rule)"
+            )
+            .noting(Notice.administratorRule, if: new.scopes.grantsAdministration && new.projects.isEmpty)
         },
         .postPlain(path + "/{name}/test", IssuerRuleTest.document, reading: IssuerTestRequestFields.self) {
             (exchange, body) throws(Problem) in

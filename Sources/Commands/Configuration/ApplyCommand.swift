@@ -45,7 +45,9 @@ struct ApplyCommand: Verb {
             throw error.failure(in: path, status: .usage)
         }
 
-        let remote: Remote = try connection.remote()
+        var remote: Remote = try connection.remote()
+        // The plan marks each change that grants administration.
+        remote.printsNotices = false
         let now: Int64 = WallClock.nowSeconds()
         let plan: ConfigurationPlan = try await .rehearsed(wanted, named: path, at: remote, prunes: prune, now: now)
         for notice in plan.notices { Terminal.error("Warning: \(notice).") }

@@ -22,6 +22,9 @@ package struct Remote {
     /// Neither a fingerprint nor a CA file was given.
     var usesSystemAuthorities = false
 
+    /// False for a command that reports the same in its own words.
+    var printsNotices: Bool = true
+
     static let timeout: Duration = .seconds(30)
 
     package func get(_ target: String) async throws(CommandFailure) -> JSON {
@@ -183,6 +186,9 @@ package struct Remote {
             throw .unreachable("the response from \(name) (HTTP status \(response.status.code)) is not a Credence response; check the address and port")
         }
         if (200..<300).contains(response.status.code), envelope["type"]?.stringValue != "error" {
+            if printsNotices, let notice = HTTPField.Name(Notice.headerName).flatMap({ response.fields[$0] }) {
+                Terminal.error("NOTE: \(Table.printable(notice))")
+            }
             return envelope["metadata"] ?? .null
         }
         let reason = Table.printable(envelope["error"]?.stringValue ?? response.status.reasonPhrase)

@@ -1,7 +1,7 @@
 // The dialogs that manage trusted client CAs and their certificate revocation lists (CRLs).
 
 import { patch, path, post, remove, request } from './api.js';
-import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, typeField } from './client-access.js';
+import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, accessWarning, typeField } from './client-access.js';
 import { openDialog, returnTo } from './dialog.js';
 import { forceField } from './fields.js';
 import { durationText, optional, seconds } from './input.js';
@@ -15,6 +15,8 @@ const crlFields = (authority = {}) => [
   },
 ];
 
+const authorityWarning = type => accessWarning('Every client with a certificate from this CA will be a cluster administrator.', type);
+
 export const addAuthority = () => openDialog({
   title: 'Add a trusted CA',
   description: 'Every member will accept all client certificates that this CA issues.',
@@ -23,6 +25,7 @@ export const addAuthority = () => openDialog({
     { name: 'certificate', label: 'CA certificate (PEM)', type: 'textarea', required: true },
     typeField, ...accessFields(), ...crlFields(),
   ],
+  warning: authorityWarning(),
   command: values => cli('authority add', {
     name: values.name, type: values.type, ...accessOptions(values), 'crl-url': values.crlUrl, 'crl-overdue': values.crlOverdue,
   }, 'FILE'),
@@ -41,6 +44,7 @@ export const editAuthority = authority => openDialog({
     ...accessFields(authority), ...crlFields(authority),
     { name: 'crlRefresh', label: 'CRL refresh interval', value: durationText(authority.crl_refresh_seconds), required: true },
   ],
+  warning: authorityWarning(authority.type),
   command: (_, changed) => cli('authority edit', {
     name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed),
     'crl-url': cleared(changed.crlUrl), 'crl-overdue': changed.crlOverdue, 'crl-refresh': changed.crlRefresh,

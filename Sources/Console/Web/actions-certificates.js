@@ -1,7 +1,7 @@
 // The dialogs that add, issue, edit and remove client certificates.
 
 import { patch, path, post, remove } from './api.js';
-import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, typeField } from './client-access.js';
+import { accessBody, accessChangeOptions, accessChanges, accessFields, accessOptions, certificateWarning, typeField } from './client-access.js';
 import { openDialog, presentResult, returnTo } from './dialog.js';
 import { h } from './dom.js';
 import { optional, wholeNumber } from './input.js';
@@ -20,6 +20,7 @@ export const addCertificate = () => openDialog({
   title: 'Add a certificate',
   description: 'Trust an existing client certificate on every member.',
   fields: [nameField, { name: 'certificate', label: 'Certificate (PEM)', type: 'textarea', required: true }, typeField, ...accessFields()],
+  warning: certificateWarning(),
   command: values => cli('trust add-certificate', { name: values.name, type: values.type, ...accessOptions(values) }, 'FILE'),
   button: 'Add certificate',
   submit: (values, key) =>
@@ -36,6 +37,7 @@ export const issueCertificate = () => openDialog({
     renewableField(false),
     ...accessFields(),
   ],
+  warning: certificateWarning(),
   command: values => cli('trust issue', { name: values.name, csr: 'FILE', 'expires-in': `${values.days}d`, renewable: values.renewable, ...accessOptions(values) }),
   button: 'Issue certificate',
   submit: (values, key) => post('/certificates/issue', {
@@ -49,6 +51,7 @@ export const createEnrollmentToken = () => openDialog({
   title: 'Create an enrollment token',
   description: 'A client uses this token once to add its own certificate, for example with “incus remote add”.',
   fields: [limitedNameField(), ...accessFields()],
+  warning: certificateWarning(),
   command: values => cli('trust add', accessOptions(values), values.name),
   button: 'Create token',
   submit: (values, key) => post('/certificates', { name: values.name, type: 'client', token: true, ...accessBody(values) }, key),
@@ -67,6 +70,7 @@ export const editCertificate = certificate => openDialog({
       hint: 'Optional. The current certificate is no longer trusted after it is replaced.',
     },
   ],
+  warning: certificateWarning(certificate.type),
   command: (_, changed) => cli('trust edit', {
     name: changed.name, description: cleared(changed.description), ...accessChangeOptions(changed), certificate: changed.certificate && 'FILE',
     renewable: changed.renewable === true, 'no-renewable': changed.renewable === false,
@@ -84,7 +88,7 @@ export const removeCertificate = ({ fingerprint, name, renewable, previous }) =>
   title: `Remove certificate ${name}?`,
   description: renewable || previous
     ? 'Members stop trusting it and the tokens signed with its key. Its current and previous certificates are also revoked.'
-    : 'Members stop trusting it and the tokens signed with its key. It can be added again later. If its key was compromised, revoke it instead.',
+    : 'Members stop trusting it and the tokens signed with its key. If the cluster CA issued it, the cluster’s CRL lists it until you add it again. If its key was compromised, revoke it instead.',
   command: () => cli('trust remove', {}, fingerprint),
   button: 'Remove', isDestructive: true,
   submit: (_, key) => remove(path`/certificates/${fingerprint}`, key),

@@ -31,10 +31,13 @@ const repeated = text => (text === '' ? cleared(text) : lines(text));
 const presentClientSecret = ({ client_id: id, client_secret: secret, notices, ...rotation }) =>
   presentSecret('Client secret', secret, h('p', 'Client ID: ', h('code', id)), notices, rotationReport(rotation));
 
+const adminWarning = ({ scopes }) => words(scopes).includes('admin') && 'Anyone who has this client’s secret will be a cluster administrator.';
+
 export const createClient = () => openDialog({
   title: 'Create a client',
   description: 'The client gets an ID and a secret for the OAuth 2.0 client credentials grant.',
   fields: clientFields(),
+  warning: adminWarning,
   command: ({ name, scopes, audiences, exchangeFrom }) =>
     cli('client create', { scope: words(scopes).join(','), audience: lines(audiences), 'exchange-from': lines(exchangeFrom) }, name),
   button: 'Create client',
@@ -48,6 +51,7 @@ export const editClient = client => openDialog({
   title: `Edit client ${client.name}`,
   description: 'If you remove a scope, the client’s existing tokens with that scope are rejected.',
   fields: clientFields(client),
+  warning: adminWarning,
   command: (_, { name, scopes, audiences, exchangeFrom }) => cli('client edit', {
     name, scope: words(scopes)?.join(','), audience: repeated(audiences), 'exchange-from': repeated(exchangeFrom),
   }, client.client_id),

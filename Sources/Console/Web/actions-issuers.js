@@ -100,6 +100,7 @@ export const addRule = issuer => openDialog({
     { name: 'projects', label: 'Projects', hint: 'Optional. Restricts the tokens to these projects, separated by commas.' },
     { name: 'name', label: 'Name', hint: 'Optional. The default is a number.' },
   ],
+  warning: ({ scopes, projects }) => words(scopes).includes('admin') && !projects && 'Anyone with a matching token will be a cluster administrator.',
   command: ({ conditions, scopes, audiences, projects, name }) => cli('issuer rule add', {
     match: lines(conditions), scope: words(scopes).join(','), audience: lines(audiences), project: commaList(projects), name,
   }, issuer.name),

@@ -50,6 +50,7 @@ export const importKey = () => openDialog({
     { name: 'algorithm', label: 'Algorithm', options: [['', 'Detect from the key'], ...algorithms], hint: 'Required for RSA keys.' },
     { name: 'kid', label: 'Key ID', when: values => values.kind === 'pem', hint: 'Optional. The kid header of the key’s existing tokens.' },
   ],
+  warning: () => 'Anyone who has this key, or an admin token that it signed, will be a cluster administrator.',
   command: ({ kind, algorithm, kid }) => cli('key import', { kind, algorithm, kid: kind === 'pem' && kid }, 'FILE'),
   button: 'Import key',
   submit: ({ kind, material, algorithm, kid }, key) => post('/keys/import', {

@@ -17,6 +17,7 @@ export const addMember = () => openDialog({
   title: 'Add a member',
   description: 'This creates a join token. Run “credence init” on the new machine and enter the token when prompted.',
   fields: [{ name: 'name', label: 'Name of the new member', required: true }],
+  warning: () => 'The new member receives the cluster’s keys, and can act as a cluster administrator.',
   command: ({ name }) => cli('cluster add', {}, name),
   button: 'Create join token',
   submit: ({ name }, key) => post('/cluster/members', { server_name: name }, key),

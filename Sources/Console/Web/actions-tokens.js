@@ -49,6 +49,7 @@ export const createToken = (template = {}) => openDialog({
       value: durationText(Math.min(template.lifetimeSeconds > 0 ? Math.round(template.lifetimeSeconds) : usualSeconds, lifetimeMax('tokens'))),
     },
   ],
+  warning: ({ scopes }) => words(scopes).includes('admin') && 'Anyone who has this token will be a cluster administrator.',
   command: ({ name, subject, scopes, audience, lifetime }) =>
     cli('token create', { name, subject, scope: words(scopes).join(','), audience: words(audience), 'expires-in': lifetime }),
   button: 'Create token',

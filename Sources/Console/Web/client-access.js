@@ -10,13 +10,17 @@ import { badge } from './widgets.js';
 export const accessFields = (current = { restricted: true }) => [
   {
     name: 'restricted', label: 'Restricted', type: 'checkbox', value: current.restricted, when: () => hasScope('admin'),
-    hint: 'An unrestricted certificate has full administrator access to the cluster.',
+    hint: 'A restricted client has no administrative access.',
   },
   {
     name: 'projects', label: 'Projects', value: current.projects?.join(', '), when: values => values.restricted,
     hint: limitHint('certificates', 'projects') ?? 'The projects that a restricted certificate can use, separated by commas.',
   },
 ];
+
+/** A dialog's `warning`. An edit passes the type of its item, which is not among its fields. */
+export const accessWarning = (text, type) => values => !values.restricted && (values.type ?? type ?? 'client') === 'client' && text;
+export const certificateWarning = type => accessWarning('This client will be a cluster administrator.', type);
 
 export const typeField = { name: 'type', label: 'Type', options: [['client', 'Client'], ['metrics', 'Metrics only']] };
 

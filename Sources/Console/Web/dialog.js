@@ -5,7 +5,7 @@ import { initialValue, readControl, renderField } from './fields.js';
 import { hasScope } from './session.js';
 import { sentence } from './text.js';
 import { isUpToDate, member } from './transport.js';
-import { copyable } from './widgets.js';
+import { copyable, notice } from './widgets.js';
 
 const dialog = document.getElementById('dialog');
 const heading = title => h('h2', { id: 'dialog-heading' }, title);
@@ -32,6 +32,7 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  * @param {string} options.title
  * @param {any} [options.description] one or more paragraphs or elements
  * @param {import('./fields.js').Field[]} [options.fields]
+ * @param {(values: object) => string | false} [options.warning] a consequence of the current values
  * @param {(values: object) => string | null} [options.confirmation] text that the user must type first
  * @param {(values: object, changed: object) => string} options.command
  * @param {string} options.button
@@ -41,7 +42,7 @@ export function changeButtonIf(isAllowed, label, open, style = '') {
  * @param {(result: any, values: object) => void} [options.then] runs on success. By default, the dialog closes.
  */
 export function openDialog(options) {
-  const { title, description, fields = [], confirmation, command, button, isDestructive, isEdit, submit, then = closeDialog } = options;
+  const { title, description, fields = [], warning, confirmation, command, button, isDestructive, isEdit, submit, then = closeDialog } = options;
   const initial = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]));
   const values = { ...initial };
   const changed = () => Object.fromEntries(Object.entries(values).filter(([name, value]) => name in initial && value !== initial[name]));
@@ -49,12 +50,13 @@ export function openDialog(options) {
   let key = crypto.randomUUID(), problem = null, isBusy = false;
 
   function draw() {
-    const expected = confirmation?.(values);
+    const expected = confirmation?.(values), consequence = warning?.(values);
     const disabled = isBusy || Boolean(expected && values.confirmation !== expected) || (isEdit && !Object.keys(changed()).length);
     morphChildren(form, [
       heading(title),
       ...[description].flat().filter(Boolean).map(part => (part instanceof Node ? part.cloneNode(true) : h('p', part))),
       ...fields.map(field => renderField(field, values)),
+      h('div', { role: 'status', hidden: !consequence }, consequence && notice('warn', consequence)),
       expected ? renderField({ name: 'confirmation', label: `Type ${expected} to confirm`, required: true }, values) : h('div', { hidden: true }),
       h('div.equivalent', h('p.small.muted', 'Equivalent command'), copyable(command(values, changed()))),
       h('p.error', { role: 'alert', hidden: !problem }, problem),

@@ -30,13 +30,16 @@ enum AuthorityEndpoints {
         .post("/1.0/authorities", creation, reading: NewAuthorityFields.self) { (exchange, body) async throws(Problem) in
             let certificate = try body.parsed(at: exchange.member.time.roughSeconds)
             let committed = try await exchange.propose(body.change(adding: certificate))
-            return .created(warning(of: certificate, at: exchange.member.time.roughSeconds), location: "/1.0/authorities/\(committed.result.id)")
+            return Answer.created(warning(of: certificate, at: exchange.member.time.roughSeconds), location: "/1.0/authorities/\(committed.result.id)")
+                .notingAccess(ofAuthority: committed.result.id, exchange)
         },
         .patch("/1.0/authorities/{fingerprint}", change, reading: AuthorityChangeFields.self) {
             (exchange, body) async throws(Problem) in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
             _ = try await exchange.propose(try VersionCondition(exchange, version: authority.version).applied(to: body.change(of: authority)))
-            return .sync(exchange.member.view.state.authorities[authority.fingerprint].map { AuthorityLookup(exchange: exchange).describe($0).json } ?? .object([:]))
+            let answer = Answer.sync(exchange.member.view.state.authorities[authority.fingerprint].map { AuthorityLookup(exchange: exchange).describe($0).json } ?? .object([:]))
+            let setsAccess: Bool = body.restricted != nil || body.projects != nil
+            return setsAccess ? answer.notingAccess(ofAuthority: authority.fingerprint, exchange) : answer
         },
         .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws(Problem) in
             try await AuthorityRemover(exchange: exchange).removeAuthority(isForced: try exchange.query.value("force") == "true")

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -43,7 +44,8 @@ struct CertificateAddition {
             name: body.name ?? defaultName(of: certificate), summary: body.summary ?? "",
             isRestricted: body.isRestricted ?? false, projects: body.projects ?? [])
         let committed = try await exchange.propose(new)
-        return .created(.null, location: "/1.0/certificates/\(committed.result.id)")
+        return Answer.created(.null, location: "/1.0/certificates/\(committed.result.id)")
+            .notingAccess(ofCertificate: committed.result.id, exchange)
     }
 
     /// As in Incus: the common name, else where the caller is.
@@ -84,7 +86,8 @@ struct CertificateAddition {
         let operation = TokenOperation(
             grant, addresses: JoinToken.fitting(exchange.state.joinAddresses), in: exchange.state,
             location: exchange.member.name)
-        return .operation(operation.json, at: operation.url)
+        return Answer.operation(operation.json, at: operation.url)
+            .noting(Notice.administratorEnrollment, if: body.isRestricted != true)
     }
 
     /// By anybody who holds a token and the certificate of this connection. What the body says besides is not looked at: the
@@ -108,6 +111,7 @@ struct CertificateAddition {
         } catch {
             throw Problem(error)
         }
-        return .created(.null, location: "/1.0/certificates/\(certificate.fingerprint)")
+        return Answer.created(.null, location: "/1.0/certificates/\(certificate.fingerprint)")
+            .notingAccess(ofCertificate: certificate.fingerprint, exchange)
     }
 }

@@ -61,7 +61,10 @@ struct CertificateUpdate {
             inOrder: (isReplaced ? exchange.view.tokens.precaution(for: record, expecting: version) : []) + [
                 conditional
             ])
-        return .sync(.object([:]))
+        let answer = Answer.sync(.object([:]))
+        let setsAccess: Bool = change.isRestricted != nil || change.projects != nil || isReplaced
+        guard setsAccess else { return answer }
+        return answer.notingAccess(ofCertificate: replacement?.fingerprint ?? record.fingerprint, exchange)
     }
 
     /// A replacement drops the entry's history, through which one revocation covers all of its certificates.

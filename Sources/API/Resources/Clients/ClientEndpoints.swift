@@ -60,7 +60,8 @@ enum ClientEndpoints {
             } catch {
                 throw Problem(error)
             }
-            return .created(describe(grant).json, location: "\(path)/\(grant.id)")
+            return Answer.created(describe(grant).json, location: "\(path)/\(grant.id)")
+                .noting(Notice.administratorClient, if: body.scopes.grantsAdministration)
         },
         .patch(path + "/{id}", change, reading: OAuthClientChangeFields.self) {
             (exchange, body) async throws(Problem) in
@@ -75,9 +76,11 @@ enum ClientEndpoints {
                 _ = try await exchange.propose(condition.applied(to: change))
             }
             let state = exchange.member.view.state
-            return .sync(
-                state.oauthClients[client.id].map { json($0, in: state, at: exchange.member.time.roughSeconds) }
-                    ?? .object([:]))
+            let changed: JSON? = state.oauthClients[client.id].map {
+                json($0, in: state, at: exchange.member.time.roughSeconds)
+            }
+            return Answer.sync(changed ?? .object([:]))
+                .noting(Notice.administratorClient, if: body.scopes?.grantsAdministration == true)
         },
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws(Problem) in

@@ -20,7 +20,7 @@ enum ClusterEndpoints {
             let admission = Admission(isForVerifiers: request.verifier ?? false, replicas: request.replicas, isEphemeral: request.ephemeral ?? false)
             let grant = try await MemberAdmission(exchange: exchange).createJoinToken(for: request.serverName, admission)
             let operation = TokenOperation(grant, location: exchange.member.name)
-            return .operation(operation.json, at: operation.url)
+            return Answer.operation(operation.json, at: operation.url).noting(Notice.administratorMember, if: !admission.isForVerifiers)
         },
         .getWaiting("/1.0/cluster/status", EndpointDocument(
             id: "getClusterStatus", tag: .cluster, access: .read, availability: [.whileJoining, .whenStale, .onVerifierSocket], result: ClusterStatusFields.schema,

@@ -16,8 +16,8 @@ enum KeyImportEndpoints {
             // The numbers of an RSA key are checked for longer than a request loop may stand still.
             let key = try await exchange.offLoop { try request.key() }
             switch key {
-            case .secret(let secret, let origin): return try await KeyImporter(exchange: exchange).importSecret(secret, from: origin, name: request.name)
-            case .signing(let key): return try await KeyImporter(exchange: exchange).importSigningKey(key, activateIn: request.activateIn)
+            case .secret(let secret, let origin): return try await KeyImporter(exchange: exchange).importSecret(secret, from: origin, name: request.name).noting(Notice.administratorKey)
+            case .signing(let key): return try await KeyImporter(exchange: exchange).importSigningKey(key, activateIn: request.activateIn).noting(Notice.administratorKey)
             }
         }
     ]

@@ -12,7 +12,8 @@ enum TokenEndpoints {
             (exchange, request) async throws(Problem) in
             if exchange.caller.isConsole, request.name == nil { throw .field("name", "is required for tokens created in the console, so that they appear in the token list") }
             let token = try await TokenIssuance(exchange: exchange).issue(request)
-            return .created(token.json, location: "/1.0/tokens/\(token.id)")
+            return Answer.created(token.json, location: "/1.0/tokens/\(token.id)")
+                .noting(Notice.administratorToken, if: request.scopes.grantsAdministration)
         },
         .getWaiting("/1.0/tokens", listing) { (exchange) async throws(Problem) in
             let page = try Page(exchange.query)

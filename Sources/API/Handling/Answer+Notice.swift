@@ -1,0 +1,55 @@
+import Bodies
+import Cluster
+import HTTPTypes
+import HashTreeCollections
+import Tokens
+import TrustStore
+
+extension Answer {
+    /// Adds a `Notice` if the condition holds. The text must contain no user input.
+    func noting(_ notice: String, if condition: Bool = true) -> Answer {
+        condition ? with(.notice, notice) : self
+    }
+
+    /// Says so if the trust store entry with this fingerprint is an administrator.
+    func notingAccess(ofCertificate fingerprint: String, _ exchange: Exchange) -> Answer {
+        let entry: TrustedCertificateRecord? = exchange.newestView.state.certificates[fingerprint]
+        return noting(Notice.administratorCertificate, if: entry?.grantsAdministration == true)
+    }
+
+    /// Says what the removal of an unexpired certificate of the cluster CA means for other software.
+    func notingRemoval(of record: TrustedCertificateRecord, _ exchange: Exchange) -> Answer {
+        let state: TrustState = exchange.newestView.state
+        let now: Int64 = exchange.member.time.roughSeconds
+        guard let issued = state.issuedCertificates[record.fingerprint], issued.expiresAt >= now else { return self }
+        if let delay: String = ClusterListDelay.warning(in: state, at: now) { return noting(delay) }
+        // A leader of an earlier version does not list a certificate that was only removed.
+        guard state.featureLevel >= ReviseClusterList.featureLevel else {
+            return noting(Notice.removedCertificateMayBeUnlisted, if: !exchange.newestView.tokens.isRevoked(record))
+        }
+        return noting(Notice.removedIssuedCertificate)
+    }
+
+    /// Says so if the clients of the CA with this fingerprint are administrators.
+    func notingAccess(ofAuthority fingerprint: String, _ exchange: Exchange) -> Answer {
+        let authority: AuthorityRecord? = exchange.newestView.state.authorities[fingerprint]
+        return noting(Notice.administratorAuthority, if: authority?.grantsAdministration == true)
+    }
+}
+
+extension TrustedCertificateRecord {
+    var grantsAdministration: Bool { type == .client && !isRestricted }
+}
+
+extension AuthorityRecord {
+    var grantsAdministration: Bool { type == .client && !isRestricted }
+}
+
+extension [String] {
+    /// For a list of scopes.
+    var grantsAdministration: Bool { contains(ScopeSet.administration) }
+}
+
+extension HTTPField.Name {
+    fileprivate static let notice: Self = Self(Notice.headerName)!
+}

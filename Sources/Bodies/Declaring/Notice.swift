@@ -1,0 +1,25 @@
+/// A consequence of a successful request that the caller may not expect. The API sends it in a header, because the
+/// bodies that it shares with Incus have no place for it.
+package enum Notice {
+    package static let headerName: String = "Credence-Notice"
+
+    package static let administratorCertificate: String =
+        "This certificate is unrestricted, so its client is a cluster administrator."
+    package static let administratorEnrollment: String =
+        "This token is unrestricted, so the client that redeems it becomes a cluster administrator."
+    package static let administratorAuthority: String =
+        "This CA is unrestricted, so every client with a certificate from it is a cluster administrator."
+    package static let administratorToken: String = "Anyone who has this token is a cluster administrator."
+    package static let administratorClient: String =
+        "This client has the admin scope, so anyone who has its secret is a cluster administrator."
+    package static let administratorRule: String =
+        "This rule grants the admin scope, so anyone with a matching token is a cluster administrator."
+    package static let administratorKey: String =
+        "Anyone who has this key, or an admin token that it signed, is a cluster administrator."
+    package static let administratorMember: String =
+        "The machine that redeems this token receives the cluster's keys, and can act as a cluster administrator."
+    package static let removedIssuedCertificate: String =
+        "The cluster CA issued this certificate, so its CRL now lists it."
+    package static let removedCertificateMayBeUnlisted: String =
+        "Until every member is upgraded, the cluster's CRL may omit this certificate. To list it, revoke it as well."
+}
