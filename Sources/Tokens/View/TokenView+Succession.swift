@@ -77,15 +77,10 @@ extension TokenView {
             ? .spanning(seconds: certificate.notAfterAt - certificate.notBeforeAt) : .until(certificate.notAfterAt)
     }
 
-    /// The time until which a trusted CA could accept the entry's certificate. Nil if the certificate is self-signed.
-    /// The cluster CA is not a trusted client CA, but a trusted CA may have cross-signed its key.
+    /// The time until which a trusted CA, or other software that trusts the issuer, could accept the entry's
+    /// certificate. Nil if the certificate is self-signed. The cluster's CRL lists its own certificates until then.
     private func admissibleUntil(_ record: TrustedCertificateRecord) -> Int64? {
         guard let certificate = try? Certificate(der: record.certificate), !certificate.isSelfSigned else { return nil }
-        if state.authorities.isEmpty, isOurs(certificate) { return nil }
         return certificate.notAfterAt
-    }
-
-    private func isOurs(_ certificate: Certificate) -> Bool {
-        (state.cluster?.caCertificate).flatMap { try? Certificate(der: $0) }.map(certificate.isIssued) ?? false
     }
 }

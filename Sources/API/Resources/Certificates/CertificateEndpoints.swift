@@ -51,7 +51,7 @@ enum CertificateEndpoints {
             let version = try exchange.expectedVersion(of: record.version)
             let removal = exchange.view.tokens.removal(of: record, expecting: version)
             try await RoleAccess(exchange: exchange).acting(.certificates, making: removal).propose(inOrder: removal)
-            return .sync(.object([:]))
+            return Answer.sync(.object([:])).notingRemoval(of: record, exchange)
         },
     ]
 
