@@ -27,6 +27,7 @@ extension TrustCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
+            try checkNameIsNoFile()
             let exists = try await existing.skips("a certificate or enrollment token for \(name)", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = try ExistingResources(remote: connection.remote())
@@ -49,6 +50,19 @@ extension TrustCommand {
                 metadata[\.expiresAt].map { "expires \(Table.cell($0))" }
                     ?? "the token does not expire; revoke it with `credence trust revoke-token`")
             Terminal.out(text)
+        }
+
+        /// `authority add` takes a file, so users expect the same here.
+        private func checkNameIsNoFile() throws(CommandFailure) {
+            let advice: String =
+                "to trust a certificate, run `credence trust add-certificate \(ShellWord.quoted(name))`"
+            let mayBePath: Bool = name.contains(".") || name.contains("/")
+            if mayBePath, PrivateFile.exists(name), (try? FileArgument.chain(name)) != nil {
+                throw .usage("this is a certificate file, but this command takes the name of a client; \(advice)")
+            }
+            if [".crt", ".cer", ".pem", ".der"].contains(where: name.lowercased().hasSuffix) {
+                Terminal.error("WARNING: this command creates an enrollment token and reads no file; \(advice)")
+            }
         }
     }
 
