@@ -35,7 +35,7 @@ struct RPCTests {
             let token = try made(answer)
             let parts = token.split(separator: ".").map { String(decoding: Base64URL.decode(String($0)) ?? [], as: UTF8.self) }
             #expect(parts[0] == #"{"alg":"HS256","typ":"JWT"}"#)
-            #expect(try JSON(parsing: parts[1]).objectValue?.names == ["Allow", "exp", "credence_trace"])
+            #expect(try JSON(parsing: parts[1]).objectValue?.names == ["Allow", "exp", "nonce", "credence_trace"])
             let verified = try await send(served, Self.call("Filecoin.AuthVerify", [.string(token)]), path: path)
             #expect(verified.json["result"] == ["read", "write"], "\(verified)")
             let verdict = try await served.operate("POST", "/1.0/tokens/verify", ["token": .string(token)])

@@ -2,6 +2,7 @@ package import Crypto
 import EventLoop
 import HashTreeCollections
 package import JOSE
+import Notation
 import Raft
 import Synchronization
 package import Tokens
@@ -58,8 +59,9 @@ extension Member {
         } catch {
             throw .log(error)
         }
+        let nonce: String = Base64URL.encode(SecureRandom.bytes(12))
         let (token, record) = try await afterRevocation { (view, now) throws(MintError) in
-            let token = try TokenMinter.mint(request, trace: actor.trace, in: view.tokens, now: now)
+            let token = try TokenMinter.mint(request, trace: actor.trace, nonce: nonce, in: view.tokens, now: now)
             return (token, token.nodeTokenRecord(in: view.tokens))
         }
         if let record { try await put(record, by: actor, timeout: timeout) } else { try await audit(token, by: actor) }
@@ -70,8 +72,6 @@ extension Member {
     private func put(_ record: RecordToken, by actor: TrustStore.Actor, timeout: Duration) async throws(MintFailure) {
         do throws(ProposeError) {
             _ = try await propose(record, by: actor, timeout: timeout)
-        } catch .refused(let refusal) where refusal.code == .namedTokenExists {
-            // Who asks twice in a second for the same gets the same token.
         } catch {
             throw .log(error)
         }

@@ -34,17 +34,16 @@ package struct NodeTokenRequest: Sendable, Equatable {
 
 extension TokenMinter {
     /// Signed with the cluster's own imported key; `noActiveKey` when the state has none.
-    ///
-    /// HMAC is a function: two requests for the same permissions with the same end get the same token, and revoking it
-    /// revokes it for both.
     package static func mint(
         _ request: NodeTokenRequest, in view: TokenView, now: Int64
     ) throws(MintError) -> String {
         try mint(request, trace: IssuanceTrace(), in: view, now: now).token
     }
 
+    /// - Parameter nonce: A random value. Without one, equal requests in the same second get the same token, and revoking it
+    ///   locks out all of their callers. It is not a `jti`, because the ID of such a token is its hash.
     package static func mint(
-        _ request: NodeTokenRequest, trace: IssuanceTrace, in view: TokenView, now: Int64
+        _ request: NodeTokenRequest, trace: IssuanceTrace, nonce: String? = nil, in view: TokenView, now: Int64
     ) throws(MintError) -> MintedToken {
         guard let cluster = view.state.cluster else { throw .noCluster }
         do throws(JSONFieldError) {
@@ -58,6 +57,7 @@ extension TokenMinter {
         try view.checkCanIssue(with: trace)
         let expiresAt = now + (request.lifetimeSeconds ?? cluster.settings.tokenSecondsMax)
         var object: JSONObject = ["Allow": .strings(request.permissions), "exp": .integer(expiresAt)]
+        if let nonce { object["nonce"] = .string(nonce) }
         if !trace.isEmpty { object[Principal.traceClaim] = trace.json }
         let claims = JSON.object(object)
         let token: [UInt8]
