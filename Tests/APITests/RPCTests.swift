@@ -27,6 +27,29 @@ struct RPCTests {
         return String(decoding: bytes, as: UTF8.self)
     }
 
+    @Test("unknown members of a call are ignored, as in Forest")
+    func unknownMember() async throws {
+        try await ServedMember.with { served async throws in
+            let answer = try await send(served, ["jsonrpc": "2.0", "id": 2, "method": "Filecoin.Version", "param": "null"])
+            #expect(answer.json["result"]?["Version"] != nil, "\(answer)")
+        }
+    }
+
+    @Test("equal calls of AuthNew return different tokens, and revoking one leaves the others valid")
+    func distinctTokens() async throws {
+        try await ServedMember.with { served async throws in
+            var tokens: [String] = []
+            for _ in 0..<4 {
+                tokens.append(try made(await send(served, Self.call("Filecoin.AuthNew", [["read"]]), token: served.adminToken)))
+            }
+            #expect(Set(tokens).count == 4)
+            try await served.revoke(tokens[1])
+            for token in tokens {
+                #expect(try await served.send("GET", "/auth/verify", token: token).status == (token == tokens[1] ? 401 : 200))
+            }
+        }
+    }
+
     @Test("AuthNew makes a node's token, which AuthVerify and every other call accept", arguments: paths)
     func authNew(path: String) async throws {
         try await ServedMember.with { served async throws in
@@ -190,7 +213,6 @@ struct RPCTests {
         (#"{"jsonrpc":"2.0","method":1,"id":1}"#, -32600), (#"{"jsonrpc":"2.0","method":"Filecoin.Version","id":{}}"#, -32600),
         (#"{"jsonrpc":"2.0","method":"Filecoin.Version","id":true}"#, -32600), (#"{"jsonrpc":"2.0","method":"Filecoin.Version","id":[1]}"#, -32600),
         (#"{"jsonrpc":"2.0","method":"Filecoin.Version","params":1,"id":1}"#, -32600),
-        (#"{"jsonrpc":"2.0","method":"Filecoin.Version","id":1,"surprise":1}"#, -32600),
         (#"{"jsonrpc":"2.0","method":"Filecoin.Nothing","id":1}"#, -32601), (#"{"jsonrpc":"2.0","method":"filecoin.version","id":1}"#, -32601),
         (#"{"jsonrpc":"2.0","method":"","id":1}"#, -32601),
         (#"{"jsonrpc":"2.0","method":"Filecoin.Version","params":{"a":1},"id":1}"#, -32602),

@@ -7,15 +7,11 @@ struct RPCCall {
     let method: String
     let params: [JSON]
 
-    /// What `meta` holds (go-jsonrpc, the library of Lotus, puts trace ids there) is not looked at.
-    private static let members: Set = ["jsonrpc", "id", "method", "params", "meta"]
     static let paramsMax = 16
 
+    /// Unknown members are ignored, as in Forest and Lotus.
     init(_ json: JSON) throws(RPCError) {
         guard case .object(let call) = json else { throw .invalidRequest("a call must be a JSON object") }
-        if let unknown = call.names.first(where: { !Self.members.contains($0) }) {
-            throw .invalidRequest("unknown field \(QuotedText.quoted(unknown))")
-        }
         guard call["jsonrpc"] == "2.0" else { throw .invalidRequest("jsonrpc must be \"2.0\"") }
         guard case .string(let method)? = call["method"] else { throw .invalidRequest("method must be a string") }
         self.method = method
