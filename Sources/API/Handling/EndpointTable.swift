@@ -43,6 +43,7 @@ struct EndpointTable: Sendable {
             OperationEndpoints.all,
             CertificateEndpoints.all,
             CertificateExplainEndpoint.all,
+            ProjectEndpoints.all,
             AuthorityEndpoints.all,
             IssuerEndpoints.all,
             BackChannelLogout.all,

@@ -50,6 +50,7 @@ enum ServerEndpoints {
         "clustering_update_cert",
         "cluster_join_token_expiry", "auth_user", "auth_tls_jwt", "api_filtering", "certificate_token", "certificate_update",
         "certificate_project", "certificate_self_renewal", "certificate_description", "explicit_trust_token", "remote_token_expiry", "metrics",
+        "projects",
     ]
 
     private static func describe(_ exchange: Exchange, _ config: JSON) async throws(Problem) -> Body<ServerFields> {
