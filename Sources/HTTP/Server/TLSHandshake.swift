@@ -16,6 +16,8 @@ final class TLSHandshake {
     private var hasProxyHeader = false
     /// The first byte that was passed to TLS.
     private var firstByte: UInt8?
+    /// True once the client has been told that this port needs HTTPS.
+    private var isRefused: Bool = false
 
     /// RFC 8446 §5.1: the content type of a handshake record.
     private static let handshakeRecord: UInt8 = 22
@@ -41,6 +43,7 @@ final class TLSHandshake {
             preamble.append(bytes)
             guard let first = bytesAfterProxyHeader(), !first.isEmpty else { return }
             (preamble, firstByte) = ([], first[0])
+            guard !PlainHTTPRefusal.isRequest(beginningWith: first[0]) else { return refusePlainHTTP() }
             socket.onBytes = tls
             tls?(first.span)
         }
@@ -50,7 +53,7 @@ final class TLSHandshake {
 
     func tick(at now: MonotonicInstant) {
         guard now >= deadline, stream.isOpen else { return }
-        if firstByte != nil || !preamble.isEmpty { report(.timeout) }
+        if !isRefused, firstByte != nil || !preamble.isEmpty { report(.timeout) }
         stream.close()
     }
 
@@ -73,6 +76,18 @@ final class TLSHandshake {
             stream.close()
             return nil
         }
+    }
+
+    /// The rest of the request is read and discarded until the client closes, or until the deadline. Closing earlier would
+    /// reset the connection, and the client could lose the response.
+    private func refusePlainHTTP() {
+        isRefused = true
+        report(.notTLS, detail: "the client sent plain HTTP")
+        socket.onBytes = { _ in }
+        socket.onEnd = { [stream] in stream.close() }
+        let response: [UInt8] = PlainHTTPRefusal.response
+        socket.write(response.span)
+        socket.shutdownWrite()
     }
 
     private func failed(_ error: TLSError) {
