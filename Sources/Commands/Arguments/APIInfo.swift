@@ -3,6 +3,7 @@ import Intake
 /// `TOKEN:MULTIADDR` in one variable, as Forest and Lotus have it: a member and the token for it, which belong together.
 struct APIInfo: Equatable {
     static let variable = "CREDENCE_API_INFO"
+    static let forestVariable: String = "FULLNODE_API_INFO"
 
     /// Nil when there is only an address.
     let token: String?
@@ -32,7 +33,7 @@ struct APIInfo: Equatable {
     static let entriesMax = 64
 
     /// Parses one entry, or several separated by commas as in Lotus.
-    static func list(parsing text: String) throws(CommandFailure) -> [APIInfo] {
+    static func list(parsing text: String, of variable: String = variable) throws(CommandFailure) -> [APIInfo] {
         let entries = text.split(separator: ",").map { PlainText.trimmed($0) }.filter { !$0.isEmpty }
         guard (1...entriesMax).contains(entries.count) else { throw .usage("\(variable) must have 1 to \(entriesMax) entries") }
         var list: [APIInfo] = []
@@ -47,10 +48,14 @@ struct APIInfo: Equatable {
         return list
     }
 
-    /// Empty if the variable is not set.
+    /// Empty if neither variable applies. Forest's variable often belongs to a node on the same machine, so it applies only if
+    /// nothing else selects a member.
     static func fromEnvironment() throws(CommandFailure) -> [APIInfo] {
-        guard let text = Terminal.environment(variable) else { return [] }
-        return try list(parsing: text)
+        if let text = Terminal.environment(variable) { return try list(parsing: text) }
+        guard let text = Terminal.environment(forestVariable), Terminal.environment("CREDENCE_DATA") == nil,
+            !DataDirectory.holdsMember(DataDirectory.choose(nil))
+        else { return [] }
+        return try list(parsing: text, of: forestVariable)
     }
 
     var text: String { (token ?? "") + ":" + address.description }

@@ -9,10 +9,10 @@ import TLS
 package struct ConnectionOptions: ParsableArguments {
     @Option(
         help:
-            "Member to connect to: https://HOST:PORT, HOST:PORT or unix:PATH. Default: the Unix socket in --data, then $CREDENCE_ADDRESS, then the address in $CREDENCE_API_INFO.")
+            "Member to connect to: https://HOST:PORT, HOST:PORT or unix:PATH. Default: the Unix socket in --data, then $CREDENCE_ADDRESS, then the address in $CREDENCE_API_INFO, then a member in the default data directory, then $FULLNODE_API_INFO.")
     package var address: String?
 
-    @Option(help: "Bearer token. Default: $CREDENCE_TOKEN, then the token in $CREDENCE_API_INFO if its address is used.")
+    @Option(help: "Bearer token. Default: $CREDENCE_TOKEN, then the token in $CREDENCE_API_INFO or $FULLNODE_API_INFO if its address is used.")
     package var token: String?
 
     @Option(help: "SHA-256 fingerprint of the cluster's server certificate, as shown by Credence, openssl or a browser. Default: $CREDENCE_FINGERPRINT.")

@@ -78,6 +78,7 @@ enum Surroundings {
         ("CREDENCE_TOKEN", "Bearer token, like --token."),
         ("CREDENCE_FINGERPRINT", "SHA-256 fingerprint of the cluster's server certificate, like --fingerprint."),
         ("CREDENCE_API_INFO", "Token and member address as TOKEN:MULTIADDR, as printed by `credence auth api-info`, or as TOKEN:URL. The connection always uses TLS."),
+        ("FULLNODE_API_INFO", "Like CREDENCE_API_INFO. It is read only if no option, no other variable and no member in the default data directory selects a member."),
         ("CREDENCE_REMOTE", "Name of a remote from `credence remote list`, like --remote."),
         ("CREDENCE_CONFIG_DIR", "Directory for saved remotes and sign-ins. Default: $XDG_CONFIG_HOME/credence, or ~/.config/credence."),
         ("CREDENCE_DATA", "Data directory, like --data."),
