@@ -209,6 +209,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -299,6 +301,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -461,6 +465,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -809,6 +815,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -948,6 +956,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -1297,6 +1307,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -1425,6 +1437,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -1527,6 +1541,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -1650,6 +1666,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -1884,6 +1902,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -2152,6 +2172,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -2310,6 +2332,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -2483,6 +2507,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -2829,6 +2855,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/vnd.credence.snapshot":
               schema:
@@ -3062,6 +3090,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3216,6 +3246,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3299,6 +3331,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3424,6 +3458,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3433,6 +3469,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3589,6 +3627,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3794,6 +3834,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -3877,6 +3919,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4013,6 +4057,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4106,6 +4152,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4225,6 +4273,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4315,6 +4365,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4519,6 +4571,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4657,6 +4711,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4760,6 +4816,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4848,6 +4906,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -4930,6 +4990,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5000,6 +5062,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5059,6 +5123,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5136,6 +5202,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5264,6 +5332,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5391,6 +5461,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5462,6 +5534,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5695,6 +5769,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -5802,6 +5878,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6016,6 +6094,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6241,6 +6321,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6250,6 +6332,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6450,6 +6534,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6589,6 +6675,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6680,6 +6768,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6764,6 +6854,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -6794,6 +6886,141 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/projects":
+    get:
+      operationId: listProjects
+      tags:
+        - certificates
+      summary: "List the project names in use. A restricted client sees only its own"
+      x-credence-scope: "read or restricted"
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: recursion
+          in: query
+          description: "Set to 1 to return objects instead of URLs."
+          schema:
+            type: string
+            x-extensible-enum:
+              - "0"
+              - "1"
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ListProjectsResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "429":
+          description: "Too many requests; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "503":
+          description: "Temporarily unavailable; see Retry-After"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+  "/1.0/projects/{name}":
+    get:
+      operationId: getProject
+      tags:
+        - certificates
+      summary: "Get a project"
+      x-credence-scope: "read or restricted"
+      security:
+        -
+          bearer: []
+      parameters:
+        -
+          name: name
+          in: path
+          required: true
+          schema:
+            type: string
+        -
+          name: consistency
+          in: query
+          description: "With linearizable, the response reflects every acknowledged change."
+          schema:
+            type: string
+            x-extensible-enum:
+              - local
+              - linearizable
+        -
+          "$ref": "#/components/parameters/Credence-Min-Index"
+        -
+          "$ref": "#/components/parameters/Credence-Timeout"
+        -
+          "$ref": "#/components/parameters/X-Request-Id"
+      responses:
+        "200":
+          description: Done
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ProjectResponse"
+        "400":
+          description: "Invalid request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "403":
+          description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "404":
+          description: "Not found"
           content:
             "application/json":
               schema:
@@ -6955,6 +7182,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7149,6 +7378,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7248,6 +7479,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7331,6 +7564,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7420,6 +7655,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7687,6 +7924,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7905,6 +8144,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -7995,6 +8236,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -8110,6 +8353,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -8304,6 +8549,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -8568,6 +8815,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -8740,6 +8989,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9002,6 +9253,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9185,6 +9438,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9275,6 +9530,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9364,6 +9621,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9569,6 +9828,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9767,6 +10028,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9857,6 +10120,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -9986,6 +10251,8 @@ paths:
           headers:
             Credence-Index:
               "$ref": "#/components/headers/Credence-Index"
+            Credence-Notice:
+              "$ref": "#/components/headers/Credence-Notice"
           content:
             "application/json":
               schema:
@@ -12737,7 +13004,7 @@ paths:
       operationId: callRPCV0
       tags:
         - rpc
-      summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch of at most 64. Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, the caller has the read permission"
+      summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Shutdown, Filecoin.Version and rpc.discover. Send one call or a batch of at most 64. Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, the caller has the read permission"
       x-credence-scope: none
       security: []
       parameters:
@@ -12872,7 +13139,7 @@ paths:
       operationId: callRPCV1
       tags:
         - rpc
-      summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch of at most 64. Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, the caller has the read permission"
+      summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Shutdown, Filecoin.Version and rpc.discover. Send one call or a batch of at most 64. Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, the caller has the read permission"
       x-credence-scope: none
       security: []
       parameters:
@@ -13870,6 +14137,10 @@ components:
       schema:
         type: integer
         format: int64
+    Credence-Notice:
+      description: "A sentence for the operator, such as that the change has granted cluster administration."
+      schema:
+        type: string
     Credence-Valid-For:
       description: "Present if the credential is accepted. The caller may rely on that for this many milliseconds, counted from when it sent the request."
       schema:
@@ -16788,6 +17059,40 @@ components:
               -
                 type: string
       description: "An envelope whose metadata field holds the result."
+    ListProjectsResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          type: array
+          items:
+            anyOf:
+              -
+                "$ref": "#/components/schemas/Project"
+              -
+                type: string
+      description: "An envelope whose metadata field holds the result."
     Member:
       type: object
       required:
@@ -17732,6 +18037,58 @@ components:
             - "null"
           description: "The UTC day of its last reported use. For an API key, only uses after the rotation count."
       description: "A secret that a rotation replaced, and that is still valid."
+    Project:
+      type: object
+      required:
+        - name
+        - description
+        - config
+        - used_by
+      properties:
+        name:
+          type: string
+        description:
+          type: string
+          description: "Always empty."
+        config:
+          type: object
+          additionalProperties:
+            type: string
+          description: "Always empty."
+        used_by:
+          type: array
+          items:
+            type: string
+          description: "Always empty."
+      description: "A project, as in Incus. Credence stores nothing about it except its name."
+    ProjectResponse:
+      type: object
+      required:
+        - type
+        - status
+        - status_code
+        - operation
+        - error_code
+        - error
+        - metadata
+      properties:
+        type:
+          type: string
+        status:
+          type: string
+        status_code:
+          type: integer
+          format: int64
+        operation:
+          type: string
+        error_code:
+          type: integer
+          format: int64
+        error:
+          type: string
+        metadata:
+          "$ref": "#/components/schemas/Project"
+      description: "An envelope whose metadata field holds the result."
     ProviderRedirect:
       type: object
       required:

@@ -20,6 +20,7 @@ package enum CommandList {
     package static let revocation: any ParsableCommand.Type = RevocationCommand.self
     package static let revoke: any ParsableCommand.Type = RevokeCommand.self
     package static let role: any ParsableCommand.Type = RoleCommand.self
+    package static let shutdown: any ParsableCommand.Type = ShutdownCommand.self
     package static let subject: any ParsableCommand.Type = SubjectCommand.self
     package static let token: any ParsableCommand.Type = TokenCommand.self
     package static let trust: any ParsableCommand.Type = TrustCommand.self

@@ -25,6 +25,8 @@ package enum Input: Sendable {
     case proposeAsLeader(any Change, RequestID)
     /// One part of a long import was committed at this index.
     case importPartCommitted(LogIndex)
+    /// This member is about to stop, or has withdrawn that.
+    case stopping(Bool)
     /// The request threads have accepted these credentials on these days.
     case credentialsUsed([UsedCredential: UTCDay])
 

@@ -380,7 +380,7 @@ struct RPCTests {
         try await ServedMember.with { served async throws in
             let document = try #require(try await send(served, Self.call("rpc.discover")).json["result"])
             let methods = document["methods"]?.arrayValue ?? []
-            #expect(methods.map { $0["name"] } == ["Filecoin.AuthNew", "Filecoin.AuthVerify", "Filecoin.Version", "rpc.discover"])
+            #expect(methods.map { $0["name"] } == ["Filecoin.AuthNew", "Filecoin.AuthVerify", "Filecoin.Shutdown", "Filecoin.Version", "rpc.discover"])
             #expect(methods.first?["x-permission"] == "admin" && document["openrpc"] == "1.2.6")
         }
     }

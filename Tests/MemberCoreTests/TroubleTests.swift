@@ -34,6 +34,25 @@ struct TroubleTests {
         #expect(core.obstacle(toRemoving: Fixtures.id(3), at: cluster.clocks) == nil)
     }
 
+    @Test("a voter may stop only if a quorum of the others has reported since, and is not stopping too")
+    func stopping() throws {
+        let cluster = try TestCluster()
+        func obstacle(of member: Int) -> String? {
+            let since = cluster.clocks.monotonic
+            cluster.run(for: .milliseconds(500))
+            return cluster.cores[member]?.obstacleToStopping(reportsSince: since, at: cluster.clocks)
+        }
+        cluster.run(for: .seconds(3))
+        cluster.send(.stopping(true), to: 2)
+        #expect(obstacle(of: 2) == nil)
+        #expect(obstacle(of: 1)?.contains("1 of 3 voters available") == true)
+        cluster.send(.stopping(false), to: 2)
+        #expect(obstacle(of: 1) == nil)
+        cluster.partitioned = [3]
+        cluster.run(for: .milliseconds(100))
+        #expect(obstacle(of: 1)?.contains("repair m3") == true)
+    }
+
     @Test("a member of feature level 3 receives no report with a trouble, directly or relayed")
     func olderPeer() throws {
         let cluster = try TestCluster(members: 4)

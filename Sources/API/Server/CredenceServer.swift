@@ -5,6 +5,7 @@ package import Logging
 import Raft
 import TLS
 import Tokens
+import TrustStore
 
 /// One running member with everything it listens on.
 ///
@@ -109,6 +110,10 @@ package final class CredenceServer: Sendable {
         settings.console = options.console
         settings.bootstrap = options.clusterSecret.map { BootstrapAdmission(secret: $0, logger: logger) }
         settings.mayCreateCluster = options.member.mayCreateCluster
+        settings.shutdown = ShutdownState { actor in
+            logger.notice("stopping on request", metadata: ["caller": "\(actor.id)", "method": "\(actor.method)", "peer": "\(actor.address ?? "local")"])
+            endNotice.end(.stopSignal)
+        }
         let search = SuccessorSearch(for: member, on: loops[0]) { endNotice.end(.rejoin) }
         await search.sweepAtStart()
         var serving = options.listener.serverSettings
@@ -159,6 +164,7 @@ package final class CredenceServer: Sendable {
     /// sending a request into a connection that `stop` is closing.
     package func drain(for delay: Duration) async {
         shutdown.begin()
+        await member.announceStop()
         guard delay > .zero else { return }
         logger.notice("draining: /readyz returns 503, and requests are still served", metadata: ["seconds": "\(delay.components.seconds)"])
         let closing = min(delay / 2, .seconds(1))

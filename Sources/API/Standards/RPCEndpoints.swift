@@ -23,7 +23,7 @@ enum RPCEndpoints {
     private static func document(_ version: RPCVersion) -> EndpointDocument {
         EndpointDocument(
             id: "callRPC" + version.rawValue.uppercased(), tag: .rpc, access: .open, availability: .whileJoining, result: .either([RPCResponseFields.schema, .array(RPCResponseFields.schema)]),
-            summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Version and rpc.discover. Send one call or a batch "
+            summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Shutdown, Filecoin.Version and rpc.discover. Send one call or a batch "
                 + "of at most \(batchCallsMax). Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, "
                 + "the caller has the read permission",
             query: [EndpointDocument.Parameter(name: "token", summary: "The token, for clients that cannot send headers.")],

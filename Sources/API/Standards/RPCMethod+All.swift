@@ -7,7 +7,7 @@ import TrustStore
 
 /// What of a Forest or Lotus node's interface an auth store can answer.
 extension RPCMethod {
-    static let all = [authNew, authVerify, version, discover]
+    static let all = [authNew, authVerify, shutdown, version, discover]
 
     static func named(_ name: String) -> RPCMethod? {
         all.first { $0.name.hasSameBytes(as: name) }
@@ -47,6 +47,17 @@ extension RPCMethod {
     ) { (request, params) async throws(RPCFailure) in
         guard case .string(let token) = params[0] else { throw .call(.invalidParams("token must be a string")) }
         return try request.permissions(of: token)
+    }
+
+    private static let shutdown = RPCMethod(
+        name: "Filecoin.Shutdown", permission: .admin,
+        summary: "Stops the member that handles the call, unless the other voters would have no quorum", parameters: [],
+        result: Parameter(name: "result", isRequired: false, schema: ["type": "null"])
+    ) { (request, _) async throws(RPCFailure) in
+        let exchange: Exchange = request.exchange
+        if let obstacle: String = await exchange.member.prepareToStop() { throw .call(.failed(obstacle)) }
+        exchange.settings.shutdown.request(by: exchange.actor)
+        return .null
     }
 
     private static let version = RPCMethod(

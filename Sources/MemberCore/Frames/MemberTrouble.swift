@@ -10,10 +10,13 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     case outOfService = 3
     /// A write has been pending for more than an election timeout.
     case slowDisk = 4
+    /// It is about to stop. The cluster's status does not show this.
+    case stopping = 5
 
     /// Members of a lower feature level reject a report with this field.
     static let featureLevel: UInt32 = 4
     private static let slowDiskLevel: Int64 = 5
+    private static let stoppingLevel: Int64 = 6
 
     /// Whether the member still counts toward a quorum.
     var supportsQuorum: Bool { self == .outOfService || self == .slowDisk }
@@ -24,6 +27,8 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
             self = .storage
         } else if isRecovering {
             self = .recovering
+        } else if context.isStopping, context.state.featureLevel >= Self.stoppingLevel {
+            self = .stopping
         } else if context.lifecycle.isQuarantined {
             self = .outOfService
         } else if context.raft.isDiskSlow, context.state.featureLevel >= Self.slowDiskLevel {

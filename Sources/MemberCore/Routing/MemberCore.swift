@@ -90,6 +90,7 @@ package final class MemberCore {
         case .cancel(let id): cancel(id)
         case .proposeAsLeader(let change, let id): proposeAsLeader(change, id)
         case .importPartCommitted(let index): proposals.importPartCommitted(at: index)
+        case .stopping(let isStopping): context.isStopping = isStopping
         case .credentialsUsed(let used): uses.add(used)
         case .connectionChanged(let peer, let peerProtocol): context.connections[peer] = peerProtocol
         case .peerGreeted(let peer): greeted(peer)
@@ -155,6 +156,12 @@ package final class MemberCore {
     package func obstacle(toRemoving member: MemberID, at clocks: ClockReading) -> String? {
         context.clocks = clocks
         return Leadership.obstacle(toRemoving: member, reports.table, context)
+    }
+
+    /// Returns an explanation if the other voters would have no quorum without this member.
+    package func obstacleToStopping(reportsSince since: MonotonicInstant, at clocks: ClockReading) -> String? {
+        context.clocks = clocks
+        return Leadership.obstacleToStopping(reportsSince: since, reports.table, context)
     }
 
     package func auditLoss(byRemoving member: MemberID, at clocks: ClockReading) -> AuditLoss? {

@@ -63,12 +63,13 @@ extension MemberStatus {
 }
 
 extension MemberTrouble {
-    fileprivate var name: String {
+    fileprivate var name: String? {
         switch self {
         case .storage: "storage"
         case .recovering: "recovering"
         case .outOfService: "out_of_service"
         case .slowDisk: "slow_disk"
+        case .stopping: nil
         }
     }
 }

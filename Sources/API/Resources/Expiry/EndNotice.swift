@@ -2,7 +2,7 @@ import Synchronization
 
 /// Why a running server ends.
 package enum ServiceEnd: Equatable, Sendable {
-    /// SIGTERM or SIGINT.
+    /// SIGTERM, SIGINT or `Filecoin.Shutdown`.
     case stopSignal
     /// The member left the log for good; the reason is one line for the operator. Only a restart,
     /// with whatever repair the reason asks for, brings it back.

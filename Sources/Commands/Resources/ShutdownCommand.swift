@@ -1,0 +1,27 @@
+import ArgumentParser
+import Bodies
+import JOSE
+
+struct ShutdownCommand: Verb {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "shutdown", abstract: "Stop the member that you connect to, as SIGTERM does.",
+        discussion: """
+            The command fails if the other voters would have no quorum. It returns when the member has begun \
+            to stop. A supervisor, such as Kubernetes, may start the member again.
+            """)
+
+    @OptionGroup var connection: ConnectionOptions
+
+    func perform() async throws(CommandFailure) {
+        let remote: Remote = try connection.remote()
+        // If the first member is already stopped, the command must not stop the next one.
+        guard remote.others.isEmpty, remote.fallbacks.isEmpty else {
+            throw .usage("this connection has several addresses; select the member to stop with --address")
+        }
+        try await remote.requireVersion(minor: 6, alternative: "stop the process with SIGTERM")
+        let name: String = try await remote.server().environment?.serverName ?? remote.name
+        _ = try await remote.rpc("Filecoin.Shutdown", [])
+        if let text: String = connection.format.text(of: ["member": .string(name)]) { return Terminal.out(text) }
+        Terminal.error("\(Table.printable(name)) is stopping")
+    }
+}
