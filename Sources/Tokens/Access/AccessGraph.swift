@@ -43,7 +43,11 @@ package struct AccessGraph: Sendable {
         let isOwn: (AccessItem) -> Bool = holder.owns(in: view.state)
         var others: [AccessItem] = []
         // A leak can have thousands of tokens that are related to nothing else.
-        for item in holder.token != nil && spellings.isEmpty ? [] : view.accessItems(at: now) {
+        let isUnrelated: Bool = holder.token != nil && spellings.isEmpty
+        let certificates: CertificateItems? = isUnrelated ? nil : CertificateItems(in: view, at: now)
+        let ownCertificates: [AccessItem] =
+            certificates.map { $0.items(holder.candidates(among: $0, in: view.state)).filter(isOwn) } ?? []
+        for item in isUnrelated ? [] : ownCertificates + view.accessItems(at: now) {
             if isOwn(item) {
                 addOwn(view.judged(item, at: now), of: holder.id, since: since, in: view.state)
             } else {
@@ -90,7 +94,7 @@ package struct AccessGraph: Sendable {
     /// A trace names every principal above an item. An item from before traces names only its creator, so the items
     /// that it created in turn are found in a further pass.
     ///
-    /// Stored tokens become candidates only once a principal above them is found.
+    /// Stored tokens and certificates become candidates only once a principal above them is found.
     private mutating func addDescendants(
         among candidates: [AccessItem], except isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64
     ) {
@@ -100,7 +104,10 @@ package struct AccessGraph: Sendable {
             let isUntraced = item.trace.isEmpty || item.createdAt <= untracedUntil
             return (item: item, creator: isUntraced ? Principal.digest(of: item.createdBy) : nil)
         }
-        var rest = candidates.map(candidate)
+        let certificates = CertificateItems(in: view, at: now)
+        var certificateTraces: [IssuanceTrace] = state.certificateTraces
+        var reachedCertificates: Set<String> = certificates.untraced(through: untracedUntil)
+        var rest = (candidates + certificates.items(reachedCertificates).filter { !isOwn($0) }).map(candidate)
         var tokenGroups: [(token: NamedTokenRecord, principals: [String])] = state.oneTokenOfEachIssuer.map {
             ($0, $0.trace.steps.map(\.principal) + [Principal.digest(of: $0.createdBy)])
         }
@@ -120,6 +127,16 @@ package struct AccessGraph: Sendable {
                 ).filter { !isOwn($0) }.map(candidate)
             }
             tokenGroups.removeSubrange(start...)
+            let firstReached: Int = certificateTraces.partition { [sources] in
+                $0.steps.contains { sources[$0.principal] != nil }
+            }
+            for trace in certificateTraces[firstReached...] {
+                let new = Set<String>(state.fingerprints(withPrincipalsOf: trace, createdThrough: .max))
+                    .subtracting(reachedCertificates)
+                reachedCertificates.formUnion(new)
+                rest += certificates.items(new).filter { !isOwn($0) }.map(candidate)
+            }
+            certificateTraces.removeSubrange(firstReached...)
             countBefore = rest.count
             var unrelated: [(item: AccessItem, creator: String?)] = []
             for (var item, creator) in rest {

@@ -4,15 +4,11 @@ internal import Raft
 internal import TrustStore
 
 extension TokenView {
-    /// Every stored item of the cluster, except for its stored tokens, which are too many and have indexes instead.
+    /// Every stored item of the cluster, except for its stored tokens and its `CertificateItems`, which are too many and
+    /// have indexes instead.
     ///
     /// Pass an item through `judged` before you read its standing.
     func accessItems(at now: Int64) -> [AccessItem] {
-        let certificates = state.certificates.values.map { record in
-            AccessItem(
-                kind: .certificate, id: record.fingerprint, name: record.name, standing: .works,
-                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
-        }
         let addTokens = state.addTokens.values.map { record in
             AccessItem(
                 kind: .addToken, id: record.id, name: record.name,
@@ -58,8 +54,8 @@ extension TokenView {
                 createdBy: record.createdBy, trace: record.trace)
         }
         return Array(
-            [certificates, clients, addTokens, joinTokens, authorities, issuers, importedKeys, members, roles]
-                .joined()) + deletedItems(at: now)
+            [clients, addTokens, joinTokens, authorities, issuers, importedKeys, members, roles]
+                .joined()) + deletedItems
     }
 
     func item(of record: NamedTokenRecord) -> AccessItem {
@@ -82,31 +78,10 @@ extension TokenView {
         return item
     }
 
-    private func deletedItems(at now: Int64) -> [AccessItem] {
+    private var deletedItems: [AccessItem] {
         var items: [String: AccessItem] = [:]
-        let kinds: [TrustChangeRecord.Kind: AccessItem.Kind] = [
-            .deletedToken: .token, .deletedCertificate: .certificate, .deletedClient: .oauthClient,
-        ]
-        for record in state.trustChanges {
-            guard let kind = kinds[record.kind], state.certificates[record.id] == nil else { continue }
-            items[record.id] = AccessItem(
-                kind: kind, id: record.id, name: record.name, subject: record.subject,
-                scopes: [ScopeSet.administration],
-                standing: .revoked, createdAt: 0, createdBy: "", trace: record.trace, isDeleted: true,
-                firstFingerprint: record.firstFingerprint)
-        }
-        for record in state.issuedCertificates.values where state.certificateEntry(everNamed: record.fingerprint) == nil
-        {
-            // Its entry may still exist under a newer fingerprint.
-            if record.isSuperseded, record.expiresAt < now { continue }
-            let isRevoked: Bool = revocation(ofCertificate: record.fingerprint) != nil
-            items[record.fingerprint] = AccessItem(
-                kind: .certificate, id: record.fingerprint, name: record.subject,
-                scopes: items[record.fingerprint]?.scopes,
-                standing: isRevoked ? .revoked : now <= record.expiresAt ? .works : .expired,
-                createdAt: record.issuedAt,
-                createdBy: record.issuedBy, trace: record.trace, expiresAt: record.expiresAt, isDeleted: true,
-                firstFingerprint: items[record.fingerprint]?.firstFingerprint)
+        for record in state.trustChanges where record.kind == .deletedToken || record.kind == .deletedClient {
+            items[record.id] = AccessItem(deleted: record.kind == .deletedToken ? .token : .oauthClient, record)
         }
         return Array(items.values)
     }
@@ -117,5 +92,15 @@ extension TokenView {
         if isRevoked(record) { return .revoked }
         guard !record.isRenewable, let validity = keys.trustedKey(for: record)?.open()?.validity else { return .works }
         return now <= validity.upperBound ? .works : .expired
+    }
+}
+
+extension AccessItem {
+    /// A credential that could issue others, and of which only this record is left.
+    init(deleted kind: Kind, _ record: TrustChangeRecord) {
+        self.init(
+            kind: kind, id: record.id, name: record.name, subject: record.subject, scopes: [ScopeSet.administration],
+            standing: .revoked, createdAt: 0, createdBy: "", trace: record.trace, isDeleted: true,
+            firstFingerprint: record.firstFingerprint)
     }
 }

@@ -10,17 +10,20 @@ package struct TrustChangeReview {
     private let now: Int64
     private let since: Int64
     private let items: [AccessItem]
+    private let certificates: CertificateItems
 
     package init(in view: TokenView, at now: Int64, since: Int64) {
         self.view = view
         self.now = now
         self.since = since
         items = view.accessItems(at: now)
+        certificates = CertificateItems(in: view, at: now)
     }
 
     /// Every credential or source of trust that was created or changed in the period, apart from the cluster's own secrets.
     package var everything: [PlanEntry] {
-        let created: [PlanEntry] = items.filter { ![.token, .addToken, .joinToken].contains($0.kind) && !$0.isDeleted }
+        let created: [PlanEntry] = (certificates.all + items)
+            .filter { ![.token, .addToken, .joinToken].contains($0.kind) && !$0.isDeleted }
             .filter { $0.createdAt >= since && view.judged($0, at: now).standing == .works }
             .sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
             .map { PlanEntry($0, note: ", added at \(RFC3339.text($0.createdAt))") }
@@ -78,7 +81,9 @@ package struct TrustChangeReview {
                 (change.kind == .certificate
                     ? Identifier(change.id).certificateEntry(in: view.state)?.fingerprint : nil) ?? change.id
             let kind: String = change.kind == .key ? AccessItem.Kind.importedKey.rawValue : change.kind.rawValue
-            guard let item = resources[[kind, id]] else { return entry(withoutItem: change) }
+            let found: AccessItem? =
+                change.kind == .certificate ? certificates.items([id]).first { !$0.isDeleted } : resources[[kind, id]]
+            guard let item: AccessItem = found else { return entry(withoutItem: change) }
             guard view.judged(item, at: now).standing == .works else { return nil }
             return PlanEntry(item, note: ", added or changed at \(RFC3339.text(change.changedAt))")
         }

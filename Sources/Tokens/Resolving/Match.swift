@@ -53,12 +53,7 @@ package struct Match: Sendable {
     /// Returns a test for the stored items that this match stands for.
     func owns(in state: TrustState) -> (AccessItem) -> Bool {
         let identifier = Identifier(id)
-        // Other software accepts a certificate that its holder replaced until it is in the cluster's CRL.
-        let earlier: [String] =
-            kind != .certificate
-            ? []
-            : state.certificates[id]?.renewal?.former
-                ?? state.trustChanges.filter { $0.id == id }.compactMap(\.firstFingerprint)
+        let earlier: [String] = earlierFingerprints(in: state)
         return { item in
             switch (kind, item.kind) {
             case (.owner, _):
@@ -73,6 +68,19 @@ package struct Match: Sendable {
             default: item.id == id && Kind(item.kind) == kind
             }
         }
+    }
+
+    /// Other software accepts a certificate that its holder replaced until it is in the cluster's CRL.
+    private func earlierFingerprints(in state: TrustState) -> [String] {
+        guard kind == .certificate else { return [] }
+        return state.certificates[id]?.renewal?.former
+            ?? state.trustChanges.filter { $0.id == id }.compactMap(\.firstFingerprint)
+    }
+
+    /// The fingerprints of the certificates among which `owns` can find one.
+    func candidates(among certificates: CertificateItems, in state: TrustState) -> Set<String> {
+        guard kind == .owner || kind == .certificate else { return [] }
+        return certificates.candidates(for: Identifier(id)).union(earlierFingerprints(in: state))
     }
 
     /// The stored tokens among which `owns` can find one.

@@ -27,7 +27,7 @@ extension Resolver {
             isVisible($0.subject) && [$0.subject, $0.name, $0.id].contains(where: isNear)
         }
         let credentials: [AccessItem] =
-            items.filter { !$0.kind.isShared && !$0.isDeleted } + tokens.prefix(Self.namesakesMax).map(view.item)
+            allItems.filter { !$0.kind.isShared && !$0.isDeleted } + tokens.prefix(Self.namesakesMax).map(view.item)
         let names: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
         let owners: [String] = near(names + (roles == nil ? Array(view.state.issuers.keys) : []))
         // A token's name reaches only that token, so it is suggested only if no owner is similar.

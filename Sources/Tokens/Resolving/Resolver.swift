@@ -9,8 +9,9 @@ package struct Resolver: Sendable {
     let now: Int64
     /// The caller's roles, or nil for a caller that may see everything.
     let roles: [RoleRecord]?
-    /// Every item that the caller may see, except for stored tokens.
-    let items: [AccessItem]
+    /// Every item that the caller may see, except for stored tokens and certificates.
+    private let items: [AccessItem]
+    private let certificates: CertificateItems
 
     /// The most stored tokens that one name matches.
     static let namesakesMax: Int = 1_000
@@ -20,7 +21,18 @@ package struct Resolver: Sendable {
         self.now = now
         self.roles = roles
         items = view.accessItems(at: now).filter { Self.isVisible($0, to: roles, in: view.state) }
+        certificates = CertificateItems(in: view, at: now)
     }
+
+    /// Every item that the caller may see, except for stored tokens. This reads every certificate.
+    var allItems: [AccessItem] { certificates.all.filter(isVisible) + items }
+
+    /// The items that the caller may see and that the text can identify, except for stored tokens.
+    private func candidates(for identifier: Identifier) -> [AccessItem] {
+        certificates.items(certificates.candidates(for: identifier)).filter(isVisible) + items
+    }
+
+    private func isVisible(_ item: AccessItem) -> Bool { Self.isVisible(item, to: roles, in: view.state) }
 
     /// Applies the rules for ambiguity. See `[Match].isAmbiguous` for the result.
     ///
@@ -68,7 +80,7 @@ package struct Resolver: Sendable {
     /// Whether the owner has a working certificate, client or enrollment token.
     private func hasWorkingItem(owner: String) -> Bool {
         let identifier = Identifier(owner)
-        return items.contains {
+        return candidates(for: identifier).contains {
             identifier.isOwner(of: $0, in: view.state) && view.judged($0, at: now).standing == .works
         }
     }
@@ -137,7 +149,7 @@ package struct Resolver: Sendable {
     /// The credentials whose secrets are among the strings. No string is treated as a name or an ID.
     package func secrets(among candidates: [String]) -> [Match] {
         var hashed: [[UInt8]: AccessItem] = [:]
-        for item in items where item.kind != .certificate {
+        for item in items {
             let client: OAuthClientRecord? = view.state.oauthClients[item.id]
             let hashes: [[UInt8]?] = [
                 client?.secretHash, view.state.addTokens[item.id]?.secretHash,
@@ -174,6 +186,7 @@ package struct Resolver: Sendable {
     }
 
     private func credentials(_ identifier: Identifier, kind: Match.Kind?) -> [Match] {
+        let items: [AccessItem] = candidates(for: identifier)
         // A renewed entry stands for its earlier certificates, even after it is deleted.
         let certificates: [AccessItem] = items.filter {
             $0.kind == .certificate && identifier.wayByID(to: $0, in: view.state) != nil
@@ -228,7 +241,7 @@ package struct Resolver: Sendable {
         guard isVisible(name) else { return nil }
         let identifier = Identifier(name)
         let own: [AccessItem] =
-            items.filter { identifier.isOwner(of: $0, in: view.state) }
+            candidates(for: identifier).filter { identifier.isOwner(of: $0, in: view.state) }
             + (view.state.tokens(ofSubject: name).prefix(1)
             + Self.working(view.state.tokens(ofSubject: name), view, now).prefix(1)).map(view.item)
         let works: Bool =
@@ -266,6 +279,7 @@ package struct Resolver: Sendable {
         let principal: String = Principal.digest(of: name)
         func isIn(_ trace: IssuanceTrace) -> Bool { trace.steps.contains { $0.principal == principal } }
         return items.contains { isIn($0.trace) } || view.state.trustChanges.contains { isIn($0.trace) }
+            || view.state.certificateTraces.contains(where: isIn)
             || view.state.oneTokenOfEachIssuer.contains { isIn($0.trace) }
     }
 

@@ -8,14 +8,16 @@ extension OAuthClientRecord {
 }
 
 extension TrustedCertificateRecord {
-    static let indexes: [TableIndex<Self>] = [byFingerprint, byName, byRole, byRenewalPrefix]
+    static let indexes: [TableIndex<Self>] = [
+        byFingerprint, byName, byRole, byRenewalPrefix, byIssuers, renamed, replaced,
+    ]
     static let byRole = TableIndex<Self>("certificates by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let byFingerprint = TableIndex<Self>("certificates by fingerprint") { _ in IndexRank(0) }
     static let byName = TableIndex<Self>("certificates by name") { IndexRank(hashing: $0.name) }
 }
 
 extension IssuedCertificateRecord {
-    static let indexes: [TableIndex<Self>] = [byExpiry, byRole]
+    static let indexes: [TableIndex<Self>] = [byExpiry, byRole, byIssuers, byFingerprint, bySubject]
     static let byRole = TableIndex<Self>("issued certificates by role") { $0.roleID.map(IndexRank.init(hashing:)) }
     static let byExpiry = TableIndex<Self>("issued certificates by expiry") { IndexRank($0.expiresAt) }
 }

@@ -1,0 +1,72 @@
+internal import HashTreeCollections
+internal import TrustStore
+
+/// The certificates of a view as access items: trust store entries, issued certificates without an entry, and deleted
+/// administrators. There can be 100,000 of them, so callers select candidates through indexes and then filter those.
+struct CertificateItems: Sendable {
+    private let view: TokenView
+    private let now: Int64
+    /// The deleted entries that could issue credentials, by fingerprint.
+    private var remnants: [String: AccessItem] = [:]
+
+    init(in view: TokenView, at now: Int64) {
+        self.view = view
+        self.now = now
+        for record in view.state.trustChanges where record.kind == .deletedCertificate {
+            remnants[record.id] = AccessItem(deleted: .certificate, record)
+        }
+    }
+
+    var all: [AccessItem] {
+        items(Set(view.state.certificates.keys).union(view.state.issuedCertificates.keys).union(remnants.keys))
+    }
+
+    /// Pass an item through `judged` before you read its standing.
+    func items(_ fingerprints: Set<String>) -> [AccessItem] { fingerprints.compactMap(item) }
+
+    /// Includes every certificate that the text identifies by a name or by a fingerprint.
+    func candidates(for identifier: Identifier) -> Set<String> {
+        let state: TrustState = view.state
+        var found = Set<String>(state.fingerprints(named: identifier.text))
+        found.formUnion(remnants.values.filter { $0.name == identifier.text }.map(\.id))
+        guard let digits: String = identifier.digits else { return found }
+        found.formUnion(state.fingerprints(beginningWith: digits))
+        found.formUnion(remnants.keys)
+        found.formUnion(state.replacedCertificates.map(\.fingerprint))
+        // No index has the earlier fingerprints of renewed entries. A current fingerprint is not one of them.
+        if state.certificates[digits] == nil { found.formUnion(state.renewableCertificates.map(\.fingerprint)) }
+        return found
+    }
+
+    /// The certificates that may descend from a principal which their traces do not name. The traces of deleted
+    /// entries have no index, so those are included too.
+    func untraced(through time: Int64) -> Set<String> {
+        var found = Set<String>(remnants.keys)
+        for trace in view.state.certificateTraces {
+            found.formUnion(
+                view.state.fingerprints(withPrincipalsOf: trace, createdThrough: trace.isEmpty ? .max : time))
+        }
+        return found
+    }
+
+    private func item(_ fingerprint: String) -> AccessItem? {
+        let state: TrustState = view.state
+        if let record: TrustedCertificateRecord = state.certificates[fingerprint] {
+            return AccessItem(
+                kind: .certificate, id: record.fingerprint, name: record.name, standing: .works,
+                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
+        }
+        let remnant: AccessItem? = remnants[fingerprint]
+        guard let record: IssuedCertificateRecord = state.issuedCertificates[fingerprint],
+            state.certificateEntry(everNamed: fingerprint) == nil
+        else { return remnant }
+        // Its entry may still exist under a newer fingerprint.
+        if record.isSuperseded, record.expiresAt < now { return remnant }
+        var standing: AccessItem.Standing = now <= record.expiresAt ? .works : .expired
+        if view.revocation(ofCertificate: fingerprint) != nil { standing = .revoked }
+        return AccessItem(
+            kind: .certificate, id: fingerprint, name: record.subject, scopes: remnant?.scopes, standing: standing,
+            createdAt: record.issuedAt, createdBy: record.issuedBy, trace: record.trace, expiresAt: record.expiresAt,
+            isDeleted: true, firstFingerprint: remnant?.firstFingerprint)
+    }
+}
