@@ -22,6 +22,7 @@ package struct APISettings: Sendable {
     var shutdown = ShutdownState()
     let handshakeFailures = HandshakeFailures()
     let history = History()
+    let memory: MemoryTrimmer = MemoryTrimmer()
     let providers = ProviderConnections()
     let events: EventHub
     let signatures: SharedSignatureCache
