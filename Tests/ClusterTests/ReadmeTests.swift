@@ -36,7 +36,9 @@ extension ClusterTests {
                 let done = try await Command.run(
                     "bash", ["-x", "\(folder)/script"], environment: ["CREDENCE_ADDRESS": nil, "CREDENCE_TOKEN": nil],
                     input: "")
-                let shown = try DocumentationPage("README.md").boxes.first { $0.words == ["text", "output"] }?.text
+                let shown = try DocumentationPage("README.md").boxes.filter { $0.words == ["text", "output"] }.map(
+                    \.text
+                ).joined(separator: "\n")
                 #expect(done.output.split(whereSeparator: \.isNewline).joined(separator: "\n") == shown)
                 #expect(done.exitCode == 0, "\(String(done.transcript.suffix(4_000)))")
             }
