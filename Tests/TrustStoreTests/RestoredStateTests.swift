@@ -34,6 +34,7 @@ struct RestoredStateTests {
                         Fixtures.rotation(signing: ["k0"])
                     ]
                     + changes[1..<10]
+                changes += RevocationListDifferenceTests.refreshes(afterEntry: changes.count)
             }
             self.init(changes)
         }

@@ -21,6 +21,20 @@ struct RevocationListDifferenceTests {
         ]
     }
 
+    /// Changes that a log at level 6 accepts after this many entries.
+    static func refreshes(afterEntry count: Int) -> [any Change] {
+        let authority = Fixtures.authority("9")
+        let begin = BeginRevocationList(authority: authority.fingerprint, contents: Fixtures.list(nil))
+        let first = RevocationListRecord.id(LogIndex(UInt64(count + 2)))
+        let second = RevocationListRecord.id(LogIndex(UInt64(count + 5)))
+        return [
+            authority, begin, Fixtures.serials(first, [[1], [2]]), CommitRevocationList(id: first), begin,
+            ReviseRevokedSerials(list: second, base: first, length: 1, start: 0, count: 2, toggled: [2, 3]),
+            ReviseClusterList(removed: [], added: [ClusterListEntry(serial: [1], revokedAt: 5)], list: nil),
+            CommitRevocationList(id: second),
+        ]
+    }
+
     private func log(atLevel level: Int64 = 6) -> Log {
         var log = Log.founded()
         log.apply(RaiseFeatureLevel(level))
