@@ -131,10 +131,12 @@ struct ClusterListSignerTests {
         #expect(try authority.listed.isEmpty)
         try authority.apply(
             RemoveCertificate(fingerprint: Authority.fingerprint(1), expectedVersion: nil, until: authority.time + 60))
-        #expect(ClusterListDelay(in: authority.state, at: authority.time) == .pending)
+        #expect(ClusterListDelay(in: authority.state, at: authority.time) == (level == 6 ? .pending : .current))
+        authority.time += ClusterListDelay.graceSeconds
+        #expect(ClusterListDelay.lacksEntries(in: authority.state, at: authority.time))
         try authority.publish()
         #expect(try authority.listed == [Authority.serial(1)])
-        #expect(ClusterListDelay(in: authority.state, at: authority.time) == .current)
+        #expect(!ClusterListDelay.lacksEntries(in: authority.state, at: authority.time))
         try authority.apply(Authority.entry(1))
         try authority.publish()
         #expect(try authority.listed.isEmpty)

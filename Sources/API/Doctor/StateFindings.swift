@@ -42,11 +42,11 @@ enum StateFindings {
     }
 
     static func clusterList(in state: TrustState, at now: Int64) -> [Finding] {
-        guard ClusterListDelay(in: state, at: now) == .behind else { return [] }
+        guard ClusterListDelay.lacksEntries(in: state, at: now) else { return [] }
         return [
             Finding(
                 check: StateCheck.clusterList, outcome: .warning,
-                detail: "the CRL lacks revoked certificates, so other software may still accept them",
+                detail: "the CRL lacks revoked or removed certificates, so other software may still accept them",
                 advice: ClusterListDelay.advice(in: state), alarm: "the-clusters-own-crl")
         ]
     }

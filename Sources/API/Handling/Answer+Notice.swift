@@ -8,7 +8,10 @@ import TrustStore
 extension Answer {
     /// Adds a `Notice` if the condition holds. The text must contain no user input.
     func noting(_ notice: String, if condition: Bool = true) -> Answer {
-        condition ? with(.notice, notice) : self
+        guard condition else { return self }
+        // The last value of a header replaces the earlier ones.
+        let earlier: String? = fields.last { $0.name == .notice }?.value
+        return with(.notice, earlier.map { "\($0) \(notice)" } ?? notice)
     }
 
     /// Says so if the trust store entry with this fingerprint is an administrator.

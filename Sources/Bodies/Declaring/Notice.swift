@@ -19,7 +19,7 @@ package enum Notice {
     package static let administratorMember: String =
         "The machine that redeems this token receives the cluster's keys, and can act as a cluster administrator."
     package static let removedIssuedCertificate: String =
-        "The cluster CA issued this certificate, so its CRL now lists it."
+        "The cluster CA issued the removed certificate, so its CRL now lists it."
     package static let removedCertificateMayBeUnlisted: String =
-        "Until every member is upgraded, the cluster's CRL may omit this certificate. To list it, revoke it as well."
+        "Until every member is upgraded, the cluster's CRL may omit the removed certificate. To list it, revoke it as well."
 }

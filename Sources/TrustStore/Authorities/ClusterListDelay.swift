@@ -21,6 +21,15 @@ package enum ClusterListDelay: Sendable, Equatable {
         }
     }
 
+    /// Whether the CRL is behind, or lacks a removed certificate. This reads every removal, so it is not for a loop.
+    package static func lacksEntries(in state: TrustState, at now: Int64) -> Bool {
+        ClusterListDelay(in: state, at: now) == .behind
+            || state.certificateRevocations(through: now - graceSeconds).contains { revocation in
+                guard case .formerCertificate = revocation.target else { return false }
+                return state.lists(revocation) == false
+            }
+    }
+
     /// The warning for a caller that revokes or removes a certificate of the cluster CA. Nil if the CRL will list it
     /// within seconds.
     package static func warning(in state: TrustState, at now: Int64) -> String? {
@@ -44,11 +53,18 @@ extension TrustState {
     fileprivate func listsNewestRevocation(through time: Int64) -> Bool {
         guard !issuedCertificates.isEmpty else { return true }
         for revocation in certificateRevocations(through: time) {
-            guard let serial: [UInt8] = issuedCertificates(endedBy: revocation).first?.serial else { continue }
-            guard let clusterList else { return false }
-            return clusterList.layout == nil ? clusterList.der.contains(serial) : hasClusterListEntry(serial: serial)
+            // A leader of an earlier version skips removals, so they say nothing about other revocations.
+            if case .formerCertificate = revocation.target, featureLevel < ReviseClusterList.featureLevel { continue }
+            if let isListed: Bool = lists(revocation) { return isListed }
         }
         return true
+    }
+
+    /// Nil if the revocation does not belong in the CRL.
+    fileprivate func lists(_ revocation: BroadRevocationRecord) -> Bool? {
+        guard let serial: [UInt8] = issuedCertificates(endedBy: revocation).first?.serial else { return nil }
+        guard let clusterList else { return false }
+        return clusterList.layout == nil ? clusterList.der.contains(serial) : hasClusterListEntry(serial: serial)
     }
 
     /// The client certificates of the cluster CA that a revocation or a removal adds to its CRL. Revoking any certificate

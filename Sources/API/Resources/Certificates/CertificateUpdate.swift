@@ -61,7 +61,8 @@ struct CertificateUpdate {
             inOrder: (isReplaced ? exchange.view.tokens.precaution(for: record, expecting: version) : []) + [
                 conditional
             ])
-        let answer = Answer.sync(.object([:]))
+        var answer = Answer.sync(.object([:]))
+        if isReplaced { answer = answer.notingRemoval(of: record, exchange) }
         let setsAccess: Bool = change.isRestricted != nil || change.projects != nil || isReplaced
         guard setsAccess else { return answer }
         return answer.notingAccess(ofCertificate: replacement?.fingerprint ?? record.fingerprint, exchange)
