@@ -57,6 +57,7 @@ struct AdministratorNoticeTests {
                 ("POST", "/1.0/authorities", ["certificate": .string(office.pem), "restricted": restricted]),
                 ("PATCH", "/1.0/authorities/\(office.fingerprint)", ["restricted": restricted]),
                 ("POST", "/1.0/tokens", ["subject": "c", "scopes": scopes]),
+                ("POST", "/rpc/v1", ["jsonrpc": "2.0", "id": 1, "method": "Filecoin.AuthNew", "params": [scopes]]),
                 ("POST", "/1.0/clients", ["name": "d", "scopes": scopes]),
                 ("POST", "/1.0/cluster/members", ["server_name": "e", "verifier": restricted]),
             ]
@@ -64,6 +65,11 @@ struct AdministratorNoticeTests {
             for (method, path, body) in requests {
                 #expect(try await saysAdministrator(served, method, path, body) == isAdmin, "\(method) \(path)")
             }
+            let revocation = try await served.operate(
+                "POST", "/1.0/revocations", ["certificate": .string(client.fingerprint)])
+            let undo = "/1.0/revocations/\(try #require(revocation["id"]?.stringValue))"
+            let undone = try await served.send("DELETE", undo, over: ServedMember.root)
+            #expect((undone.fields["credence-notice"] != nil) == isAdmin, "\(undone)")
             let metrics: JSON = ["type": "metrics", "certificate": .string(try TestClient().certificate.pem)]
             #expect(try await !saysAdministrator(served, "POST", "/1.0/certificates", metrics))
         }

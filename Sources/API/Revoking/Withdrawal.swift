@@ -7,7 +7,7 @@ import TrustStore
 
 /// Undoes one revocation, and reports what still rejects its target.
 enum Withdrawal {
-    static func perform(_ exchange: Exchange) async throws(Problem) -> Body<WithdrawalResultFields> {
+    static func perform(_ exchange: Exchange) async throws(Problem) -> Answer {
         let record: BroadRevocationRecord? = try await exchange.latestView().state.broadRevocation(
             id: exchange.parameter("id"))
         _ = try await exchange.propose(WithdrawRevocation(id: exchange.parameter("id")))
@@ -20,7 +20,10 @@ enum Withdrawal {
         }
         result.effect = await exchange.effect(
             wait: exchange.query.isGiven("wait", as: "everywhere") ? "everywhere" : nil)
-        return result
+        let answer = Answer.sync(result.json)
+        guard case .certificate(let fingerprint)? = record?.target else { return answer }
+        let current: String = view.state.certificateEntry(everNamed: fingerprint)?.fingerprint ?? fingerprint
+        return answer.notingAccess(ofCertificate: current, exchange).notingAccess(ofAuthority: fingerprint, exchange)
     }
 
     private static func obstacles(to target: RevocationTarget, in view: TokenView, at now: Int64) -> [String] {

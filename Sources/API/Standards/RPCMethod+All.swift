@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import JOSE
@@ -37,6 +38,7 @@ extension RPCMethod {
         } catch {
             throw RPCFailure(error)
         }
+        if wanted.permissions.grantsAdministration { request.notice.text = Notice.administratorToken }
         return .string(Base64.encode(Array(token.utf8)))
     }
 

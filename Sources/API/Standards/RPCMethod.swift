@@ -1,4 +1,5 @@
 import JOSE
+import Synchronization
 
 /// One method: what it takes, and the work that only it does.
 struct RPCMethod: Sendable {
@@ -43,4 +44,15 @@ enum RPCVersion: String, Sendable, CaseIterable {
 struct RPCRequest: Sendable {
     let exchange: Exchange
     let version: RPCVersion
+    let notice: RPCNotice = RPCNotice()
+}
+
+/// Carries a `Notice` from a call to the HTTP response.
+final class RPCNotice: Sendable {
+    private let stored: Mutex<String?> = Mutex(nil)
+
+    var text: String? {
+        get { stored.withLock { $0 } }
+        set { stored.withLock { $0 = newValue } }
+    }
 }

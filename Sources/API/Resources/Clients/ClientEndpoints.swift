@@ -102,7 +102,7 @@ enum ClientEndpoints {
                 previousSecrets(of: $0, at: now)
             }
             result.rotation.effect = await exchange.effect()
-            return .sync(result.json)
+            return Answer.sync(result.json).noting(Notice.administratorClient, if: client.scopes.grantsAdministration)
         },
         .delete(
             path + "/{id}",

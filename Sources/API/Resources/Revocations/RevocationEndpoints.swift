@@ -34,7 +34,7 @@ enum RevocationEndpoints {
             try await standing(exchange)
         },
         .delete("/1.0/revocations/{id}", withdrawal) { (exchange) async throws(Problem) in
-            .sync(try await Withdrawal.perform(exchange).json)
+            try await Withdrawal.perform(exchange)
         },
     ]
 
