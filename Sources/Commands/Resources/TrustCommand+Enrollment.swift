@@ -56,11 +56,15 @@ extension TrustCommand {
         private func checkNameIsNoFile() throws(CommandFailure) {
             let advice: String =
                 "to trust a certificate, run `credence trust add-certificate \(ShellWord.quoted(name))`"
-            let mayBePath: Bool = name.contains(".") || name.contains("/")
-            if mayBePath, PrivateFile.exists(name), (try? FileArgument.chain(name)) != nil {
+            let isCertificate: Bool = PrivateFile.exists(name) && (try? FileArgument.chain(name)) != nil
+            // A script may keep a client's certificate in a file that has the client's name.
+            if isCertificate, name.contains(".") || name.contains("/") {
                 throw .usage("this is a certificate file, but this command takes the name of a client; \(advice)")
             }
-            if [".crt", ".cer", ".pem", ".der"].contains(where: name.lowercased().hasSuffix) {
+            let resemblesPath: Bool =
+                ["/", "./", "../"].contains(where: name.hasPrefix)
+                || [".crt", ".cer", ".pem", ".der", ".key", ".csr"].contains(where: name.lowercased().hasSuffix)
+            if isCertificate || resemblesPath {
                 Terminal.error("WARNING: this command creates an enrollment token and reads no file; \(advice)")
             }
         }
