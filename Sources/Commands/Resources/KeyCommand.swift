@@ -60,25 +60,17 @@ extension KeyCommand {
         func perform() async throws(CommandFailure) {
             var body = Body<NewKeyFields>()
             if let activateIn { body.activateIn = try Lifetime.seconds(activateIn, option: "--activate-in") }
-            let algorithm: String = try await chosenAlgorithm()
+            let keys: [Body<KeyFields>] = self.algorithm == nil ? try await connection.remote().getAll("/1.0/keys", of: KeyFields.self) : []
+            let algorithm: String = self.algorithm ?? keys.first { $0.isDefault == true }?.algorithm ?? SigningKeyAlgorithm.es256.rawValue
             body.algorithm = algorithm
             let exists = try await existing.skips("a signing key for \(algorithm)", connection.format) { () async throws(CommandFailure) in
                 try await ExistingResources(remote: connection.remote()).signingKey(algorithm: algorithm)
             }
             if exists { return }
             connection.format.show(try await connection.remote().post("/1.0/keys", body.object))
-        }
-
-        /// Without --algorithm, the default key is replaced, and the user learns which other keys keep signing.
-        private func chosenAlgorithm() async throws(CommandFailure) -> String {
-            if let algorithm { return algorithm }
-            let keys: [Body<KeyFields>] = try await connection.remote().getAll("/1.0/keys", of: KeyFields.self)
-            let chosen: String = keys.first { $0.isDefault == true }?.algorithm ?? SigningKeyAlgorithm.es256.rawValue
-            let others: [String] = Set(keys.filter { $0.state == "active" && $0.algorithm != chosen }.map(\.algorithm)).sorted()
-            if !others.isEmpty {
-                Terminal.error("NOTE: This replaces only the \(chosen) key. To replace the key for \(Table.printable(others.joined(separator: " or "))), pass --algorithm.")
-            }
-            return chosen
+            let others: [String] = Set(keys.filter { $0.state == "active" && $0.algorithm != algorithm }.map(\.algorithm)).sorted()
+            guard !others.isEmpty else { return }
+            Terminal.error("NOTE: This replaces only the \(Table.printable(algorithm)) key. To replace the key for \(Table.printable(others.joined(separator: " or "))), pass --algorithm.")
         }
     }
 
