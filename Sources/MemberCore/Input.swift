@@ -25,7 +25,7 @@ package enum Input: Sendable {
     case proposeAsLeader(any Change, RequestID)
     /// One part of a long import was committed at this index.
     case importPartCommitted(LogIndex)
-    /// This member is about to stop, or has withdrawn that.
+    /// This member announces that it will stop, or withdraws one such announcement.
     case stopping(Bool)
     /// The request threads have accepted these credentials on these days.
     case credentialsUsed([UsedCredential: UTCDay])

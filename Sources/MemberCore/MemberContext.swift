@@ -17,8 +17,8 @@ final class MemberContext {
     var lifecycle = Lifecycle()
     /// The reason why the log cannot be written at the moment.
     var storageTrouble: String?
-    /// True if this member is about to stop.
-    var isStopping: Bool = false
+    /// The announcements of a stop that have not been withdrawn. A signal and several callers can each make one.
+    var stopAnnouncements: Int = 0
     /// The peers to which a frame can be sent, and the protocol of each connection.
     var connections: [MemberID: PeerProtocol] = [:]
     /// The peers that this member knows only from other members' rosters.

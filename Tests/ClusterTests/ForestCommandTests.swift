@@ -26,6 +26,24 @@ extension ClusterTests {
             }
         }
 
+        @Test("shutdown stops a verifier, and then the only member")
+        func lastMembers() async throws {
+            try await withCluster(["m1"]) { cluster in
+                let member = await cluster[0]
+                let verifier = try await cluster.joinVerifier("web")
+                #expect(try await member.operate("shutdown").transcript.contains("not a quorum"))
+                #expect(try await verifier.operate("auth", "create-token", "--perm", "read").exitCode == 1)
+                #expect(try await verifier.operate("shutdown").exitCode == 0)
+                #expect(try await member.operate("cluster", "remove", "web", "--yes").exitCode == 0)
+                #expect(try await member.operate("shutdown").exitCode == 0)
+                for stopped in [verifier, member] {
+                    _ = try await eventually("\(stopped.name) has stopped") {
+                        Files.text(stopped.log).contains(/(?s)stopping on request.*stopped/) ? true : nil
+                    }
+                }
+            }
+        }
+
         @Test("FULLNODE_API_INFO applies only if nothing else selects a member, and plain HTTP gets an explanation")
         func connection() async throws {
             try await withCluster(["m1"]) { cluster in

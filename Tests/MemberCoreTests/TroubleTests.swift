@@ -45,7 +45,9 @@ struct TroubleTests {
         cluster.run(for: .seconds(3))
         cluster.send(.stopping(true), to: 2)
         #expect(obstacle(of: 2) == nil)
-        #expect(obstacle(of: 1)?.contains("1 of 3 voters available") == true)
+        cluster.send(.stopping(true), to: 2)
+        cluster.send(.stopping(false), to: 2)
+        #expect(obstacle(of: 1)?.contains("m2 was asked to stop too") == true, "one announcement is left")
         cluster.send(.stopping(false), to: 2)
         #expect(obstacle(of: 1) == nil)
         cluster.partitioned = [3]

@@ -1,4 +1,5 @@
 import Bodies
+import Cluster
 import HTTP
 import HTTPTypes
 import JOSE
@@ -22,7 +23,7 @@ enum RPCEndpoints {
 
     private static func document(_ version: RPCVersion) -> EndpointDocument {
         EndpointDocument(
-            id: "callRPC" + version.rawValue.uppercased(), tag: .rpc, access: .open, availability: .whileJoining, result: .either([RPCResponseFields.schema, .array(RPCResponseFields.schema)]),
+            id: "callRPC" + version.rawValue.uppercased(), tag: .rpc, access: .open, availability: [.whileJoining, .onVerifierSocket], result: .either([RPCResponseFields.schema, .array(RPCResponseFields.schema)]),
             summary: "Call the JSON-RPC 2.0 methods Filecoin.AuthNew, Filecoin.AuthVerify, Filecoin.Shutdown, Filecoin.Version and rpc.discover. Send one call or a batch "
                 + "of at most \(batchCallsMax). Pass the token as Authorization: Bearer T, Authorization: T or ?token=T. Without a token, "
                 + "the caller has the read permission",
@@ -85,6 +86,7 @@ enum RPCEndpoints {
 
     private static func perform(_ call: RPCCall, _ request: RPCRequest) async throws(RPCFailure) -> JSON {
         guard let method = RPCMethod.named(call.method) else { throw .call(.methodNotFound) }
+        guard !request.exchange.member.isVerifier || method.isOnVerifier else { throw .request(.onlyVerifies) }
         guard request.mayCall(method) else {
             if case .untrusted(let reason?) = request.exchange.caller, reason.isOfMember { throw .request(Problem(ofMember: reason)) }
             throw .call(.missingPermission(method.name, method.permission))

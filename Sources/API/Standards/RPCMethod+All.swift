@@ -10,6 +10,9 @@ import TrustStore
 extension RPCMethod {
     static let all = [authNew, authVerify, shutdown, version, discover]
 
+    /// Whether a verifier serves the method on its Unix socket.
+    var isOnVerifier: Bool { name == Self.shutdown.name }
+
     static func named(_ name: String) -> RPCMethod? {
         all.first { $0.name.hasSameBytes(as: name) }
     }

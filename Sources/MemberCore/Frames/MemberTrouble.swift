@@ -16,7 +16,7 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
     /// Members of a lower feature level reject a report with this field.
     static let featureLevel: UInt32 = 4
     private static let slowDiskLevel: Int64 = 5
-    private static let stoppingLevel: Int64 = 6
+    static let stoppingLevel: Int64 = 6
 
     /// Whether the member still counts toward a quorum.
     var supportsQuorum: Bool { self == .outOfService || self == .slowDisk }
@@ -27,7 +27,7 @@ package enum MemberTrouble: UInt8, CaseIterable, Sendable {
             self = .storage
         } else if isRecovering {
             self = .recovering
-        } else if context.isStopping, context.state.featureLevel >= Self.stoppingLevel {
+        } else if context.stopAnnouncements > 0, context.state.featureLevel >= Self.stoppingLevel {
             self = .stopping
         } else if context.lifecycle.isQuarantined {
             self = .outOfService

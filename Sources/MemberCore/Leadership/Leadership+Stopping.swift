@@ -1,5 +1,6 @@
 import Instants
 import Raft
+import TrustStore
 
 extension Leadership {
     /// Returns an explanation if the other voters would have no quorum while this member is stopped.
@@ -18,11 +19,24 @@ extension Leadership {
             return received.report.trouble?.supportsQuorum == false
         }
         let remaining: Int = voters.count - 1 - unavailable.count
-        guard remaining <= voters.count / 2 else { return nil }
-        let remedy: String =
-            unavailable.isEmpty ? "add voters first" : "start or repair \(context.names(of: unavailable)) first"
-        return
-            "stopping \(context.name(of: context.id)) would leave \(remaining) of \(voters.count) voters available, which is not a quorum; "
-            + "\(remedy), or stop the process with SIGTERM"
+        let name: String = context.name(of: context.id)
+        if remaining <= voters.count / 2 {
+            return
+                "stopping \(name) would leave \(remaining) of \(voters.count) voters available, which is not a quorum; "
+                + "\(remedy(for: unavailable, reports, context)), or stop the process with SIGTERM"
+        }
+        guard context.state.featureLevel < MemberTrouble.stoppingLevel else { return nil }
+        return "until every member is upgraded, \(name) cannot tell whether another voter is stopping too; "
+            + "stop the process with SIGTERM"
+    }
+
+    private static func remedy(for unavailable: [MemberID], _ reports: ReportTable, _ context: MemberContext) -> String
+    {
+        guard !unavailable.isEmpty else { return "add voters first" }
+        let stopping: [MemberID] = unavailable.filter { reports.latest(of: $0)?.report.trouble == .stopping }
+        guard stopping.isEmpty else {
+            return "\(context.names(of: stopping)) was asked to stop too, so try again while it is running"
+        }
+        return "start or repair \(context.names(of: unavailable)) first"
     }
 }

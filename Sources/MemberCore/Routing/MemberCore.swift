@@ -90,7 +90,7 @@ package final class MemberCore {
         case .cancel(let id): cancel(id)
         case .proposeAsLeader(let change, let id): proposeAsLeader(change, id)
         case .importPartCommitted(let index): proposals.importPartCommitted(at: index)
-        case .stopping(let isStopping): context.isStopping = isStopping
+        case .stopping(let isAnnounced): context.stopAnnouncements += isAnnounced ? 1 : -1
         case .credentialsUsed(let used): uses.add(used)
         case .connectionChanged(let peer, let peerProtocol): context.connections[peer] = peerProtocol
         case .peerGreeted(let peer): greeted(peer)
