@@ -27,6 +27,7 @@ struct ProjectTests {
                     == ["/1.0/projects/db", "/1.0/projects/default", "/1.0/projects/web"])
             #expect(try await served.send("GET", "/1.0/projects", token: token).metadata == ["/1.0/projects/web"])
             #expect(try await served.send("GET", "/1.0/projects/web", token: token).metadata["name"] == "web")
+            #expect(try await served.send("GET", "/1.0/projects?filter=name+eq+db", token: token).status == 400)
             for hidden in ["db", "default", "unknown"] {
                 #expect(try await served.send("GET", "/1.0/projects/\(hidden)", token: token).status == 404)
             }

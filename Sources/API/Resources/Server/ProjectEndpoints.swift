@@ -16,6 +16,7 @@ enum ProjectEndpoints {
                 result: .array(.either([ProjectFields.schema, .string])),
                 summary: "List the project names in use. A restricted client sees only its own", query: [.recursion])
         ) { (exchange) async throws(Problem) in
+            guard try exchange.query.value("filter") == nil else { throw .badRequest("projects cannot be filtered") }
             let isRecursive: Bool = try exchange.isRecursive
             return try await exchange.list {
                 let names: [String] = visibleNames(exchange).sorted()
