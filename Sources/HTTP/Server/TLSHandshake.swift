@@ -91,7 +91,7 @@ final class TLSHandshake {
     }
 
     private func failed(_ error: TLSError) {
-        guard let firstByte else { return }
+        guard let firstByte, !isRefused else { return }
         // A member that searches for another one also dials addresses of this member, and then rejects its key.
         if HandshakeFailure.Cause(error) == .serverCertificate, stream.protocolOfFailedHandshake ?? "http/1.1" != "http/1.1" { return }
         report(firstByte == Self.handshakeRecord ? HandshakeFailure.Cause(error) : .notTLS, detail: "\(error)")
