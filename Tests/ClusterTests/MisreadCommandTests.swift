@@ -22,6 +22,7 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 try await shell.run("credence key rotate --algorithm EdDSA --activate-in 0")
+                #expect(try await shell.run("credence key rotate --format json | jq -r .algorithm") == "ES256")
                 _ = try await eventually("the new key is the default") {
                     try await shell.attempt("credence key default EdDSA; credence key list | grep 'EdDSA *active'")
                         .exitCode == 0 ? true : nil

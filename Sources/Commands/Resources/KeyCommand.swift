@@ -52,7 +52,7 @@ extension KeyCommand {
                   credence key rotate --algorithm ES256 --activate-in 10m
                 """)
 
-        @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512. Default: that of the key that signs tokens by default.") var algorithm: String?
+        @Option(help: "Signing algorithm: ES256, ES384, ES512, EdDSA, RS256 to RS512, PS256 to PS512, or HS256 to HS512. Default: the algorithm that `credence key default` has set, or else ES256.") var algorithm: String?
         @Option(help: "Minimum delay before the new key starts signing (90, 10m, 1d). Default: 2m when replacing a key pair, otherwise 0.") var activateIn: String?
         @OptionGroup var existing: IfNotExists
         @OptionGroup var connection: ConnectionOptions
@@ -60,17 +60,25 @@ extension KeyCommand {
         func perform() async throws(CommandFailure) {
             var body = Body<NewKeyFields>()
             if let activateIn { body.activateIn = try Lifetime.seconds(activateIn, option: "--activate-in") }
-            let keys: [Body<KeyFields>] = self.algorithm == nil ? try await connection.remote().getAll("/1.0/keys", of: KeyFields.self) : []
-            let algorithm: String = self.algorithm ?? keys.first { $0.isDefault == true }?.algorithm ?? SigningKeyAlgorithm.es256.rawValue
+            let algorithm: String = try await chosenAlgorithm()
             body.algorithm = algorithm
             let exists = try await existing.skips("a signing key for \(algorithm)", connection.format) { () async throws(CommandFailure) in
                 try await ExistingResources(remote: connection.remote()).signingKey(algorithm: algorithm)
             }
             if exists { return }
             connection.format.show(try await connection.remote().post("/1.0/keys", body.object))
+            guard self.algorithm == nil else { return }
+            let keys: [Body<KeyFields>] = (try? await connection.remote().getAll("/1.0/keys", of: KeyFields.self)) ?? []
             let others: [String] = Set(keys.filter { $0.state == "active" && $0.algorithm != algorithm }.map(\.algorithm)).sorted()
             guard !others.isEmpty else { return }
             Terminal.error("NOTE: This replaces only the \(Table.printable(algorithm)) key. To replace the key for \(Table.printable(others.joined(separator: " or "))), pass --algorithm.")
+        }
+
+        /// With the setting `automatic`, an ES256 key signs as soon as it is active.
+        private func chosenAlgorithm() async throws(CommandFailure) -> String {
+            if let algorithm { return algorithm }
+            let setting: String? = try await connection.remote().get(ConfigCommand.path)[ClusterSetting.tokenAlgorithm.rawValue]?.stringValue
+            return (setting.flatMap(SigningKeyAlgorithm.init) ?? .es256).rawValue
         }
     }
 

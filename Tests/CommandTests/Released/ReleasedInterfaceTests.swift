@@ -47,7 +47,9 @@ struct ReleasedInterfaceTests {
         arguments: releases)
     func commandLine(release: String) throws {
         let lost = CommandComparison.lost(from: try Self.fixture("\(release)/commands.json"), in: Self.commands)
-        #expect(lost == [])
+        // The default is still ES256 unless `key default` has chosen another algorithm, where ES256 was a wrong result.
+        // `MisreadCommandTests` checks both.
+        #expect(lost.filter { $0 != "credence key rotate --algorithm has another default" } == [])
     }
 
     @Test("no command is ambiguous, and the check reports one that is")
