@@ -12,11 +12,12 @@ extension TokenView {
     private var hasSuccession: Bool { state.featureLevel >= 2 }
 
     package func removal(of record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
+        let revokes: [any Change] = revocations(ofRenewing: record, expecting: version)
+        let isOnlyRevoked: Bool = !revokes.isEmpty && state.authorities.isEmpty
         let removal = RemoveCertificate(
             fingerprint: record.fingerprint, expectedVersion: version,
-            until: hasSuccession ? admissibleUntil(record) : nil)
-        return precaution(for: record, expecting: version) + revocations(ofRenewing: record, expecting: version)
-            + [removal]
+            until: hasSuccession && !isOnlyRevoked ? admissibleUntil(record) : nil)
+        return precaution(for: record, expecting: version) + revokes + [removal]
     }
 
     /// Removing a renewable entry revokes its certificates, which adds them to the cluster's CRL. The current
