@@ -54,7 +54,9 @@ def new_token(desk, cluster):
 def certificates(desk, cluster):
     page = desk.admin("certificates")
     page.open_dialog("Add certificate")
+    assert "will be a cluster administrator" not in page.text(), "a restricted certificate has the warning"
     page.press("Restricted")
+    page.sees("will be a cluster administrator")
     page.submit("Add certificate", {"Name": "kiosk", "Certificate": samples.certificate(cluster, "kiosk")})
     page.press("kiosk")
     page.open_dialog("Edit")
