@@ -26,16 +26,20 @@ package struct DelimitedRows: Sendable {
 
     /// - Parameter bytes: UTF-8, without a byte order mark.
     package init(_ bytes: [UInt8], isComplete: Bool = true) {
-        (self.bytes, self.isComplete) = (bytes, isComplete)
+        self.bytes = bytes
+        self.isComplete = isComplete
         // Excel reads and writes this hint.
         if bytes.starts(with: "sep=".utf8), bytes.count > 5, Self.isLineEnd(bytes[5]) {
-            (separator, position) = (bytes[4], 5)
+            separator = bytes[4]
+            position = 5
         }
     }
 
     /// Adds the next part of the file, and discards the rows that have been read.
     package mutating func append(_ more: [UInt8], isComplete: Bool) {
-        (bytes, position, self.isComplete) = (Array(bytes[position...]) + more, 0, isComplete)
+        bytes = Array(bytes[position...]) + more
+        position = 0
+        self.isComplete = isComplete
     }
 
     /// Until the file is complete, a row is read only if the longest possible one would end within the buffer.

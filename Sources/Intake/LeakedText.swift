@@ -90,17 +90,21 @@ package enum LeakedText {
 
     /// Reverses the escapes of URLs and JSON strings, and removes the colors of a terminal.
     private static func unescaped(_ bytes: [UInt8]) -> [UInt8] {
-        var (plain, rest): ([UInt8], ArraySlice<UInt8>) = ([], bytes[...])
+        var plain: [UInt8] = []
+        var rest: ArraySlice<UInt8> = bytes[...]
         func hex(after count: Int) -> UInt8? {
             UInt8(String(decoding: rest.dropFirst(count).prefix(2), as: UTF8.self), radix: 16)
         }
         while var byte: UInt8 = rest.popFirst() {
             if byte == UInt8(ascii: "%"), let value: UInt8 = hex(after: 0) {
-                (byte, rest) = (value, rest.dropFirst(2))
+                byte = value
+                rest = rest.dropFirst(2)
             } else if byte == UInt8(ascii: "\\"), rest.starts(with: "u00".utf8), let value: UInt8 = hex(after: 3) {
-                (byte, rest) = (value, rest.dropFirst(5))
+                byte = value
+                rest = rest.dropFirst(5)
             } else if byte == UInt8(ascii: "\\"), let next: UInt8 = rest.first, "nrt/".utf8.contains(next) {
-                (byte, rest) = (next == UInt8(ascii: "/") ? next : 0x20, rest.dropFirst())
+                byte = next == UInt8(ascii: "/") ? next : 0x20
+                rest = rest.dropFirst()
             }
             if byte == 0x1B {
                 rest = rest.drop(while: "[0123456789;".utf8.contains).dropFirst()

@@ -29,7 +29,8 @@ package enum PlainText {
 
     private static func utf16(_ bytes: ArraySlice<UInt8>, isLittleEndian: Bool) -> String {
         let units = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { index in
-            let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
+            let first = UInt16(bytes[index])
+            let second = UInt16(bytes[index + 1])
             return isLittleEndian ? second << 8 | first : first << 8 | second
         }
         return String(decoding: units, as: UTF16.self)

@@ -119,7 +119,8 @@ package struct PublicKeyFile: Sendable {
 
     private static func key(_ json: JSON) throws(JWKError) -> Key {
         let keyID = json["kid"]?.stringValue
-        let (sha1, sha256) = (PublishedJWK.thumbprint("x5t", of: json), PublishedJWK.thumbprint("x5t#S256", of: json))
+        let sha1 = PublishedJWK.thumbprint("x5t", of: json)
+        let sha256 = PublishedJWK.thumbprint("x5t#S256", of: json)
         do throws(JWKError) {
             let key = try JWK(json)
             return Key(

@@ -90,7 +90,8 @@ package enum TimeText {
 
     /// `12h`, `in 3 days`, `3 days ago`, `+30d`, `-30d`.
     private static func relative(_ text: String, now: Int64, _ direction: Direction) throws(Flaw) -> Int64 {
-        var (rest, direction) = (text, direction)
+        var rest = text
+        var direction = direction
         if rest.hasPrefix("in ") || rest.hasPrefix("+") {
             direction = .future
             rest = String(rest.dropFirst(rest.hasPrefix("+") ? 1 : 3))

@@ -51,7 +51,8 @@ enum Base64Coding {
     static func decode(_ digits: Span<UInt8>, digitValues: Span<Int8>) -> [UInt8]? {
         guard digits.count % 4 != 1 else { return nil }
         let values = digitValues.extracting(0..<256)
-        let (groupsCount, byteCount) = (digits.count / 8, digits.count * 3 / 4)
+        let groupsCount = digits.count / 8
+        let byteCount = digits.count * 3 / 4
         // Eight digits decode to six bytes. They are stored as an 8-byte word, and the next store overwrites the
         // excess.
         let room = groupsCount * 6 + 8
@@ -93,7 +94,8 @@ enum Base64Coding {
     private static func digit(for value: UInt8, _ last: LastDigits) -> UInt8 {
         // Arithmetic replaces the frequent branches, which random digits would mispredict.
         guard value < 62 else { return value == 62 ? last.0 : last.1 }
-        let (isPastUppercase, isPastLowercase): (UInt8, UInt8) = ((25 &- value) >> 7, (51 &- value) >> 7)
+        let isPastUppercase: UInt8 = (25 &- value) >> 7
+        let isPastLowercase: UInt8 = (51 &- value) >> 7
         return UInt8(ascii: "A") &+ value &+ 6 &* isPastUppercase &- 75 &* isPastLowercase
 
     }

@@ -9,7 +9,11 @@ package struct CivilDate: Equatable, Sendable {
     private static let daysUntil1970: Int64 = 719_468
 
     /// A day past the end of its month rolls over into the next month.
-    package init(year: Int64, month: Int64, day: Int64) { (self.year, self.month, self.day) = (year, month, day) }
+    package init(year: Int64, month: Int64, day: Int64) {
+        self.year = year
+        self.month = month
+        self.day = day
+    }
 
     package init(daysSince1970 days: Int64) {
         let (era, dayOfEra) = (days + Self.daysUntil1970).quotientAndRemainder(dividingBy: Self.daysPerEra)

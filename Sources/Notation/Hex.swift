@@ -25,7 +25,8 @@ package enum Hex {
     /// Parses the 16 lowercase digits that `digits(_:)` writes. Returns nil for any other input.
     package static func number(ofLowerDigits digits: Span<UInt8>) -> UInt64? {
         guard digits.count == 16 else { return nil }
-        var (number, difference) = (UInt64(0), UInt8(0))
+        var number = UInt64(0)
+        var difference = UInt8(0)
         for place in digits.indices {
             // This is branchless, because a branch on random digits would often be mispredicted.
             let value = ((digits[place] & 15) &+ 9 &* (digits[place] >> 6)) & 15

@@ -3,7 +3,8 @@ extension RandomAccessCollection where Index == Int {
     /// All elements that satisfy it must come after all others.
     @inlinable
     package func partitioningIndex(where isReached: (Element) -> Bool) -> Int {
-        var (low, high): (Int, Int) = (startIndex, endIndex)
+        var low: Int = startIndex
+        var high: Int = endIndex
         while low < high {
             let middle: Int = low + (high - low) / 2
             if isReached(self[middle]) { high = middle } else { low = middle + 1 }

@@ -51,7 +51,8 @@ package final class ProviderConnections: Sendable {
             if let fetch = entry.fetch, entry.fetchExpiresAt.map({ now < $0 }) ?? true { return fetch }
             let client = entry.client
             let fetch = Task { await self.fetchDocument(of: provider.name, by: client) }
-            (entry.fetch, entry.fetchExpiresAt) = (fetch, nil)
+            entry.fetch = fetch
+            entry.fetchExpiresAt = nil
             entries[provider.name] = entry
             return fetch
         }
@@ -86,9 +87,11 @@ package final class ProviderConnections: Sendable {
         do throws(SignInError) {
             let client = try await task.value.get()
             let document = try await client.document()
-            (result, lifetime) = (.success(Discovered(client: client, document: document)), Self.documentLifetime)
+            result = .success(Discovered(client: client, document: document))
+            lifetime = Self.documentLifetime
         } catch {
-            (result, lifetime) = (.failure(error), Self.failureLifetime)
+            result = .failure(error)
+            lifetime = Self.failureLifetime
         }
         entries.withLock { entries in
             if entries[name]?.client == task { entries[name]?.fetchExpiresAt = MonotonicInstant.now() + lifetime }

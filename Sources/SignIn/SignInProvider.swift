@@ -47,8 +47,12 @@ package struct SignInProvider: Equatable, Sendable {
 
     package var json: JSON {
         Body<SignInProviderFields> {
-            ($0.name, $0.issuer, $0.clientID, $0.scopes) = (name, issuer, clientID, scopes)
-            ($0.ca, $0.discoveryURL) = (authorities, discoveryURL)
+            $0.name = name
+            $0.issuer = issuer
+            $0.clientID = clientID
+            $0.scopes = scopes
+            $0.ca = authorities
+            $0.discoveryURL = discoveryURL
             if hasExactScopes { $0.exactScopes = true }
         }.json
     }

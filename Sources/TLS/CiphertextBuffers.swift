@@ -39,7 +39,8 @@ final class CiphertextBuffers {
     /// Frees the memory of a large read once all of it has been consumed.
     func trimIncoming() {
         guard incomingRoomCount > Self.idleBytesMax, unreadCount == 0 else { return }
-        (incoming, readCount) = ([], 0)
+        incoming = []
+        readCount = 0
     }
 
     private func read(into buffer: UnsafeMutableRawBufferPointer) -> Int {

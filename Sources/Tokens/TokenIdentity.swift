@@ -23,21 +23,31 @@ struct TokenIdentity {
         audiences = claims.audiences
         switch signer {
         case .cluster(let id, let version):
-            (method, keyID, keyVersion) = (.cluster, id, version)
+            method = .cluster
+            keyID = id
+            keyVersion = version
             readClusterClaims(claims, id: tokenID, &faults)
         case .certificate(let record, let validity, let unknownID):
-            (method, keyID, keyVersion) = (.certificate, record.fingerprint, record.version)
-            (subject, certificates) = (record.fingerprint, [record.fingerprint])
-            (unknownKeyID, certificateValidity) = (unknownID, validity)
+            method = .certificate
+            keyID = record.fingerprint
+            keyVersion = record.version
+            subject = record.fingerprint
+            certificates = [record.fingerprint]
+            unknownKeyID = unknownID
+            certificateValidity = validity
             scopes = CertificateToken.scopes(claims, record, &faults)
         case .imported(let id, let version):
             // Anyone who has a node's secret can write any subject, issuer and ID, so these claims are ignored.
-            (method, keyID, keyVersion) = (.imported, id, version)
+            method = .imported
+            keyID = id
+            keyVersion = version
             subject = VerifiedToken.importedSubject(keyID: id)
             if claims.allow == nil { faults.append(.missing(["Allow"])) }
             scopes = VerifiedToken.scopes(of: claims, &faults)
         case .issuer(let record, let key, let id):
-            (method, keyID, keyVersion) = (.issuer, id ?? key.text, record.version)
+            method = .issuer
+            keyID = id ?? key.text
+            keyVersion = record.version
             unknownKeyID = id
             foreign = ForeignOrigin(copy claims, of: record, signedBy: key)
             readIssuerClaims(claims, of: record, &faults)

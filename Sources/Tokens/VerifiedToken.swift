@@ -85,14 +85,20 @@ package final class VerifiedToken: Sendable {
     ///   explanation goes on with it, to tell what else is wrong.
     init(_ claims: borrowing JWTClaims, by signer: TokenSigner, id tokenID: String, faults: inout [TokenFault]) {
         let identity = TokenIdentity(claims, by: signer, id: tokenID, faults: &faults)
-        (method, keyID, keyVersion) = (identity.method, identity.keyID, identity.keyVersion)
-        (issuer, subject, scopes, audiences) = (identity.issuer, identity.subject, identity.scopes, identity.audiences)
-        (lineage, foreign, client, authorityClient) = (
-            identity.lineage, identity.foreign, identity.client, identity.authorityClient
-        )
-        (certificates, strangeKeyID, certificateValidity) = (
-            identity.certificates, identity.unknownKeyID, identity.certificateValidity
-        )
+        method = identity.method
+        keyID = identity.keyID
+        keyVersion = identity.keyVersion
+        issuer = identity.issuer
+        subject = identity.subject
+        scopes = identity.scopes
+        audiences = identity.audiences
+        lineage = identity.lineage
+        foreign = identity.foreign
+        client = identity.client
+        authorityClient = identity.authorityClient
+        certificates = identity.certificates
+        strangeKeyID = identity.unknownKeyID
+        certificateValidity = identity.certificateValidity
         let claimedTrace = method == .cluster || method == .imported ? claims.object[Principal.traceClaim] : nil
         let trace = claimedTrace.map { IssuanceTrace(json: $0) } ?? IssuanceTrace()
         if trace == nil { faults.append(.unreadableTrace) }
@@ -126,18 +132,35 @@ package final class VerifiedToken: Sendable {
 
     /// An API key counts as a token of the cluster whose claims are in its record.
     init(apiKey record: borrowing NamedTokenRecord, previous: StoredAPIKey.PreviousSecret? = nil, issuer: String?) {
-        (method, keyID, keyVersion) = (.cluster, "", .zero)
-        (self.issuer, subject, scopes, audiences) = (issuer, record.subject, ScopeSet(record.scopes), record.audiences)
+        method = .cluster
+        keyID = ""
+        keyVersion = .zero
+        self.issuer = issuer
+        subject = record.subject
+        scopes = ScopeSet(record.scopes)
+        audiences = record.audiences
         let end: Int64? = record.neverExpires ? nil : record.expiresAt
-        (issuedAt, notBeforeAt, expiresAt) = (record.issuedAt, nil, previous?.expiresAt ?? end)
+        issuedAt = record.issuedAt
+        notBeforeAt = nil
+        expiresAt = previous?.expiresAt ?? end
         apiKey = PresentedAPIKey(
             expiresAt: record.expiresAt, isDisabled: record.apiKey?.disabled != nil, metadata: record.apiKey?.metadata,
             previousSecret: previous?.hash)
-        (revocationKey, trace) = (RevocationKey(record.id), record.trace)
+        revocationKey = RevocationKey(record.id)
+        trace = record.trace
         roles = record.roleID.map(TokenRoles.init(issuedThrough:))
-        (signedClaims, cachedRevocationName) = (nil, nil)
-        (binding, lineage, foreign, client, authorityClient, secretClients) = (.none, TokenLineage(), nil, nil, nil, [])
-        (issuerRevocationName, sessionRevocationName, strangeKeyID, certificateValidity) = (nil, nil, nil, nil)
+        signedClaims = nil
+        cachedRevocationName = nil
+        binding = .none
+        lineage = TokenLineage()
+        foreign = nil
+        client = nil
+        authorityClient = nil
+        secretClients = []
+        issuerRevocationName = nil
+        sessionRevocationName = nil
+        strangeKeyID = nil
+        certificateValidity = nil
         certificates = Fingerprint.isValid(subject) ? [subject] : []
         certificateRevocationNames = certificates.map(RevocationTarget.name(ofCertificate:))
         if let day: UTCDay = previous == nil ? record.lastUsedOn : previous?.lastUsedOn {

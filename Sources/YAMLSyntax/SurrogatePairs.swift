@@ -26,7 +26,8 @@ enum SurrogatePairs {
                 isInString = byte != quote
             } else if byte == quote {
                 guard "{[,:".utf8.contains(lastPunctuation) else { return text }
-                (isInString, lastPunctuation) = (true, quote)
+                isInString = true
+                lastPunctuation = quote
             } else if !" \t\r\n".utf8.contains(byte) {
                 guard "{}[],:0123456789+-.Etruefalsn".utf8.contains(byte) else { return text }
                 lastPunctuation = byte

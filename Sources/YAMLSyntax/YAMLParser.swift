@@ -72,8 +72,12 @@ extension YAMLParser.Event {
                 decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
             (kind, anchor) = unsafe (.scalar(text, YAML.Style(scalar.style)), name(scalar.anchor))
         case YAML_ALIAS_EVENT: kind = .alias(unsafe name(event.data.alias.anchor) ?? "")
-        case YAML_SEQUENCE_START_EVENT: (kind, anchor) = (.sequence, unsafe name(event.data.sequence_start.anchor))
-        case YAML_MAPPING_START_EVENT: (kind, anchor) = (.mapping, unsafe name(event.data.mapping_start.anchor))
+        case YAML_SEQUENCE_START_EVENT:
+            kind = .sequence
+            anchor = unsafe name(event.data.sequence_start.anchor)
+        case YAML_MAPPING_START_EVENT:
+            kind = .mapping
+            anchor = unsafe name(event.data.mapping_start.anchor)
         case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT, YAML_DOCUMENT_END_EVENT: return nil
         default: kind = .end
         }

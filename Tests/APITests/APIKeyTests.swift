@@ -199,9 +199,8 @@ struct APIKeyTests {
     func places() async throws {
         try await ServedMember.with { served async throws in
             let (key, _) = try await create(served)
-            let (basic, header) = (
-                "Authorization: Basic \(Base64.encode(Array("git:\(key)".utf8)))", "X-API-Key: \(key)"
-            )
+            let basic = "Authorization: Basic \(Base64.encode(Array("git:\(key)".utf8)))"
+            let header = "X-API-Key: \(key)"
             let cases: [(query: String, fields: [String], status: Int)] = [
                 ("", [basic], 401), ("", [header], 401), ("?from=basic", [basic], 200), ("?from=basic", [header], 401),
                 ("?from=x-api-key", [header], 200), ("?from=x-api-key", [basic], 401),

@@ -32,7 +32,8 @@ struct AccessRevocationTests {
     }
 
     private func grant(_ client: JSON, _ served: ServedMember) async throws -> String {
-        let (id, secret) = (client["client_id"]?.stringValue ?? "", client["client_secret"]?.stringValue ?? "")
+        let id = client["client_id"]?.stringValue ?? ""
+        let secret = client["client_secret"]?.stringValue ?? ""
         let answer = try await served.send(
             "POST", "/oauth2/token", body: "grant_type=client_credentials&client_id=\(id)&client_secret=\(secret)",
             fields: Self.form)

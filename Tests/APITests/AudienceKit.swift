@@ -25,7 +25,8 @@ struct AudienceKit {
 
     /// Creates the role `plant`, and issues a certificate through it.
     func roleCertificate(_ limits: JSONObject) async throws -> (client: Client, key: TestClient) {
-        let (roles, key) = (RoleKit(served: served), try TestClient())
+        let roles = RoleKit(served: served)
+        let key = try TestClient()
         let holder = try await roles.holder(of: RoleKit.plant, limits)
         let issued = try await roles.issueCertificate(by: holder, ["certificate_request": try key.proof(renewing: "x")])
         let certificate = try Certificate(pem: try #require(issued.metadata["certificate"]?.stringValue, "\(issued)"))

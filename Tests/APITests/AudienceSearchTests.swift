@@ -26,7 +26,8 @@ struct AudienceSearchTests {
             func some(_ count: ClosedRange<Int>) -> [String] {
                 Array(Self.names.shuffled(using: &random).prefix(.random(in: count, using: &random)))
             }
-            let (kit, roles) = (AudienceKit(served: served), RoleKit(served: served))
+            let kit = AudienceKit(served: served)
+            let roles = RoleKit(served: served)
             let limits: JSONObject = [
                 "audiences": .strings(Self.roleAudiences), "expires_in_max": .integer(Self.roleSeconds),
             ]
@@ -34,18 +35,21 @@ struct AudienceSearchTests {
             let holder = try await roles.holder(of: RoleKit.shop, limits)
             var clients = [(client: sensor, audiences: Self.roleAudiences, receives: [String]())]
             for number in 0..<4 {
-                let (audiences, receives) = (some(1...3), some(0...2))
+                let audiences = some(1...3)
+                let receives = some(0...2)
                 let fields: JSONObject = [
                     "audiences": .strings(audiences), "exchange_from": .strings(receives), "scopes": ["shop:read"],
                 ]
                 clients.append((try await kit.client("c\(number)", fields), audiences, receives))
             }
             var held: [Held] = []
-            var (refusals, roleExchanges) = (0, 0)
+            var refusals = 0
+            var roleExchanges = 0
             for step in 0..<300 {
                 let (client, listed, receives) = try #require(clients.randomElement(using: &random))
                 let parent = step % 3 == 0 ? nil : held.randomElement(using: &random)
-                let (requested, isMint) = (some(0...2), step % 15 == 0)
+                let requested = some(0...2)
+                let isMint = step % 15 == 0
                 let token =
                     isMint
                     ? try await roles.token(by: holder, ["audience": "a", "expires_in": .integer(Self.roleSeconds)])

@@ -29,7 +29,8 @@ struct AudienceTests {
         try await with { kit in
             let client = try await kit.client("app", ["audiences": ["gateway", "docs"]])
             let gateway = try await kit.client("gateway", ["audiences": ["reports"], "exchange_from": ["gateway"]])
-            let (first, kept) = (try await kit.token(client), try await kit.token(client, for: ["docs"]))
+            let first = try await kit.token(client)
+            let kept = try await kit.token(client, for: ["docs"])
             let exchanged = try await kit.token(gateway, exchanging: first)
             #expect(try await kit.claims(exchanged)["aud"] == "reports")
             _ = try await kit.served.operate("PATCH", "/1.0/clients/\(client.id)", ["audiences": ["docs"]])
@@ -72,7 +73,8 @@ struct AudienceTests {
                         "audiences": .strings([audience]),
                     ])
             }
-            let (job, token) = (AudienceKit.Client(), try issuer.token())
+            let job = AudienceKit.Client()
+            let token = try issuer.token()
             let claims = try await kit.claims(kit.token(job, exchanging: token))
             #expect(claims["aud"] == "docs" && claims["scope"] == "publish")
             #expect(try await kit.claims(kit.token(job, for: ["cd"], exchanging: token))["scope"] == "deploy")
@@ -108,7 +110,8 @@ struct AudienceTests {
     func required() async throws {
         try await with { kit in
             let client = try await kit.client("old")
-            let (foreign, own) = (try await kit.token(client, for: ["vault"]), try await kit.token(client))
+            let foreign = try await kit.token(client, for: ["vault"])
+            let own = try await kit.token(client)
             try await kit.requireLists()
             #expect(try await kit.error(client, for: ["vault"]) == "invalid_target")
             #expect(try await kit.error(client, for: []) == nil)

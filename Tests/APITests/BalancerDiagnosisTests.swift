@@ -64,7 +64,8 @@ struct BalancerDiagnosisTests {
 
     @Test("every failed handshake is counted, and each cause is logged once a minute")
     func handshakeLog() {
-        let (failures, start) = (HandshakeFailures(), MonotonicInstant.now())
+        let failures = HandshakeFailures()
+        let start = MonotonicInstant.now()
         #expect(failures.count(.notTLS, at: start) == 1)
         #expect(failures.count(.notTLS, at: start + .seconds(59)) == nil)
         #expect(failures.count(.timeout, at: start + .seconds(59)) == 1)

@@ -68,7 +68,10 @@ struct BodyTests {
 
     @Test("an optional field without a value is omitted, and a nullable one is null")
     func withoutValue() {
-        let body = Body<ConsoleSessionFields> { ($0.token, $0.user) = (nil, nil) }
+        let body = Body<ConsoleSessionFields> {
+            $0.token = nil
+            $0.user = nil
+        }
         #expect(body.json == ["token": .null])
     }
 

@@ -15,7 +15,8 @@ struct CertificateAuthTests {
     private static let path = "/auth/certificate/client-cert"
 
     private static func selfSigned() throws -> Certificate {
-        let (key, now) = (try PrivateKey.generate(.p256), WallClock.nowSeconds())
+        let key = try PrivateKey.generate(.p256)
+        let now = WallClock.nowSeconds()
         return try Certificate.issue(
             CertificateTemplate(commonName: "c", notBeforeAt: now - 60, notAfterAt: now + 3_600, usages: [.clientAuth]),
             publicKey: key.publicKey, issuer: nil, key: key)
@@ -119,7 +120,8 @@ struct CertificateAuthTests {
     @Test("a token passes /auth/bound/ only with the forwarded certificate that it is bound to")
     func boundTokens() async throws {
         try await ServedMember.with { served async throws in
-            let (own, other) = (try Self.selfSigned(), try Self.selfSigned())
+            let own = try Self.selfSigned()
+            let other = try Self.selfSigned()
             let bound = try await served.mint(
                 "alice", ["reports"], ["certificate_fingerprint": .string(own.fingerprint)])
             let plain = try await served.mint("alice", ["reports"])

@@ -28,7 +28,8 @@ struct DoctorTests {
     @Test("each member reports which members it can reach, and how many tokens it accepted and rejected")
     func sight() async throws {
         try await ThreeMembers.with { members async throws in
-            let (asked, other) = (members.served[0], members.served[1])
+            let asked = members.served[0]
+            let other = members.served[1]
             let token = try await other.mint("a", ["read"])
             for candidate in [token, "nonsense"] { _ = try await other.send("GET", "/auth/verify", token: candidate) }
             /// Returns nil until every member reports that it can reach both others. An early report may be incomplete.

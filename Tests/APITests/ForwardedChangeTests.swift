@@ -19,8 +19,11 @@ struct ForwardedChangeTests {
             // The leader ticks once between two ticks of this member, and its heartbeat also flushes waiting changes.
             // So two changes per tick would complete even without immediate sending. On a busy machine, it may take
             // many tries to get a tick interval without delays.
-            let (wanted, triesMax) = (5, 300)
-            var (tick, done, number) = (-1, 0, 0)
+            let wanted = 5
+            let triesMax = 300
+            var tick = -1
+            var done = 0
+            var number = 0
             while done < wanted, number < triesMax {
                 let revocation = RevokeToken(tokenID: "t\(number)", expiresAt: nil, reason: nil)
                 try await follower.propose(revocation, by: Actor(id: "test", method: "unix", address: nil))

@@ -29,7 +29,8 @@ struct HeldVerdictTests {
     }
 
     private func request(_ path: String) throws -> IncomingRequest {
-        var (parser, offset) = (RequestParser(), 0)
+        var parser = RequestParser()
+        var offset = 0
         let bytes = Array("GET \(path) HTTP/1.1\r\nHost: test\r\n\r\n".utf8)
         let progress = parser.advance(bytes.span, from: &offset)
         try #require(progress == .head)

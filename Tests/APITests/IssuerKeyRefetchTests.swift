@@ -27,8 +27,11 @@ struct IssuerKeyRefetchTests {
 
     @Test("A new key under a known kid is fetched, and the old key stops working")
     func reusedKeyID() async throws {
-        let (old, new, keys) = (try MockTokenIssuer(), try MockTokenIssuer(), KeyServer())
-        let (oldKey, newKey) = (try old.jwk(), try new.jwk())
+        let old = try MockTokenIssuer()
+        let new = try MockTokenIssuer()
+        let keys = KeyServer()
+        let oldKey = try old.jwk()
+        let newKey = try new.jwk()
         keys.state.withLock { $0.key = oldKey }
         let loop = try EventLoop(name: "keys")
         defer { loop.shutdown() }

@@ -152,7 +152,8 @@ struct IssuerSettingsTests {
                     "seed \(seed): \(answer)")
                 return answer.status == 201
             }
-            var (bundles, rules) = (Set<Int>(), 0)
+            var bundles = Set<Int>()
+            var rules = 0
             for seed in UInt64(0)..<72 {
                 var random = SplitMix64(seed: seed)
                 let bundle = Int(seed) % authorities.count + 1

@@ -28,7 +28,9 @@ struct PermissionTests {
         let target: String
 
         init(method: String, path: String, needs: [String]) {
-            (self.method, self.path, self.needs) = (method, path, needs)
+            self.method = method
+            self.path = path
+            self.needs = needs
             target = path.replacing(/\{[a-z_]+\}/, with: "nobody")
         }
 

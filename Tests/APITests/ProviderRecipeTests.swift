@@ -105,11 +105,13 @@ struct ProviderRecipeTests {
 
     @Test("Each recipe accepts and exchanges the provider's token, and rejects an outsider and another key")
     func recipes() async throws {
-        let (signer, other) = (try MockTokenIssuer(.rs256), try MockTokenIssuer(.rs256))
+        let signer = try MockTokenIssuer(.rs256)
+        let other = try MockTokenIssuer(.rs256)
         try await ServedMember.with(strangers: .init(perSecond: 1_000, burst: 1_000, sourcesMax: 16)) {
             served async throws in
             for recipe in Self.recipes {
-                var (settings, claims) = (recipe.settings, recipe.claims)
+                var settings = recipe.settings
+                var claims = recipe.claims
                 let keys: [JSON] =
                     try [recipe.otherJWK].compactMap(\.self).map(other.jwk) + [try signer.jwk(recipe.jwk)]
                 settings["issuer"] = .string(recipe.issuer)

@@ -99,7 +99,8 @@ struct ProviderSignInTests {
     @Test("signing out ends every copy of the renewal cookie, and tells the provider once")
     func signOut() async throws {
         try await MockIdentityProvider.with { provider, served in
-            let (first, otherBrowser) = (try await signIn(provider, served), try await signIn(provider, served))
+            let first = try await signIn(provider, served)
+            let otherBrowser = try await signIn(provider, served)
             let second = try cookie(in: try await renew(first, served))
             for _ in 0..<2 {
                 #expect(try await console("DELETE", "sign-in", nil, cookie: second, served).json["revoked"] == true)

@@ -114,7 +114,8 @@ struct RenewalEndpointTests {
     @Test("a certificate from another issuer cannot be made renewable")
     func foreignCertificate() async throws {
         try await ServedMember.with { served async throws in
-            let (key, now) = (try PrivateKey.generate(.p256), WallClock.nowSeconds())
+            let key = try PrivateKey.generate(.p256)
+            let now = WallClock.nowSeconds()
             let certificate = try Certificate.issue(
                 CertificateTemplate(commonName: "c", notBeforeAt: now - 60, notAfterAt: now + 3_600),
                 publicKey: key.publicKey, issuer: nil,

@@ -107,9 +107,8 @@ struct RevokeTests {
     )
     func large() async throws {
         try await ServedMember.with { served in
-            let (key, now) = (
-                try #require(served.member.view.state.signingKeys.keys.first), served.member.time.roughSeconds
-            )
+            let key = try #require(served.member.view.state.signingKeys.keys.first)
+            let now = served.member.time.roughSeconds
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for number in 0..<TypedRevocation.credentialsMax {
                     if number >= 100 { try await group.next() }
@@ -134,7 +133,9 @@ struct RevokeTests {
     @Test("after all tokens are revoked, a new node secret works and a secret that is imported again does not")
     func importedSecrets() async throws {
         try await ServedMember.with { served in
-            let (kit, old, new) = (RoleKit(served: served), Node(1), Node(2))
+            let kit = RoleKit(served: served)
+            let old = Node(1)
+            let new = Node(2)
             let id = try await served.operate("POST", "/1.0/keys/import", old.importing())["id"]?.stringValue ?? ""
             _ = try await served.operate(
                 "POST", "/1.0/revocations", ["before": .integer(served.member.time.roughSeconds - 2)])
@@ -147,7 +148,8 @@ struct RevokeTests {
     @Test("node tokens can be created again after their common subject is revoked")
     func nodeSubject() async throws {
         try await ServedMember.with { served in
-            let (caller, create) = (try ModelCaller(served, seed: 0), try #require(ModelOperations.all["POST /rpc/v1"]))
+            let caller = try ModelCaller(served, seed: 0)
+            let create = try #require(ModelOperations.all["POST /rpc/v1"])
             let leaked = try #require(try await create(caller).first)
             _ = try await served.operate(
                 "POST", "/1.0/revoke", ["text": .string(leaked.owner), "with_descendants": true])

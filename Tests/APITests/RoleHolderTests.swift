@@ -207,10 +207,9 @@ struct RoleHolderTests {
                 ).metadata
                 return (token["token"] ?? .null, token["id"] ?? .null)
             }
-            let (own, stored, foreign) = (
-                try await issued("shop/a"), try await issued("shop/b", name: "b"),
-                try await issued("billing", name: "c")
-            )
+            let own = try await issued("shop/a")
+            let stored = try await issued("shop/b", name: "b")
+            let foreign = try await issued("billing", name: "c")
             let key: JSON = try await served.operate("GET", "/1.0/keys").arrayValue?.first?["id"] ?? .null
             let index: LogIndex = served.member.view.state.lastCommandIndex
             let refused: [JSON] = [
@@ -233,9 +232,9 @@ struct RoleHolderTests {
                 ?? []
             #expect(changes.isEmpty && served.member.view.state.revokedTokens.count == 0)
 
-            let (bySubject, deleted, byClient) = (
-                try await issued("shop/c"), try await issued("shop/d", name: "d"), try await issued("shop/e")
-            )
+            let bySubject = try await issued("shop/c")
+            let deleted = try await issued("shop/d", name: "d")
+            let byClient = try await issued("shop/e")
             for body in [
                 ["token": own.token, "wait": "everywhere"], ["token_ids": [stored.id]], ["subject": "shop/c"],
             ] as [JSON] {
@@ -363,9 +362,8 @@ struct RoleHolderTests {
     @Test("a holder does not get the result of an administrator's request by repeating its Idempotency-Key")
     func idempotency() async throws {
         try await withKit { kit, served in
-            let (holder, admin) = (
-                try await kit.holder(of: RoleKit.plant), try await served.mint("plant-team", ["admin"])
-            )
+            let holder = try await kit.holder(of: RoleKit.plant)
+            let admin = try await served.mint("plant-team", ["admin"])
             let body: JSON = [
                 "name": "sensor1", "restricted": true, "certificate_request": try TestClient().proof(renewing: "x"),
             ]

@@ -32,12 +32,13 @@ struct RoleSequenceTests {
             var issued: [(token: String, subject: String, scope: String, life: Int)] = []
             var outcomes: [String: Int] = [:]
             for step in 0..<120 {
-                let (kit, subject, scope): (RoleKit, String, String) = (
-                    pick(kits), pick(["a", "b"]), pick(["s:r", "s:w"])
-                )
+                let kit: RoleKit = pick(kits)
+                let subject: String = pick(["a", "b"])
+                let scope: String = pick(["s:r", "s:w"])
                 let action: Int = step == 0 ? 0 : pick([0, 1, 1, 2, 2, 2, 2, 2, 3, 3])
                 if action < 2 {
-                    (model.subjects, model.scopes) = (pick([["a"], ["a", "b"]]), pick([["s:r"], ["s:r", "s:w"]]))
+                    model.subjects = pick([["a"], ["a", "b"]])
+                    model.scopes = pick([["s:r"], ["s:r", "s:w"]])
                     let limits: JSONObject = ["subjects": .strings(model.subjects), "scopes": .strings(model.scopes)]
                     if action == 0 {
                         if step > 0 { _ = try await kit.served.operate("DELETE", "/1.0/roles/shop") }

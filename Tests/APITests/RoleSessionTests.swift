@@ -18,7 +18,8 @@ struct RoleSessionTests {
             let response: Reception = try await served.send(
                 "POST", "/ui/sign-in", body: "{}", token: credential, fields: [fromPage])
             try #require(response.status == 200, "\(response)")
-            (self.served, grant) = (served, response.json)
+            self.served = served
+            grant = response.json
             cookie = String((response.fields["set-cookie"] ?? "").prefix { $0 != ";" })
         }
 
@@ -83,7 +84,8 @@ struct RoleSessionTests {
     @Test("a session from an external issuer loses its role with the rule, and a rule with projects gives no session")
     func issuerRules() async throws {
         try await ServedMember.with { served async throws in
-            let (kit, issuer) = (RoleKit(served: served), try MockTokenIssuer())
+            let kit = RoleKit(served: served)
+            let issuer = try MockTokenIssuer()
             _ = try await kit.holder(of: RoleKit.shop)
             try await issuer.add(to: served, match: ["sub": "app"], scopes: ["read"])
             let rules: [JSON] = [

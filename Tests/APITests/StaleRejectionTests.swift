@@ -15,15 +15,20 @@ struct StaleRejectionTests {
         let served: ServedMember
         let before: MemberView
 
-        init(_ served: ServedMember) { (self.served, before) = (served, served.member.view) }
+        init(_ served: ServedMember) {
+            self.served = served
+            before = served.member.view
+        }
 
         /// Expects that the old state rejects the token for `reason`, and that a stale member does not report this.
         func expectUndecided(
             _ token: String, _ reason: RejectionReason, scope: String? = nil,
             sourceLocation: SourceLocation = #_sourceLocation
         ) async throws {
-            let (bytes, expectation) = (Array(token.utf8), Tokens.Expectation(scope: scope))
-            let (member, stale) = (served.member, StaleMember.stale(before))
+            let bytes = Array(token.utf8)
+            let expectation = Tokens.Expectation(scope: scope)
+            let member = served.member
+            let stale = StaleMember.stale(before)
             let question: JSON = MockTokenIssuer.merged(
                 ["token": .string(token)], ["scope": scope.map(JSON.string) ?? .null])
             let current: JSON = try await served.operate("POST", "/1.0/tokens/verify", question)
@@ -47,7 +52,8 @@ struct StaleRejectionTests {
     func clientsAndRoles(policy: String) async throws {
         try await ServedMember.with { served async throws in
             try await Self.setPolicy(policy, on: served)
-            let (clients, roles) = (AudienceKit(served: served), RoleKit(served: served))
+            let clients = AudienceKit(served: served)
+            let roles = RoleKit(served: served)
             let created = MissedChanges(served)
             let client: AudienceKit.Client = try await clients.client("billing", ["audiences": ["a"]])
             let holder: String = try await roles.holder(of: RoleKit.shop)
@@ -135,7 +141,8 @@ struct StaleRejectionTests {
 
     @Test("only the expiry of a client certificate is final", arguments: ["refuse", "serve"])
     func certificates(policy: String) async throws {
-        let (revoked, restricted) = (try TestClient("revoked"), try TestClient("restricted"))
+        let revoked = try TestClient("revoked")
+        let restricted = try TestClient("restricted")
         let expired = try TestClient(from: -7_200, through: -3_600)
         try await StaleMember.with(policy: policy) { served -> Void in
             for (client, name) in [(revoked, "revoked"), (restricted, "restricted")] {

@@ -141,7 +141,8 @@ struct TeamTests {
                 let body: JSON = ["type": "client", "token": true, "name": .string(name), "restricted": true]
                 if name != "shop/c" { _ = try await served.send("POST", "/1.0/certificates", body, token: shop) }
             }
-            let (preview, narrowing): (String, JSON) = ("/1.0/roles/shop/preview", ["subjects": ["shop/a"]])
+            let preview: String = "/1.0/roles/shop/preview"
+            let narrowing: JSON = ["subjects": ["shop/a"]]
             #expect(counts(try await served.operate("POST", preview, ["remove": true])) == [3, 2])
             #expect(counts(try await served.operate("POST", preview, narrowing)) == [2, 1])
             for body in [["subjects": []], ["remove": true, "subjects": ["a"]]] as [JSON] {

@@ -13,9 +13,8 @@ struct UndecidedRequestTests {
         try await StaleMember.with(policy: policy) { served -> JSON in
             try await served.operate("POST", "/1.0/clients", ["name": "app", "scopes": ["admin"]])
         } check: { served, client in
-            let (id, secret) = (
-                try #require(client["client_id"]?.stringValue), try #require(client["client_secret"]?.stringValue)
-            )
+            let id = try #require(client["client_id"]?.stringValue)
+            let secret = try #require(client["client_secret"]?.stringValue)
             let form = "Content-Type: application/x-www-form-urlencoded"
             let basic = "Authorization: Basic \(Base64.encode(Array("\(id):\(secret)".utf8)))"
             for path in ["/oauth2/token", "/oauth2/introspect", "/oauth2/revoke"] {

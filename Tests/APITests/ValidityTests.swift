@@ -70,7 +70,8 @@ struct ValidityTests {
     @Test("every acceptance has the header, and no rejection has it")
     func routes() async throws {
         try await ServedMember.with { served async throws in
-            let (token, client) = (try await served.mint("alice", ["reports"]), try await Self.trusted(served))
+            let token = try await served.mint("alice", ["reports"])
+            let client = try await Self.trusted(served)
             for response in try await Self.acceptances(token, client, served) {
                 #expect((1...4_945).contains(try Self.period(response)), "\(response)")
             }

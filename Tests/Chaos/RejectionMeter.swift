@@ -30,7 +30,8 @@ final class RejectionMeter {
 
     /// Returns the number of members that rejected the token during `work`.
     @discardableResult func measure(_ fault: String, during work: () throws -> Void) rethrows -> Int {
-        let (stop, rejections) = (StopFlag(), Gathered<(slot: Int, nanoseconds: UInt64)>())
+        let stop = StopFlag()
+        let rejections = Gathered<(slot: Int, nanoseconds: UInt64)>()
         let threads: [DispatchSemaphore] = sockets.enumerated().map { slot, socket in
             Threads.start { [token] in
                 let client = UnixHTTPClient(socket: socket)

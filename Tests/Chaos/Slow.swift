@@ -15,7 +15,8 @@ struct Slow: ParsableCommand {
         try common.require((1...3_600).contains(seconds), "--seconds must be between 1 and 3600")
         try common.withFleet(hasDelays: true) { fleet in
             guard let delays: Delays = fleet.delays else { return false }
-            let (meter, all) = (try RejectionMeter(fleet), Array(fleet.names.indices))
+            let meter = try RejectionMeter(fleet)
+            let all = Array(fleet.names.indices)
             var isGood: Bool = true
             func inject(_ name: String, affectedMax: Int = 0, _ begin: (_ leader: Int) throws -> Void) throws {
                 Report.say(name)

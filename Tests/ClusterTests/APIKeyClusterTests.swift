@@ -27,7 +27,8 @@ extension ClusterTests {
         func life() async throws {
             try await withCluster { cluster in
                 let voters = await cluster.members
-                let (first, all) = (voters[0], voters + [try await cluster.joinVerifier("web1")])
+                let first = voters[0]
+                let all = voters + [try await cluster.joinVerifier("web1")]
                 let old = try output(
                     await first.operate(["token", "create", "--subject", "customer/1", "--name", "one"] + Self.grant))
                 #expect(try await statuses(of: old, at: all) == [200])
@@ -89,9 +90,9 @@ extension ClusterTests {
             .long,
             .enabled("no nginx: see cluster/test") { GuardProgram.path("nginx") != nil })
         func gitClone() async throws {
-            let (loopback, listen, files) = (
-                try await FreePorts.take(), try await FreePorts.take(), try await FreePorts.take()
-            )
+            let loopback = try await FreePorts.take()
+            let listen = try await FreePorts.take()
+            let files = try await FreePorts.take()
             let folder = try await GuardProgram.makeFolder()
             defer { try? FileManager.default.removeItem(atPath: folder) }
             let environment: [String: String?] = [
@@ -126,7 +127,8 @@ extension ClusterTests {
                     environment: environment)
             }
             try await withCluster(["m1"], firstArguments: ["--listen-loopback", "\(loopback)"]) { cluster in
-                let (member, admin) = (await cluster[0], await cluster.adminToken)
+                let member = await cluster[0]
+                let admin = await cluster.adminToken
                 let role: JSON = [
                     "name": "team", "allow": ["tokens"], "subjects": ["*"], "scopes": ["reports"],
                     "audiences": ["reports.example"],

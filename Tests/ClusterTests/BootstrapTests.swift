@@ -60,7 +60,8 @@ extension ClusterTests {
             try await Deployment.with(Container.pods()) { pods in
                 for number in 0..<3 { try await pods.start(number) }
                 try await pods.awaitCluster()
-                let (token, cluster) = (try await pods.issueToken(on: 0), pods.clusters)
+                let token = try await pods.issueToken(on: 0)
+                let cluster = pods.clusters
                 for number in 0..<3 {
                     let identity = try #require(pods.memberFile(number)?["member_id"])
                     try await pods.wipe(number)
@@ -120,9 +121,9 @@ extension ClusterTests {
                 }
                 try await pods.start(0)
                 try await pods.awaitLog(0, "\"serving\"")
-                let (certificate, key, log) = (
-                    "\(pods.folder)/relay.crt", "\(pods.folder)/relay.key", "\(pods.folder)/relay.log"
-                )
+                let certificate = "\(pods.folder)/relay.crt"
+                let key = "\(pods.folder)/relay.key"
+                let log = "\(pods.folder)/relay.log"
                 _ = try await Command.run(
                     "openssl",
                     [

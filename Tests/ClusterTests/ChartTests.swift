@@ -123,7 +123,8 @@ extension ClusterTests {
                 "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=rack",
             ]
             let objects = try await Chart.render(["--set", values.joined(separator: ",")])
-            let (metadata, pod) = (try template(objects)["metadata"], try #require(try template(objects)["spec"]))
+            let metadata = try template(objects)["metadata"]
+            let pod = try #require(try template(objects)["spec"])
             let container = try #require(pod["containers"]?.arrayValue?.first)
             let version = try #require(Files.text("\(Chart.path)/Chart.yaml").firstMatch(of: /appVersion: (\S+)/)).1
             #expect(container["image"]?.stringValue == "credence:\(version)")

@@ -54,7 +54,8 @@ extension ClusterTests {
         func clocks() async throws {
             try await withCluster(["m1"]) { cluster in
                 let fleet = try await DeviceFleet(cluster, count: 2)
-                let (shell, member): (ClusterShell, Member) = (fleet.shell, await cluster[0])
+                let shell: ClusterShell = fleet.shell
+                let member: Member = await cluster[0]
                 let slow = "LD_PRELOAD=\(Files.fakeTime) FAKETIME=-7d FAKETIME_DONT_FAKE_MONOTONIC=1"
                 func restart(daysLater days: Int) async throws {
                     try await cluster.launch(

@@ -24,7 +24,8 @@ extension ClusterTests {
         }
 
         private func withAPIServer(asking member: Member, _ body: (_ url: String) async throws -> Void) async throws {
-            let (folder, port) = (member.directory, try await FreePorts.take())
+            let folder = member.directory
+            let port = try await FreePorts.take()
             let store = "http://127.0.0.1:\(try await FreePorts.take())"
             let peers = "http://127.0.0.1:\(try await FreePorts.take())"
             _ = try await Command.run("openssl", ["genrsa", "-out", "\(folder)/accounts.key"])
@@ -146,7 +147,8 @@ extension ClusterTests {
                     let release = ChartRelease(url: url, token: token, home: member.directory)
                     try await release.awaitNamespace()
                     try await release.helm(["install", "credence", released] + Chart.jobs)
-                    let (old, secret) = (try await release.statefulSet(), try await release.secret("cluster-secret"))
+                    let old = try await release.statefulSet()
+                    let secret = try await release.secret("cluster-secret")
                     let passphrase = try await release.secret("passphrase")
 
                     try await release.setPods(ready: [false, true, true])
@@ -155,7 +157,8 @@ extension ClusterTests {
                     try await release.upgrade([])
                     let new = try await release.statefulSet()
                     #expect(new["metadata"]?["uid"] == old["metadata"]?["uid"] && new["metadata"]?["generation"] == 2)
-                    let (oldPod, newPod) = (old["spec"]?["template"]?["spec"], new["spec"]?["template"]?["spec"])
+                    let oldPod = old["spec"]?["template"]?["spec"]
+                    let newPod = new["spec"]?["template"]?["spec"]
                     #expect(newPod?["securityContext"] == oldPod?["securityContext"])
                     for pod in [oldPod, newPod] {
                         let variables = pod?["containers"]?.arrayValue?.first?["env"]?.arrayValue
@@ -217,7 +220,8 @@ extension ClusterTests {
         @Test("the documented webhook authenticates a token until it is revoked, and the manifests are accepted")
         func review() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (member, admin) = (await cluster[0], await cluster.adminToken)
+                let member = await cluster[0]
+                let admin = await cluster.adminToken
                 let token = try await member.mint("alice", by: admin, ["audience": "kubernetes"])
                 try await withAPIServer(asking: member) { url in
                     func whoIs(_ token: String) async throws -> Answer {

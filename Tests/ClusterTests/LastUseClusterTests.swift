@@ -149,7 +149,8 @@ extension ClusterTests {
                 let members: [Member] = await cluster.members
                 let leader: Member = try await cluster.leader(accordingTo: members[0], of: members)
                 let followers: [Member] = members.filter { $0 != leader }
-                let (user, heir): (Member, Member) = (followers[0], followers[1])
+                let user: Member = followers[0]
+                let heir: Member = followers[1]
                 try await waitForTracking(on: user)
                 let token: String = try await user.mint("ann", by: await cluster.adminToken, ["name": "once"])
                 #expect(try await user.call("GET", "/auth/verify", token: token).status == 200)
@@ -176,7 +177,8 @@ extension ClusterTests {
         @Test("a verifier and the only member hand over their uses when they stop")
         func stop() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (member, admin): (Member, String) = (await cluster[0], await cluster.adminToken)
+                let member: Member = await cluster[0]
+                let admin: String = await cluster.adminToken
                 let verifier: Member = try await cluster.joinVerifier("web7")
                 try await waitForTracking(on: member)
                 let token: String = try await member.mint("ann", by: admin, ["name": "at-verifier"])

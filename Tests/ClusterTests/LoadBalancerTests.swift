@@ -148,7 +148,8 @@ extension ClusterTests {
             try await withCluster(["m1"], arguments: ["--trusted-proxy", "127.0.0.1"]) { cluster async throws in
                 let member = await cluster[0]
                 let admin = await cluster.adminToken
-                let (port, folder) = (try await FreePorts.take(), try await GuardProgram.makeFolder())
+                let port = try await FreePorts.take()
+                let folder = try await GuardProgram.makeFolder()
                 defer { try? Files.remove(folder) }
                 var example = try GuardExample("haproxy-balancer.cfg")
                 try example.replace("bind :443", by: "bind 127.0.0.1:\(port)")

@@ -59,7 +59,9 @@ extension ClusterTests {
                     try await heard(by: members[2]) == ["m1"] ? true : nil
                 }
                 let all = try await killAndMove(members, cluster)
-                let (voter, named, other) = (all[0], all[1], all[2])
+                let voter = all[0]
+                let named = all[1]
+                let other = all[2]
                 try await cluster.launch(named, arguments: ["--advertise", named.address])
                 let arguments = ["--advertise", other.address, "--peer", named.address]
                 try await cluster.launch(other, arguments: arguments)

@@ -54,7 +54,8 @@ extension ClusterTests {
         @Test("a majority that returns after a recovery stops, also when it restarts without the successor")
         func afterRecovery() async throws {
             try await withCluster { cluster in
-                let (members, admin) = (await cluster.members, await cluster.adminToken)
+                let members = await cluster.members
+                let admin = await cluster.adminToken
                 // A member looks for a successor only if its stored state contains its own join. The state file lags
                 // behind the log, and taking a backup brings it up to date.
                 for member in members[1...] {
@@ -97,7 +98,9 @@ extension ClusterTests {
         @Test("a restore at a member's address stops running members, including one that joined after the backup")
         func afterRestore() async throws {
             try await withCluster(["m1", "m2"]) { cluster in
-                let (first, second, admin) = (await cluster[0], await cluster[1], await cluster.adminToken)
+                let first = await cluster[0]
+                let second = await cluster[1]
+                let admin = await cluster.adminToken
                 try await save(cluster, on: first)
                 let third = try await cluster.join("m3", with: cluster.joinToken(for: "m3", madeOn: first))
                 try await cluster.awaitVoters(3, accordingTo: third)
@@ -122,12 +125,12 @@ extension ClusterTests {
         @Test("a copy stops the original only if it advertises the address at which it is found and is no test copy")
         func copies() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (original, admin) = (await cluster[0], await cluster.adminToken)
+                let original = await cluster[0]
+                let admin = await cluster.adminToken
                 try await save(cluster, on: original)
-                let (test, alias, real) = (
-                    try await cluster.newMember("test"), try await cluster.newMember("alias"),
-                    try await cluster.newMember("real")
-                )
+                let test = try await cluster.newMember("test")
+                let alias = try await cluster.newMember("alias")
+                let real = try await cluster.newMember("real")
                 try await restore(cluster, as: test, ["--test-copy"])
                 for copy in [alias, real] { try await restore(cluster, as: copy) }
                 for copy in [test, real] { try await cluster.start(copy) }
@@ -148,7 +151,8 @@ extension ClusterTests {
         @Test("with --create-cluster false, an empty directory never becomes a cluster, but still joins one")
         func creationForbidden() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (first, empty) = (await cluster[0], try await cluster.newMember("m2"))
+                let first = await cluster[0]
+                let empty = try await cluster.newMember("m2")
                 let alone = try await Command.run(
                     Binary.path, empty.serveArguments(["--encrypt-keystore", "false", "--exit-after-init"]),
                     environment: ["CREDENCE_CREATE_CLUSTER": "false"])
@@ -168,7 +172,8 @@ extension ClusterTests {
         @Test("an empty member does not join through an address that the cluster does not have")
         func staleAddress() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (first, staging) = (await cluster[0], try await cluster.newMember("staging"))
+                let first = await cluster[0]
+                let staging = try await cluster.newMember("staging")
                 let secret: [String] = try secretArguments(cluster, peers: [])
                 try await cluster.kill(first)
                 try await cluster.start(first, arguments: secret + ["--peer", first.address])
@@ -211,7 +216,8 @@ extension ClusterTests {
         @Test("a restarted voter verifies tokens but is not ready while the others cannot connect to its address")
         func unreachableAddress() async throws {
             try await withCluster { cluster in
-                let (old, admin) = (await cluster[2], await cluster.adminToken)
+                let old = await cluster[2]
+                let admin = await cluster.adminToken
                 try await cluster.kill(old)
                 // The advertised address still leads to where the member was, like a stale DNS record.
                 let moved = try await cluster.newMember(old.name)

@@ -41,7 +41,8 @@ extension ClusterTests {
         @Test("a member whose OpenSSL rejects a chain refuses to install it, and starts although it is installed")
         func unloadableChain() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (member, shell) = (await cluster[0], try await ClusterShell(cluster, directory: cluster.directory))
+                let member = await cluster[0]
+                let shell = try await ClusterShell(cluster, directory: cluster.directory)
                 try await shell.run(
                     #"""
                     openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=a -addext basicConstraints=CA:false \
@@ -120,9 +121,9 @@ extension ClusterTests {
         @Test("the CLI verifies a chain with a CA file or the system's CAs, and only for the host that it names")
         func chains() async throws {
             try await withOwnCertificate { cluster, member in
-                let (admin, root, named) = (
-                    await cluster.adminToken, "\(member.directory)/root.crt", "https://localhost:\(member.port)"
-                )
+                let admin = await cluster.adminToken
+                let root = "\(member.directory)/root.crt"
+                let named = "https://localhost:\(member.port)"
                 expectSuccess(
                     try await run(member, "cluster", "list", "--address", named, "--token", admin, "--ca", root))
                 expectSuccess(

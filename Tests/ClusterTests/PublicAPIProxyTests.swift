@@ -17,7 +17,8 @@ extension ClusterTests {
         }
 
         private static func scenarios(key: String) -> KeyValuePairs<String, Scenario> {
-            let (bearer, header) = ("Authorization: Bearer \(key)", "X-API-Key: \(key)")
+            let bearer = "Authorization: Bearer \(key)"
+            let header = "X-API-Key: \(key)"
             let preflight = ["Origin: https://app.example", "Access-Control-Request-Method: PUT"]
             return [
                 "a key as a bearer token": Scenario(headers: [bearer], subject: "alice"),

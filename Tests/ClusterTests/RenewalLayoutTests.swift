@@ -135,9 +135,8 @@ private struct Layouts {
     }
 
     func renewCertificates() async throws {
-        let (before, fingerprint): (String, String) = (
-            try await access("app/kept.crt app/kept.key"), try await shell.fingerprint("app/kept")
-        )
+        let before: String = try await access("app/kept.crt app/kept.key")
+        let fingerprint: String = try await shell.fingerprint("app/kept")
         try await shell.run(certificate("kept"))
         #expect(try await shell.fingerprint("app/kept") != fingerprint)
         #expect(try await access("app/kept.crt app/kept.key") == before)

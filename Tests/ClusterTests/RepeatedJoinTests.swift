@@ -17,7 +17,8 @@ extension ClusterTests {
             try await withCluster(["m1"]) { cluster in
                 let first = await cluster[0]
                 if withOwnCertificate {
-                    let (certificate, key) = ("\(first.directory)/own.crt", "\(first.directory)/own.key")
+                    let certificate = "\(first.directory)/own.crt"
+                    let key = "\(first.directory)/own.key"
                     let names = [
                         "-subj", "/CN=own", "-addext", "subjectAltName=IP:127.0.0.1", "-addext",
                         "basicConstraints=CA:FALSE",

@@ -129,9 +129,8 @@ extension ClusterTests {
         )
         func recovery() async throws {
             try await withCluster { cluster in
-                let (members, shell) = (
-                    await cluster.members, try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
-                )
+                let members = await cluster.members
+                let shell = try await ClusterShell(cluster, directory: "\(cluster.directory)/shell")
                 try await shell.run(ClusterShell.settle)
                 try await cluster.kill(members[2])
                 try await shell.run("\(Self.newKey) a > key; credence token create --subject b --scope app > jwt")
@@ -159,7 +158,8 @@ extension ClusterTests {
                 let issue =
                     "credence token create --subject a --scope admin > $name; credence auth create-token --perm admin > $name.node"
                 try await shell.run("name=original; \(issue); credence snapshot save backup --key-in-clear")
-                let (original, copy) = (await cluster[0], try await restore("--test-copy", cluster, shell).0)
+                let original = await cluster[0]
+                let copy = try await restore("--test-copy", cluster, shell).0
                 try await shell.run("name=copy; export CREDENCE_ADDRESS=unix:\(copy.socket); \(issue)")
                 try await awaitStatuses(["original": 200, "copy": 200, "copy.node": 200], on: copy, shell)
                 try await cluster.kill(copy)

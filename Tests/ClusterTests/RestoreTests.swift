@@ -148,7 +148,8 @@ extension ClusterTests {
                     head -n -1 later.audit > cut.audit
                     """)
                 try await withCluster(["other"]) { other in
-                    let (member, entries) = (await other[0], try await shell.run("wc -l < later.audit"))
+                    let member = await other[0]
+                    let entries = try await shell.run("wc -l < later.audit")
                     try await shell.run(
                         """
                         for n in $(seq \(entries)); do credence revoke subject "s$n" --data \(member.data); done

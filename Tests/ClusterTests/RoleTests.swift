@@ -57,7 +57,8 @@ extension ClusterTests {
                     ).objectValue)
                 let authority: String = "\(member.directory)/ca.crt"
                 try Files.write(try await member.operate("cluster", "certificate", "--authority").output, to: authority)
-                (given["url"], given["ca"]) = (.string("https://\(member.address)"), .string(authority))
+                given["url"] = .string("https://\(member.address)")
+                given["ca"] = .string(authority)
                 given["request"] = [
                     "subject": "shop/alice", "scopes": [.string(GuardedPages.scope)],
                     "audience": .string(GuardedPages.audience),
@@ -126,7 +127,8 @@ extension ClusterTests {
         func commands() async throws {
             let passphrase: String = "the member's own passphrase"
             try await withCluster(["m1"], keystore: .passphrase(passphrase)) { cluster in
-                let (member, folder): (Member, String) = (await cluster[0], cluster.directory)
+                let member: Member = await cluster[0]
+                let folder: String = cluster.directory
                 let collector: [String: String?] = try await holder(of: "collector", ["--allow", "audit"], on: member)
                 let follower: Server = try await Server.start(
                     ["audit", "follow", "--after", "0"], log: "\(folder)/followed", environment: collector)

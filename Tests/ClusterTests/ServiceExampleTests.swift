@@ -88,7 +88,8 @@ extension ClusterTests {
                 // It is suspended until then, or it would reject the first cluster's token during an election.
                 try await withCluster(["spare"]) { spare in
                     let members = await cluster.members + spare.members
-                    let (valid, spareToken) = (try await token(from: cluster), try await token(from: spare))
+                    let valid = try await token(from: cluster)
+                    let spareToken = try await token(from: spare)
                     try await withServices(calling: members.map { "https://\($0.address)" }, of: [cluster, spare]) {
                         services in
                         try await spare.suspend(members[3])

@@ -18,7 +18,8 @@ extension ClusterTests {
         @Test("no route blames a valid token for the member's staleness")
         func everyRoute() async throws {
             try await withCluster { cluster in
-                let (members, admin) = (await cluster.members, await cluster.adminToken)
+                let members = await cluster.members
+                let admin = await cluster.adminToken
                 for member in members[1...] { try await cluster.kill(member) }
                 _ = try await eventually("the member is stale") {
                     try await members[0].call("GET", "/auth/verify", token: admin).status == 503 ? true : nil

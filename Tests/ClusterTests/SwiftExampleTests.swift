@@ -26,7 +26,8 @@ private struct ProtectedService: Sendable {
             // A slow election on a busy machine must not make the members stale.
             try await service.setStalenessBound(milliseconds: 60_000)
             var environment: [String: String?] = try await SwiftExample.environment(for: cluster)
-            (environment["PORT"], environment["LOG_LEVEL"]) = ("\(service.port)", "trace")
+            environment["PORT"] = "\(service.port)"
+            environment["LOG_LEVEL"] = "trace"
             let server = try await Server.start(
                 [], log: service.log, binary: SwiftExample.program("ProtectedService"), environment: environment)
             do {
@@ -150,7 +151,8 @@ extension ClusterTests {
         @Test("Freezing or killing any one member causes no failed request")
         func failover() async throws {
             try await ProtectedService.run { service in
-                let (cluster, token) = (service.cluster, try await service.token())
+                let cluster = service.cluster
+                let token = try await service.token()
                 for member in await cluster.members {
                     async let during: Set<Int> = service.statuses(for: token)
                     try await cluster.suspend(member)
@@ -172,7 +174,8 @@ extension ClusterTests {
         @Test("Without a quorum, the example responds with 503, and it recovers with the cluster")
         func quorumLoss() async throws {
             try await ProtectedService.run { service in
-                let (members, valid) = (await service.cluster.members, try await service.token())
+                let members = await service.cluster.members
+                let valid = try await service.token()
                 let revoked: String = try await service.revokedToken()
                 try await service.setStalenessBound(milliseconds: 5_000)
                 // The survivor must know the shorter bound before it loses its peers.

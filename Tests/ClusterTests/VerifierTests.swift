@@ -28,7 +28,8 @@ extension ClusterTests {
         @Test("a verifier serves on loopback, is included in wait=everywhere, and accepts nothing when partitioned")
         func serves() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (member, admin) = (await cluster[0], await cluster.adminToken)
+                let member = await cluster[0]
+                let admin = await cluster.adminToken
                 let verifier = try await cluster.joinVerifier("web7")
                 let token = try await member.mint("alice", by: admin)
                 #expect(try await ask(verifier, "/auth/verify", token: token).fields["x-auth-subject"] == "alice")
@@ -65,7 +66,8 @@ extension ClusterTests {
         @Test("tokens that need a secret key get secret_required, even after encryption key rotation and a restart")
         func refers() async throws {
             try await withCluster(["m1"]) { cluster in
-                let (member, admin) = (await cluster[0], await cluster.adminToken)
+                let member = await cluster[0]
+                let admin = await cluster.adminToken
                 let verifier = try await cluster.joinVerifier("web7")
                 let ofNode = try await member.operate("auth", "create-token", "--perm", "read")
                 let tokens = [try await mintBySecret(on: member, by: admin), ofNode.line]

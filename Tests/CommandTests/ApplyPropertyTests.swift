@@ -26,7 +26,8 @@ struct ApplyPropertyTests {
                     let seed: UInt64 = kind.rawValue * 1_000 + round
                     var world = try RandomConfiguration(seed: seed)
                     let caller: Remote = try await world.prepare(bench, for: kind)
-                    let (file, prunes): (JSON, Bool) = (world.file(), world.chance(70))
+                    let file: JSON = world.file()
+                    let prunes: Bool = world.chance(70)
                     results.append(try await Self.check(file, prunes: prunes, as: caller, on: bench, "seed \(seed)"))
                 }
             }
@@ -213,7 +214,8 @@ private struct RandomConfiguration {
         case .clientToken:
             let client: JSON = try await bench.root.post(
                 "/1.0/clients", ["name": "pipeline", "scopes": ["admin", "deploy"]])
-            let (id, secret) = (client["client_id"]?.stringValue ?? "", client["client_secret"]?.stringValue ?? "")
+            let id = client["client_id"]?.stringValue ?? ""
+            let secret = client["client_secret"]?.stringValue ?? ""
             for other in try await bench.cluster().configuration[.clients]
             where other.name == "pipeline" && other.id != id {
                 _ = try await bench.root.delete(other.path)

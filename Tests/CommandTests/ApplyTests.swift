@@ -57,7 +57,9 @@ struct ApplyTests {
     @Test("the caller's issuer can get a second key, but cannot lose the key of the caller's token")
     func ownIssuerKey() async throws {
         try await ApplyBench.with { bench in
-            let (right, wrong, next) = (try IssuerKey(), try IssuerKey(), try IssuerKey(id: "next"))
+            let right = try IssuerKey()
+            let wrong = try IssuerKey()
+            let next = try IssuerKey(id: "next")
             try await bench.apply(["issuers": [ApplyBench.issuer(keys: [right])]])
             let caller: Remote = try bench.remote(token: try right.token())
             let replaced: JSON = ["issuers": [ApplyBench.issuer(keys: [wrong])]]

@@ -11,7 +11,8 @@ struct ErrorLinesTests {
         var ends: [Int32] = [-1, -1]
         let status = unsafe pipe(&ends)
         try #require(status == 0)
-        let (reader, writer) = (ends[0], ends[1])
+        let reader = ends[0]
+        let writer = ends[1]
         // The write end stays open, because the logging thread may still be using it.
         defer { _ = close(reader) }
         let lines = try ErrorLines(
@@ -34,7 +35,8 @@ struct ErrorLinesTests {
             for number in 0..<count { lines.add("line \(number)") }
             // This returns although most lines have not been written.
             await lines.finish(within: .milliseconds(1))
-            var (next, missing) = (0, 0)
+            var next = 0
+            var missing = 0
             while next < count {
                 let line = self.line(reader)
                 if line.hasPrefix("missing: "), let more = Int(line.dropFirst(9)) {

@@ -48,7 +48,8 @@ struct HelpTests {
     func groups() throws {
         let cluster = try #require(CommandDescription.root.subcommands.first { $0.name == "cluster" })
         for command in [.root, cluster] { #expect(!Self.help(of: command).contains("SUBCOMMANDS")) }
-        let (short, all) = (Self.help(of: .root), try #require(HelpLayout.topic(["help", "all"])))
+        let short = Self.help(of: .root)
+        let all = try #require(HelpLayout.topic(["help", "all"]))
         #expect(short.contains("GET STARTED:\n  init ") && short.contains(", auth,") && !short.contains("Filecoin"))
         for command in CommandDescription.root.subcommands { #expect(all.contains("\n  \(command.name)")) }
     }

@@ -19,7 +19,8 @@ struct OversizedInputTests {
 
     @Test("only the beginning of a stream that is no backup is copied to disk")
     func noBackup() throws {
-        let (source, spool) = (try BackupSpool(), try BackupSpool())
+        let source = try BackupSpool()
+        let spool = try BackupSpool()
         defer { withExtendedLifetime((source, spool)) {} }
         try #require(Terminal.writeWhole([UInt8](repeating: 0, count: 4 << 20), to: source.descriptor))
         try spool.fill(from: source.path)

@@ -27,7 +27,8 @@ final class RenewableFilesTests {
     private let new: Pair
 
     init() throws {
-        (old, new) = (try Pair(), try Pair())
+        old = try Pair()
+        new = try Pair()
         directory = FileManager.default.temporaryDirectory.path + "/credence-files-\(Hex.encode(SecureRandom.bytes(8)))"
         try FileManager.default.createDirectory(atPath: directory + "/real", withIntermediateDirectories: true)
     }
@@ -138,7 +139,8 @@ final class RenewableFilesTests {
         let pieces: [String] = ["-----BEGIN ", "-----END ", "-----", "-", "X", "\n", "\r\n", "\\n", " ", "é"]
         func noise() -> String { (0..<generator.next() % 12).map { _ in pieces[Int(generator.next() % 10)] }.joined() }
         for _ in 0..<500 {
-            let (before, after): (String, String) = (noise(), noise())
+            let before: String = noise()
+            let after: String = noise()
             let bytes: [UInt8] = Array((before + after).utf8)
             #expect(PEMDocument.replacingBlocks(in: bytes) { _ in nil } == bytes)
             _ = PEMDocument.replacingBlocks(in: bytes) { _ in old.keyPEM }
@@ -158,7 +160,8 @@ final class RenewableFilesTests {
         var generator = SplitMix64(seed: 60)
         func noise() -> [UInt8] { (0..<generator.next() % 40).map { _ in UInt8(truncatingIfNeeded: generator.next()) } }
         for _ in 0..<500 {
-            let (before, after): ([UInt8], [UInt8]) = (noise() + [UInt8(ascii: "=")], [UInt8(ascii: "\n")] + noise())
+            let before: [UInt8] = noise() + [UInt8(ascii: "=")]
+            let after: [UInt8] = [UInt8(ascii: "\n")] + noise()
             let document = TokenDocument(before + Array(Self.token.utf8) + after)
             #expect(document?.claims?.subject == "a")
             #expect(document?.replacingToken(with: "x") == before + [UInt8(ascii: "x")] + after)

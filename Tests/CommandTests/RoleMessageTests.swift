@@ -18,7 +18,8 @@ struct RoleMessageTests {
     func effects() {
         var effect = Body<RoleEffectFields>()
         #expect(RoleCommand.effectText(effect, isDryRun: false) == nil)
-        (effect.invalidatedTokens, effect.invalidatedEnrollmentTokens) = (2, 1)
+        effect.invalidatedTokens = 2
+        effect.invalidatedEnrollmentTokens = 1
         #expect(
             RoleCommand.effectText(effect, isDryRun: true)?.contains(
                 "would invalidate 2 stored tokens and 1 enrollment token;") == true)

@@ -55,7 +55,8 @@ import Testing
 
     @Test("two sign-ins share no secret values")
     func fresh() {
-        let (first, second) = (CodeGrant.begin(redirect: "r"), CodeGrant.begin(redirect: "r"))
+        let first = CodeGrant.begin(redirect: "r")
+        let second = CodeGrant.begin(redirect: "r")
         #expect(
             Set([first.state, first.nonce, first.verifier, second.state, second.nonce, second.verifier]).count == 6)
         #expect(first.verifier.utf8.count == 43)

@@ -64,9 +64,8 @@ struct UserTextTests {
         var foundCount = 0
         for _ in 0..<500 {
             let id = Base64URL.encode((0..<(next(2) == 0 ? 16 : 32)).map { _ in UInt8(next(256)) })
-            let (before, after) = (
-                (0..<next(3)).map { _ in marks[next(marks.count)] }, (0..<next(3)).map { _ in marks[next(marks.count)] }
-            )
+            let before = (0..<next(3)).map { _ in marks[next(marks.count)] }
+            let after = (0..<next(3)).map { _ in marks[next(marks.count)] }
             #expect(TokenIDText.isStandard(id))
             guard let found = try? TokenIDList.id(in: before.joined() + id + after.joined(), anyFormat: false) else {
                 continue

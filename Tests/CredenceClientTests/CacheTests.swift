@@ -55,7 +55,8 @@ struct ClientCacheTests {
 
     @Test("The client sees its own revocation, even if an earlier verification was still in progress")
     func ownRevocation() async throws {
-        let (entered, released) = (Gate(), Gate())
+        let entered = Gate()
+        let released = Gate()
         let cluster = FakeCluster { call in
             guard call.number == 0 else { return call.number == 1 ? .revoked : .rejected }
             entered.open()

@@ -26,7 +26,8 @@ struct ClientFailoverTests {
 
     @Test("A cancelled attempt demotes its member only if it was slow", arguments: [false, true])
     func cancelledAttempt(isSlow: Bool) async throws {
-        let (entered, never) = (Gate(), Gate())
+        let entered = Gate()
+        let never = Gate()
         let cluster = FakeCluster { call in
             guard call.number == 0 else { return .accepted }
             entered.open()
@@ -44,7 +45,8 @@ struct ClientFailoverTests {
 
     @Test("An older call that ends late does not undo the return to the preferred member", arguments: [0, 1])
     func lateResult(heldCall: Int) async throws {
-        let (entered, released) = (Gate(), Gate())
+        let entered = Gate()
+        let released = Gate()
         // The held call is a failure of the first member, or a success of the second.
         let cluster = FakeCluster { call in
             if call.number == heldCall {
@@ -144,14 +146,16 @@ struct ClientFailoverTests {
 
     @Test("Cancellation ends the call without trying another member")
     func cancellation() async throws {
-        let (entered, never) = (Gate(), Gate())
+        let entered = Gate()
+        let never = Gate()
         let cluster = FakeCluster { _ in
             entered.open()
             try? await never.wait()
             return .failure("the connection was closed")
         }
         var configuration = CredenceClient.Configuration()
-        (configuration.verificationAttemptTimeout, configuration.verificationTimeout) = (.seconds(600), .seconds(600))
+        configuration.verificationAttemptTimeout = .seconds(600)
+        configuration.verificationTimeout = .seconds(600)
         let client = try CredenceClient(members: FakeCluster.members, transport: cluster, configuration: configuration)
         let call = Task { try await client.caller() }
         try await entered.wait()

@@ -43,7 +43,8 @@ struct ClientStreamTests {
 
     @Test("The time counts from the request, and not from the response")
     func slowResponse() async throws {
-        let (entered, released) = (Gate(), Gate())
+        let entered = Gate()
+        let released = Gate()
         let cluster = FakeCluster { call in
             entered.open()
             try await released.wait()
@@ -102,7 +103,9 @@ struct ClientStreamTests {
 
     @Test("Streams with the same token and requirements share a check, which outlives the first of them")
     func sharing() async throws {
-        let (renewing, released, firstEnds) = (Gate(), Gate(), Gate())
+        let renewing = Gate()
+        let released = Gate()
+        let firstEnds = Gate()
         let started: [Gate] = [Gate(), Gate()]
         let cluster = FakeCluster { call in
             guard call.number == 1 else { return .valid(for: Self.bound) }
@@ -137,7 +140,8 @@ struct ClientStreamTests {
 
     @Test("Cancelling the last stream cancels its check")
     func cancellation() async throws {
-        let (renewing, cancelled) = (Gate(), Gate())
+        let renewing = Gate()
+        let cancelled = Gate()
         let cluster = FakeCluster { call in
             guard call.number > 0 else { return .valid(for: Self.bound) }
             renewing.open()

@@ -19,7 +19,8 @@ struct ClientTokenSourceTests {
 
     @Test("Concurrent callers share one request, which survives the cancellation of the caller that started it")
     func sharedRequest() async throws {
-        let (entered, release) = (Gate(), Gate())
+        let entered = Gate()
+        let release = Gate()
         let cluster = FakeCluster { _ in
             entered.open()
             try await release.wait()

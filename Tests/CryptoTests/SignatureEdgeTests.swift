@@ -20,8 +20,10 @@ struct SignatureEdgeTests {
         let key = try PrivateKey.generate(type)
         let signature = try key.sign(message, algorithm: algorithm)
         let size = signature.count / 2
-        let (r, s) = (Array(signature[..<size]), Array(signature[size...]))
-        let (zero, order) = (bytes(0, size), order(of: curve, size: size))
+        let r = Array(signature[..<size])
+        let s = Array(signature[size...])
+        let zero = bytes(0, size)
+        let order = order(of: curve, size: size)
         let edges = [zero, bytes(0, size - 1) + [1], order, bytes(0xFF, size)]
         // With P-521, the sum fits and is the same number modulo the order.
         for first in edges + [r, sum(r, order)] {
@@ -120,7 +122,8 @@ struct SignatureEdgeTests {
 
     /// Adds big-endian numbers of the same length, and drops the last carry.
     private func sum(_ first: [UInt8], _ second: [UInt8]) -> [UInt8] {
-        var (result, carry) = (first, 0)
+        var result = first
+        var carry = 0
         for position in first.indices.reversed() {
             carry += Int(first[position]) + Int(second[position])
             result[position] = UInt8(carry & 0xFF)
@@ -149,7 +152,8 @@ struct SignatureEdgeTests {
     private func rawRSA(_ input: [UInt8], signs: Bool) throws -> [UInt8] {
         let context = try unsafe Self.rsa.get().withHandle { unsafe EVP_PKEY_CTX_new($0, nil) }
         defer { unsafe EVP_PKEY_CTX_free(context) }
-        var (output, count) = (input, input.count)
+        var output = input
+        var count = input.count
         _ = unsafe (signs ? EVP_PKEY_sign_init(context) : EVP_PKEY_encrypt_init(context))
         unsafe EVP_PKEY_CTX_set_rsa_padding(context, RSA_NO_PADDING)
         let status = unsafe (signs ? EVP_PKEY_sign : EVP_PKEY_encrypt)(context, &output, &count, input, input.count)

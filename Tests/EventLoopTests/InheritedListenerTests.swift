@@ -19,7 +19,8 @@ struct InheritedListenerTests {
     }
 
     private static func listens(_ descriptor: Int32, at address: SocketAddress) -> Bool {
-        var (accepts, size) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
+        var accepts = Int32(0)
+        var size = socklen_t(MemoryLayout<Int32>.size)
         let status = unsafe getsockopt(descriptor, SOL_SOCKET, SO_ACCEPTCONN, &accepts, &size)
         return status == 0 && accepts == 1 && SocketAddress.ofSelf(descriptor) == address
     }

@@ -83,7 +83,8 @@ import Testing
 
     @Test("a certificate from an unknown CA is rejected, even if the CA has the name of a trusted one")
     func unknownAuthority() async throws {
-        let (authority, other) = (try Authority(), try Authority())
+        let authority = try Authority()
+        let other = try Authority()
         #expect(try await get(of: authority.server(), trusting: []) == .failure(.certificate(.unknownAuthority)))
         #expect(
             try await get(of: TestServer.makeIdentity("localhost"), trusting: [authority.certificate])

@@ -43,7 +43,8 @@ struct APIKeyTextTests {
     @Test("a pasted key is found in the text around it")
     func pasted() throws {
         var random = SplitMix64(seed: 1)
-        let (key, other) = (Self.key(&random), Self.key(&random))
+        let key = Self.key(&random)
+        let other = Self.key(&random)
         for text in ["Bearer \(key)\n", "\"\(key)\".", "API_KEY=\(key)", "https://git:\(key)@git.example/repo"] {
             #expect(try PastedToken.jws(in: text) == key)
         }
@@ -54,7 +55,8 @@ struct APIKeyTextTests {
     func roundTrip(seed: UInt64) throws {
         var random = SplitMix64(seed: seed)
         func pick(_ texts: [String]) -> String { texts.randomElement(using: &random) ?? "" }
-        let (separator, end) = (pick([",", ";", "\t", "|"]), pick(["\n", "\r\n", "\r"]))
+        let separator = pick([",", ";", "\t", "|"])
+        let end = pick(["\n", "\r\n", "\r"])
         let pieces = ["a", "é", ",", ";", "\t", "|", "\"", "\n", " ", ""]
         let written =
             [["one", "two"]] + (0..<5).map { _ in ["x" + pick(pieces) + pick(pieces), pick(pieces) + pick(pieces)] }

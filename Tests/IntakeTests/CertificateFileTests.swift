@@ -17,7 +17,8 @@ private struct Workshop {
 
     init() throws {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        let (rootKey, middleKey) = (try PrivateKey.generate(.p256), try PrivateKey.generate(.p256))
+        let rootKey = try PrivateKey.generate(.p256)
+        let middleKey = try PrivateKey.generate(.p256)
         key = try PrivateKey.generate(.p256)
         func template(_ name: String, _ isAuthority: Bool) -> CertificateTemplate {
             CertificateTemplate(
@@ -59,7 +60,9 @@ struct CertificateFileTests {
     func chains() throws {
         let shop = try Workshop()
         defer { shop.end() }
-        let (client, middle, root) = (shop.client.pem, shop.middle.pem, shop.root.pem)
+        let client = shop.client.pem
+        let middle = shop.middle.pem
+        let root = shop.root.pem
         let bag = "Bag Attributes\n    localKeyID: 01 02\nsubject=CN = alice\n\n"
         for text in [
             client, client + middle + root, root + middle + client, middle + client, shop.keyText + client + middle,
@@ -85,7 +88,9 @@ struct CertificateFileTests {
     func containers() async throws {
         let shop = try Workshop()
         defer { shop.end() }
-        let (client, chain, key) = (shop.path("client"), shop.path("chain"), shop.path("key"))
+        let client = shop.path("client")
+        let chain = shop.path("chain")
+        let key = shop.path("key")
         try await shop.openssl("x509", "-in", client, "-outform", "DER", "-out", shop.path("der"))
         try await shop.openssl(
             "x509", "-in", client, "-trustout", "-addtrust", "clientAuth", "-setalias", "a", "-out",
@@ -184,7 +189,8 @@ struct CertificateFileTests {
     func keys() async throws {
         let shop = try Workshop()
         defer { shop.end() }
-        let (key, secret) = (shop.path("key"), SecretBytes(Array("x y".utf8)))
+        let key = shop.path("key")
+        let secret = SecretBytes(Array("x y".utf8))
         try await shop.openssl("ec", "-in", key, "-out", shop.path("sec1"))
         try await shop.openssl(
             "pkcs8", "-topk8", "-nocrypt", "-in", key, "-outform", "DER", "-out", shop.path("pkcs8.der"))

@@ -20,7 +20,8 @@ struct PastedTokenTests {
     }
 
     private static func wrapped(_ text: String, _ width: Int, _ between: String) -> String {
-        var (lines, rest): ([Substring], Substring) = ([], text[...])
+        var lines: [Substring] = []
+        var rest: Substring = text[...]
         while !rest.isEmpty {
             lines.append(rest.prefix(width))
             rest = rest.dropFirst(width)

@@ -17,9 +17,8 @@ struct PublicKeyFileTests {
 
     @Test("a provider's JWKS is read without its encryption and unusable keys, and an RSA key may omit alg")
     func published() throws {
-        let (curve, rsa) = (
-            try PrivateKey.generate(.p256).publicKey, try PrivateKey.generate(.rsa(bits: 2_048)).publicKey
-        )
+        let curve = try PrivateKey.generate(.p256).publicKey
+        let rsa = try PrivateKey.generate(.rsa(bits: 2_048)).publicKey
         let secret: JSON = ["kty": "oct", "k": "c2VjcmV0", "kid": "shared"]
         let file = try PublicKeyFile(
             Self.set(
@@ -37,7 +36,8 @@ struct PublicKeyFileTests {
 
     @Test("PEM keys, PEM certificates, DER keys and a single JWK are read")
     func saved() throws {
-        let (key, rsa) = (try PrivateKey.generate(.ed25519), try PrivateKey.generate(.rsa(bits: 2_048)))
+        let key = try PrivateKey.generate(.ed25519)
+        let rsa = try PrivateKey.generate(.rsa(bits: 2_048))
         let template = CertificateTemplate(
             commonName: "issuer", notBeforeAt: 1_700_000_000, notAfterAt: 2_000_000_000, isAuthority: false, usages: [])
         let certificate = try Certificate.issue(template, publicKey: key.publicKey, issuer: nil, key: key)

@@ -27,7 +27,8 @@ struct JWSEdgeTests {
 
         var forms = try ["{}", #"{"alg":"none"}"#, "{\(name),\(name)}", #"{\#(name),"crit":["x"],"x":1}"#].map(signed)
         for position in Array(token.indices) + [token.endIndex] {
-            let (before, after) = (token[..<position], token[position...])
+            let before = token[..<position]
+            let after = token[position...]
             forms += ["=", " ", ".", "\n", "A"].map { "\(before)\($0)\(after)" }
             forms += [String(before), "\(before)\(after.dropFirst())"]
         }

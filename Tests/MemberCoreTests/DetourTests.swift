@@ -14,7 +14,8 @@ struct DetourTests {
         let context = Fixtures.context(members: 5)
         context.raft.leader = Fixtures.id(2)
         context.raft.configuration = Configuration(voters: [1, 2, 3].map(Fixtures.id))
-        var (detours, effects) = (Detours(), Effects())
+        var detours = Detours()
+        var effects = Effects()
         if detours.received(message, from: Fixtures.id(peer), context, &effects) { return "handled" }
         return (1...5).flatMap { effects.frames(to: $0) } == [.detoured(message)] ? "passed on" : "dropped"
     }

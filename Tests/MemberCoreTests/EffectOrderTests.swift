@@ -18,7 +18,8 @@ struct EffectOrderTests {
     @Test("a snapshot's view is published before the callers that it satisfies are answered")
     func publishSnapshotBeforeAnswer() throws {
         let cluster = try TestCluster()
-        let (member, source) = (cluster.follower, try #require(cluster.cores[cluster.leader]))
+        let member = cluster.follower
+        let source = try #require(cluster.cores[cluster.leader])
         cluster.partitioned = [member]
         let pending = cluster.revoke(1, through: member)
         let index = try cluster.committedIndex(of: cluster.revoke(1, through: cluster.leader))
@@ -45,7 +46,8 @@ struct EffectOrderTests {
         case .operatorRequest: cluster.call(.heal, on: member)
         }
         cluster.run(for: .seconds(2))
-        var (isConfirmed, isQuarantined) = (true, false)
+        var isConfirmed = true
+        var isQuarantined = false
         for effect in cluster.effects[member] ?? [] {
             switch effect {
             case .confirmFreshness: isConfirmed = true

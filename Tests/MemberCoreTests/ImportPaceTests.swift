@@ -9,7 +9,10 @@ struct ImportPaceTests {
     @Test("replicas stay busy and within two seconds of a much faster leader", arguments: [2, 20, 200])
     func follows(partsPerSecond: UInt64) {
         var pace = ImportPace()
-        var (committed, applied, told, behindMax): (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)
+        var committed: UInt64 = 0
+        var applied: UInt64 = 0
+        var told: UInt64 = 0
+        var behindMax: UInt64 = 0
         for millisecond in UInt64(1)...20_000 {
             if millisecond.isMultiple(of: 1_000 / partsPerSecond) { applied = min(applied + 1, committed) }
             if millisecond.isMultiple(of: 400) { told = applied }

@@ -44,9 +44,8 @@ struct MemberCoreTests {
     func repeatedOffer() throws {
         let cluster = try TestCluster()
         let leader = try #require(cluster.cores[cluster.leader])
-        let (before, offer) = (
-            leader.raftStatus.lastIndex, Fixtures.revocation(1, after: leader.applied.index).encode()
-        )
+        let before = leader.raftStatus.lastIndex
+        let offer = Fixtures.revocation(1, after: leader.applied.index).encode()
         for _ in 0..<2 {
             cluster.send(
                 .received(.proposal(offer), from: Fixtures.id(cluster.follower), asVerifier: false), to: cluster.leader)

@@ -109,7 +109,8 @@ final class PropagationTests {
         "an ephemeral verifier that disappears is awaited until it is stale, and only then forgotten",
         arguments: ["refuse", "serve"])
     func ephemeral(policy: String) {
-        let (hash, id) = ([UInt8](repeating: 9, count: 32), Fixtures.id(4))
+        let hash = [UInt8](repeating: 9, count: 32)
+        let id = Fixtures.id(4)
         let joined: [any Change] = [
             ChangeSettings(SettingsChange([.stalenessPolicy: .string(policy)])),
             AddJoinToken(

@@ -121,7 +121,8 @@ final class ProposalsTests {
 
     @Test("a leader that does not know the time accepts no change")
     func unknownTime() {
-        (context, isTimeKnown) = (Fixtures.context(of: 1), false)
+        context = Fixtures.context(of: 1)
+        isTimeKnown = false
         acceptAsLeader(1)
         #expect(effects.frames(to: 2) == [.proposalRejected(Fixtures.revocation(1).requestID, .notLeader)])
         propose(2)

@@ -34,7 +34,8 @@ struct SearchPaceTests {
     @Test("a replica that has had contact with a member waits for its turn again")
     func anew() {
         var pace = SearchPace()
-        let (member, patience) = (MemberID(high: 0, low: 0), BackoffFactor(amongMembers: 300))
+        let member = MemberID(high: 0, low: 0)
+        let patience = BackoffFactor(amongMembers: 300)
         _ = pace.admitsChoice(by: member, with: patience, now: start)
         pace.heardSomebody()
         let chosen = [60, 65].map { pace.admitsChoice(by: member, with: patience, now: start + .seconds($0)) }
@@ -43,7 +44,8 @@ struct SearchPaceTests {
 
     private func secondsOfChoices(by number: Int, among members: Int, within seconds: Int) -> [Int] {
         var pace = SearchPace()
-        let (member, patience) = (MemberID(high: 0, low: UInt64(number)), BackoffFactor(amongMembers: members))
+        let member = MemberID(high: 0, low: UInt64(number))
+        let patience = BackoffFactor(amongMembers: members)
         return (0..<seconds).filter { pace.admitsChoice(by: member, with: patience, now: start + .seconds($0)) }
     }
 }

@@ -163,9 +163,8 @@ struct UseReportingTests {
     @Test("a leaving member reports immediately, and its removal waits until the log has its uses")
     func leaving() {
         var world = World()
-        var (leader, verifier) = (
-            UseReporting(own: Self.leader, now: world.now), UseReporting(own: Self.verifier, now: world.now)
-        )
+        var leader = UseReporting(own: Self.leader, now: world.now)
+        var verifier = UseReporting(own: Self.verifier, now: world.now)
         _ = (world.step(&leader), world.step(&verifier))
         verifier.add([Self.token(0): world.today])
         world.apply(ChangeMember(Self.verifier, isLeaving: true))

@@ -143,7 +143,8 @@ struct BootstrapPlanTests {
             let step = BootstrapPlan(
                 own: candidate(address), states: process.round, previous: confirms ? process.previous : process.round
             ).step
-            (process.previous, process.round) = (process.round, [:])
+            process.previous = process.round
+            process.round = [:]
             switch step {
             case .create, .join: process.decision = step
             case .confirm, .wait: break

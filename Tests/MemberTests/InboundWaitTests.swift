@@ -9,7 +9,8 @@ struct InboundWaitTests {
     @Test("the wait ends when every running voter has connected, or after its limit")
     func outcomes() {
         let start = MonotonicInstant(nanoseconds: 1)
-        let (first, second) = (MemberID(high: 1, low: 1), MemberID(high: 1, low: 2))
+        let first = MemberID(high: 1, low: 1)
+        let second = MemberID(high: 1, low: 2)
         var wait = InboundWait(startedAt: start)
         #expect(wait.outcome(runningVoters: [], isFresh: false, now: start) == .waiting)
         wait.acceptedConnection(from: first)

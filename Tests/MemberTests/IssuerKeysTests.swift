@@ -98,10 +98,8 @@ struct IssuerKeysTests {
 
     @Test("a fetch is logged if keys changed, a fault began or ended, or a caller is waiting, and otherwise hourly")
     func noted() {
-        let (one, other) = (
-            [IssuerKey(keyID: "1", algorithm: .es256, publicKey: [1])],
-            [IssuerKey(keyID: "2", algorithm: .es256, publicKey: [2])]
-        )
+        let one = [IssuerKey(keyID: "1", algorithm: .es256, publicKey: [1])]
+        let other = [IssuerKey(keyID: "2", algorithm: .es256, publicKey: [2])]
         let fault = IssuerFetchError.noDocument("https://a")
         func record(fetched ago: Int64 = 60, fault: String? = nil, asked: UInt64 = 0) -> IssuerRecord {
             var record = issuer("a", fetched: ago, asked: asked)

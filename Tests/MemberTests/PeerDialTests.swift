@@ -61,7 +61,8 @@ struct PeerDialTests {
         defer { loop.shutdown() }
         let counts: [Int] = try await serving(on: loop) { [self] address, finish in
             let connections = connections(toMembers: 1...40, at: address, on: loop)
-            let (voters, now) = ([MemberID(high: 0, low: 1)], MonotonicInstant.now())
+            let voters = [MemberID(high: 0, low: 1)]
+            let now = MonotonicInstant.now()
             var counts: [Int] = []
             for sweep in 0..<2 {
                 connections.dialUnconnected(except: voters, now: now + Connections.sweepPeriod * sweep)
@@ -113,7 +114,8 @@ struct PeerDialTests {
         let loop = try EventLoop(name: "dial-test")
         defer { loop.shutdown() }
         let found: [Bool] = try await serving(on: loop) { [self] address, finish in
-            let (connections, later) = (Connections(), LoopTimer(on: loop))
+            let connections = Connections()
+            let later = LoopTimer(on: loop)
             func look() {
                 guard let link = connections.links[other.id] else { return finish([]) }
                 link.backoff = BackoffFactor(amongMembers: members)

@@ -28,7 +28,9 @@ struct ScrubThreadTests {
                 entriesPerSync: 1, reservePath: home.path + "/reserve", reserveBytesMax: 0, isReserveReleased: false,
                 archivePath: pipe,
                 auditRetention: .everything))
-        let (log, state, archive) = (home.path + "/log.db", home.path + "/state.db", home.path + "/audit.db")
+        let log = home.path + "/log.db"
+        let state = home.path + "/state.db"
+        let archive = home.path + "/audit.db"
         let applied = try await storage.open(snapshotDirectory: home.path + "/snapshots", clusterID: identity.clusterID)
         { () throws(StorageError) in
             let stores = try MemberStores.open(logPath: log, statePath: state, archivePath: archive, identity: identity)

@@ -153,7 +153,8 @@ struct SuccessionTests {
 
     @Test("previous members are remembered up to a limit and for a limited time")
     func previousMembers() {
-        let (previous, start) = (PreviousMembers(), MonotonicInstant(nanoseconds: 1))
+        let previous = PreviousMembers()
+        let start = MonotonicInstant(nanoseconds: 1)
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         for number in 0...PreviousMembers.countMax {
             previous.note(
@@ -166,7 +167,8 @@ struct SuccessionTests {
 
     @Test("a late connection does not hide that a member has stopped, but a later one shows that it runs again")
     func lateContact() {
-        let (previous, start) = (PreviousMembers(), MonotonicInstant(nanoseconds: 1))
+        let previous = PreviousMembers()
+        let start = MonotonicInstant(nanoseconds: 1)
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         func states(after isSuperseded: Bool, at elapsed: Duration) -> [Bool] {
             previous.note(

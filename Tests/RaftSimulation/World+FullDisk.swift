@@ -31,7 +31,10 @@ extension World {
     /// Checks L5: while all disks are full and a change is pending, every member can still read, even after the leader
     /// is lost. The cluster recovers once space is available.
     func fillAllDisks() throws(Violation) {
-        for member in members { (member.disk.fullUntil, member.disk.hasSpare) = (.max, true) }
+        for member in members {
+            member.disk.fullUntil = .max
+            member.disk.hasSpare = true
+        }
         tracer.note(now, 0, "all disks are full")
         if let leader = members.last(where: \.isLeader) { try write(at: leader) }
         // A member that could still write the in-flight entries may become leader.

@@ -33,7 +33,8 @@ struct BundleTableTests {
     /// Revokes tokens, extends revocations and removes them in random order, before and after feature level 2. Old
     /// request outcomes drop out of their retention window.
     private static func eventful(seed: UInt64) -> History {
-        var (history, random) = (History(), SplitMix64(seed: seed))
+        var history = History()
+        var random = SplitMix64(seed: seed)
         func numbers(_ countMax: Int) -> [Int] {
             let first = Int.random(in: 0..<900, using: &random)
             return (0..<Int.random(in: 1...countMax, using: &random)).map { first + $0 - $0 % 7 / 6 * 3 }

@@ -65,7 +65,8 @@ struct CheckpointFaultTests {
     func atOpen(loads: Bool) throws {
         let running = try StateStore.create(path: path, clusterID: cluster)
         try running.apply([], through: .at(7, term: 2))
-        let (killed, withoutWAL) = (Scratch(), Scratch())
+        let killed = Scratch()
+        let withoutWAL = Scratch()
         scratch.copy(["state.db", "state.db-wal"], to: killed)
         let reopened =
             loads

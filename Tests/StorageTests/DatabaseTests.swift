@@ -27,7 +27,9 @@ struct DatabaseTests {
     func repeated() throws {
         try db.executeScript("CREATE TABLE rows (key UNIQUE ON CONFLICT ROLLBACK, value, checksum)")
         let insertion = try db.repeated("INSERT INTO rows VALUES (?, ?, ?)")
-        let (empty, one, two): ([UInt8], [UInt8], [UInt8]) = ([], [0x31], [0x32])
+        let empty: [UInt8] = []
+        let one: [UInt8] = [0x31]
+        let two: [UInt8] = [0x32]
         try insertion.execute(key: empty.span, value: empty.span, checksum: empty.span)
         try insertion.execute(key: one.span, value: two.span, checksum: one.span)
         #expect(throws: SQLiteError.self) {

@@ -44,7 +44,8 @@ struct PreallocationTests {
 
     @Test("old frames in a retained WAL are not replayed after a crash")
     func oldFrames() throws {
-        let (scratch, crashed) = (Scratch(), Scratch())
+        let scratch = Scratch()
+        let crashed = Scratch()
         let first = try LogStore.create(path: scratch.file("log.db"), identity: Samples.identity)
         for index in UInt64(1)...20 {
             try first.perform([StorageOperation(id: index, entries: [Samples.entry(index)])])

@@ -56,8 +56,10 @@ struct Scenario {
     /// The total timeouts are long, because the tests share the machine with compilers.
     func client(_ credentials: CredenceClient.Credentials, members: [String]? = nil) throws -> CredenceClient {
         var configuration = CredenceClient.Configuration()
-        (configuration.verificationTimeout, configuration.timeout) = (.seconds(60), .seconds(120))
-        (configuration.verificationAttemptTimeout, configuration.attemptTimeout) = (.seconds(5), .seconds(15))
+        configuration.verificationTimeout = .seconds(60)
+        configuration.timeout = .seconds(120)
+        configuration.verificationAttemptTimeout = .seconds(5)
+        configuration.attemptTimeout = .seconds(15)
         return try CredenceClient(
             members: members ?? setting("CREDENCE_URLS").components(separatedBy: ","),
             trust: .caFile(setting("CREDENCE_CA")), credentials: credentials, configuration: configuration)
@@ -107,7 +109,8 @@ struct Scenario {
             subject: "alice", scopes: ["a", "b"], audiences: ["app"], lifetime: .seconds(3_600), name: "scenario",
             claims: ["tenant": tenant, "other": 1])
         var expected = CredenceClient.Caller(subject: "alice", scopes: ["a", "b"], tokenID: issued.id)
-        (expected.claims, expected.expiresAt) = (["tenant": tenant], issued.expiresAt)
+        expected.claims = ["tenant": tenant]
+        expected.expiresAt = issued.expiresAt
         try await expect(verify(issued.token, by: admin, scopes: ["a", "b"]).caller, expected)
         try await expect(verify(issued.token, by: admin, audience: "other").reason, .audienceMismatch)
         try await expect(verify(issued.token, by: admin, scopes: ["c"]).reason, .insufficientScope)
@@ -162,7 +165,8 @@ struct Scenario {
     }
 
     func oauthClient() async throws {
-        let (id, secret) = (setting("CLIENT_ID"), setting("CLIENT_SECRET"))
+        let id = setting("CLIENT_ID")
+        let secret = setting("CLIENT_SECRET")
         let reader = try client(.client(id: id, secret: secret))
         try await expect(all(reader.storedTokens()).isEmpty, false)
         let source = try reader.makeTokenSource(clientID: id, secret: secret, scopes: ["a"], audiences: ["app"])

@@ -37,9 +37,8 @@ struct ClientIdentityTests {
         try await shop.root("root")
         try await shop.issue("issuing", by: "root", extensions: OpenSSLWorkshop.authority)
         try await shop.issue("leaf", by: "issuing", extensions: OpenSSLWorkshop.client)
-        let (leaf, issuing): (Certificate, Certificate) = (
-            try shop.certificate("leaf"), try shop.certificate("issuing")
-        )
+        let leaf: Certificate = try shop.certificate("leaf")
+        let issuing: Certificate = try shop.certificate("issuing")
         var world = AuthorityWorld(now: Int64(Date().timeIntervalSince1970) + 60)
         for (authority, isRejected) in [(try shop.certificate("root"), true), (issuing, false)] {
             world.trust(authority)

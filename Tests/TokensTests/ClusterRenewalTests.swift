@@ -107,7 +107,8 @@ struct ClusterRenewalTests {
         try #require(try sensor.renew())
         try sensor.history.restart()
         let old = sensor.clients[0]
-        let (signed, obtained) = (try sensor.signed(by: old), try sensor.minted(by: old))
+        let signed = try sensor.signed(by: old)
+        let obtained = try sensor.minted(by: old)
         sensor.history.now += overlap
         #expect(sensor.entry(of: old)?.fingerprint == old.fingerprint && sensor.accepts(signed))
         sensor.history.now += 1
@@ -136,7 +137,9 @@ struct ClusterRenewalTests {
         #expect(try !sensor.renew(after: 49))
         #expect(try sensor.renew(after: 1))
         #expect(try !sensor.renew(after: 50, from: sensor.clients[0]))
-        var (expired, revoked, stopped) = (sensor, sensor, sensor)
+        var expired = sensor
+        var revoked = sensor
+        var stopped = sensor
         #expect(try !expired.renew(after: 51))
         revoked.history.apply(Revoke(.certificate(fingerprint: sensor.clients[0].fingerprint), reason: nil))
         #expect(try !revoked.renew(after: 0))
@@ -247,7 +250,8 @@ struct ClusterRenewalTests {
     func replacement() throws {
         var sensor = try Sensor()
         try sensor.renew()
-        let (record, other) = (try #require(sensor.record), try World.Client(.es256))
+        let record = try #require(sensor.record)
+        let other = try World.Client(.es256)
         for isByHolder in [true, false] {
             let replacement = sensor.history.view.replacement(of: record, by: other.certificate, isRenewal: isByHolder)
             sensor.history.apply(ChangeCertificate(fingerprint: record.fingerprint, replacement: replacement))

@@ -35,7 +35,8 @@ struct DescendantRevocationTests {
             func isMeant(_ position: Int) -> Bool {
                 position == root || run.nodes[position].ancestors[root] ?? -1 >= since
             }
-            let (before, count) = (run.history.view, run.nodes.count)
+            let before = run.history.view
+            let count = run.nodes.count
             let thieves = run.nodes.indices.filter(isMeant)
             run.revoke(root, since: since, thieves: thieves)
             let after = run.history.view

@@ -91,12 +91,12 @@ struct IssuanceHistory {
             guard case .accepted(let token) = verdict(bytes, view, now: now), token.scopes.permits("admin") else {
                 return nil
             }
-            (actor.id, actor.trace) = (token.subject, traced.trace(ofCaller: token, at: now))
+            actor.id = token.subject
+            actor.trace = traced.trace(ofCaller: token, at: now)
             if fault == .traceOfLastIssuerOnly { actor.trace = traced.trace(ofCaller: token.subject, at: now) }
         case .certificate(let certificate):
-            (actor.id, actor.trace) = (
-                certificate.fingerprint, traced.trace(ofCaller: certificate.fingerprint, at: now)
-            )
+            actor.id = certificate.fingerprint
+            actor.trace = traced.trace(ofCaller: certificate.fingerprint, at: now)
         case .client(let id): (actor.id, actor.trace) = (id, traced.trace(ofCaller: id, at: now))
         }
         return actor

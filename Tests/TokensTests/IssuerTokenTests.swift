@@ -112,7 +112,8 @@ struct IssuerTokenTests {
     func forgeries() throws {
         var world = try world(.rs256)
         world.issuers.append(try World.Issuer("corp"))
-        let (github, corp) = (world.issuers[0], world.issuers[1])
+        let github = world.issuers[0]
+        let corp = world.issuers[1]
         let unsigned = Array(String(decoding: try github.token(header: ["alg": "none"]), as: UTF8.self).utf8)
         try expect(unsigned, world, .unsupportedAlgorithm)
         // HS256 with the public key as the secret, which anyone can read.
@@ -285,7 +286,8 @@ struct IssuerTokenTests {
             changed.issuers[0].keys = [.init(signing: try .generate(.es256), keyID: "key-1", algorithm: .es256)]
             try expect(made, changed, after: world, .keyRetired)
             changed = world
-            (changed.issuers[0].version, changed.issuers[0].narrowedVersion) = (9, 9)
+            changed.issuers[0].version = 9
+            changed.issuers[0].narrowedVersion = 9
             try expect(made, changed, after: world, .keyRetired, says: "grants less access")
             // Adding keys or rules does not invalidate it.
             changed = world

@@ -183,7 +183,8 @@ private struct RenewalRun {
 
     /// Also adds the other certificates that its holder has or can derive.
     private mutating func add(_ certificate: Certificate, of device: Int, isRenewed: Bool) throws {
-        let (order, authority): (Int, Certificate) = (signed.count, world.authority.certificate)
+        let order: Int = signed.count
+        let authority: Certificate = world.authority.certificate
         signed.append(Signed(certificate: certificate, device: device, order: order, authority: authority))
         if let twin: Certificate = certificate.twin(issuer: authority) {
             signed.append(Signed(certificate: twin, device: device, order: order, authority: authority, isTwin: true))

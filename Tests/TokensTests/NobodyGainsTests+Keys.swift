@@ -32,16 +32,21 @@ extension NobodyGainsTests {
             actors[name] = actors["admin"]
             if namesRole { actors[name]?.role = history.state.roles[name].map(ActingRole.init) }
         }
-        var (request, secret) = (MintRequest(subject: "a/1", scopes: ["s:r"]), try APIKeySecret(prefix: nil))
+        var request = MintRequest(subject: "a/1", scopes: ["s:r"])
+        var secret = try APIKeySecret(prefix: nil)
         request.audiences = ["x"]
         history.apply(
             try APIKeyMinter.record(request, secret: secret, metadata: nil, in: history.view, now: history.now),
             by: try #require(actors["own"]))
         let record = try #require(history.state.namedTokens[secret.hash.tokenID])
-        var (scopes, disabledBy, suspendedBy, isRevoked) = (["s:r"], Set<String>(), Set<String>(), false)
+        var scopes = ["s:r"]
+        var disabledBy = Set<String>()
+        var suspendedBy = Set<String>()
+        var isRevoked = false
         for step in 0..<40 {
             let name = pick(["admin", "own", "own", "peer", "far"])
-            let (actor, mayEdit) = (try #require(actors[name]), name == "admin" || name == "own")
+            let actor = try #require(actors[name])
+            let mayEdit = name == "admin" || name == "own"
             var edit = APIKeyEdit(of: record)
             switch pick([0, 0, 1, 2, 2, 3, 4, 4, 5, step > 30 ? 6 : 7]) {
             case 0:

@@ -23,7 +23,9 @@ extension NobodyGainsTests {
     @Test("no token has more than a present role gives, and no token holds a role that is newer than it")
     func roles() throws {
         let key: JWSSigningKey = try TestKeys.make(.es256)
-        var (accepted, rejected, held): (Int, Int, Int) = (0, 0, 0)
+        var accepted: Int = 0
+        var rejected: Int = 0
+        var held: Int = 0
         for seed in UInt64(0)..<40 {
             var search = RoleSearch(seed: seed, key: key, fault: nil)
             let violation: String? = try search.run()
@@ -161,7 +163,8 @@ private struct RoleSearch {
     /// By a client with the admin scope, which may ask for another audience.
     private mutating func exchange() {
         guard !tokens.isEmpty else { return }
-        let (parent, view): (Token, TokenView) = (pick(tokens), member().view)
+        let parent: Token = pick(tokens)
+        let view: TokenView = member().view
         guard case .accepted(let verified) = verdict(parent.bytes, view, now: history.now) else { return }
         var request = MintRequest(
             subject: parent.request.subject, scopes: pick([parent.request.scopes, [pick(parent.request.scopes)]]))
@@ -187,7 +190,8 @@ private struct RoleSearch {
 
     /// The lagging member proposes a revocation through a role that it knows. Its cutoff is so early that it rejects no token.
     private mutating func revoke() -> String? {
-        let (name, subject): (String, String) = (pick(["p", "q"]), pick(["a/1", "a/2", "b"]))
+        let name: String = pick(["p", "q"])
+        let subject: String = pick(["a/1", "a/2", "b"])
         guard let record: RoleRecord = lagging.view.state.role(named: name) else { return nil }
         var actor = Actor(id: "holder", method: "token", address: nil)
         if fault != .changeWithoutRole { actor.role = ActingRole(record) }

@@ -303,7 +303,8 @@ extension NobodyGainsTests.Run {
         guard let (place, record) = entry(), let next = cast.people.indices.randomElement(using: &random) else {
             return nil
         }
-        let (holder, new) = (cast.people[place], cast.people[next])
+        let holder = cast.people[place]
+        let new = cast.people[next]
         guard history.view.power(of: holder.certificate, sent: [], at: history.now).rank > 0 else { return nil }
         // The self-signed certificates count as one owner's. The other people do not share their keys.
         let isOwnKey = holder.certificate.isSelfSigned && new.certificate.isSelfSigned
@@ -385,7 +386,10 @@ extension NobodyGainsTests.Run {
         let renewed = formers.values.reduce(into: Set<Int>()) { $0.formUnion($1) }.sorted().randomElement(
             using: &random
         ).map { cast.people[$0] }
-        if let renewed, Bool.random(using: &random) { (name, fingerprint) = (renewed.name, renewed.fingerprint) }
+        if let renewed, Bool.random(using: &random) {
+            name = renewed.name
+            fingerprint = renewed.fingerprint
+        }
         let target: Revoke.Target =
             Bool.random(using: &random) ? .certificate(fingerprint: fingerprint) : .subject(fingerprint, before: nil)
         guard isDone("revoke \(name): \(target)", Revoke(target, reason: nil)) else { return nil }

@@ -63,7 +63,8 @@ struct RenewalPermitTests {
         world.history.apply(ForgetIssuedCertificates())
         #expect(world.history.state.issuedCertificates.isEmpty && world.entry(of: certificate) == nil)
 
-        var (late, revoked) = (world, world)
+        var late = world
+        var revoked = world
         late.history.now += 1
         #expect(throws: Obstacle.expired) { try late.permit(certificate) }
         var plan = AccessRevocation(of: .holder("sensor"), extent: .ownAndDescendants)
@@ -132,7 +133,8 @@ struct RenewalPermitTests {
     @Test("below feature level 4, a role cannot issue a renewable certificate, and a new CA does not make one due")
     func olderMembers() throws {
         var world = try RenewalWorld(featureLevel: 3)
-        let (throughRole, issued) = (try world.issue("a", throughRole: true), try world.issue("b"))
+        let throughRole = try world.issue("a", throughRole: true)
+        let issued = try world.issue("b")
         #expect(throughRole == nil)
         let certificate = try #require(issued)
         try world.rotate()

@@ -101,7 +101,8 @@ struct RenewalWorld {
     mutating func restore(_ backup: RenewalWorld) {
         history.now += 1
         history.restore(backup.history)
-        (authority, formerAuthority) = (backup.authority, backup.formerAuthority)
+        authority = backup.authority
+        formerAuthority = backup.formerAuthority
         let member = NewMember(
             id: MemberID(high: 1, low: 1), name: "m1", addresses: ["10.0.0.1:8443"], publicKey: [1], certificate: [2])
         history.apply(RebuildCluster(origin: .backup, member: member))

@@ -86,7 +86,8 @@ struct SharedSignatureCacheTests {
     @Test("a token that differs in one byte is rejected, and does not enter the cache")
     func alteredTokens() throws {
         let world = try World(.es256)
-        let (token, view): ([UInt8], TokenView) = (try world.token(), try world.view())
+        let token: [UInt8] = try world.token()
+        let view: TokenView = try world.view()
         #expect(try reason(token, world) == nil)
         let thread = SignatureCache(shared: shared)
         for position in token.indices {

@@ -74,7 +74,8 @@ struct TrustHistory {
 
     /// Returns to an earlier state and revokes all existing tokens, as restoring a backup does.
     mutating func restore(_ backup: TrustHistory) {
-        (state, rows) = (backup.state, backup.rows)
+        state = backup.state
+        rows = backup.rows
         apply(Revoke(.everything(before: now), reason: "restored"))
     }
 

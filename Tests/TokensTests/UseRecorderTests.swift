@@ -41,7 +41,8 @@ struct UseRecorderTests {
 
     @Test("a million requests with one token are one use, and the next day has another")
     func oncePerDay() throws {
-        let (view, token): (TokenView, VerifiedToken) = (try view(after: record), try verified())
+        let view: TokenView = try view(after: record)
+        let token: VerifiedToken = try verified()
         recorder.record(token, in: view, now: World.now)
         #expect(recorder.take(in: view, upToDateAt: 0) == [stored: today])
         for _ in 1..<1_000_000 { recorder.record(token, in: view, now: World.now) }
@@ -91,10 +92,10 @@ struct UseRecorderTests {
 
     @Test("a token that finds the queue of unconfirmed uses full is collected at its next request")
     func queueLimit() throws {
-        let (behind, current): (TokenView, TokenView) = (try view(), try view(after: record))
-        let (other, token): (VerifiedToken, VerifiedToken) = (
-            try verified(["jti": "other", "status": [:]]), try verified()
-        )
+        let behind: TokenView = try view()
+        let current: TokenView = try view(after: record)
+        let other: VerifiedToken = try verified(["jti": "other", "status": [:]])
+        let token: VerifiedToken = try verified()
         for day in 0..<Int64(UseRecorder.unconfirmedMax) {
             recorder.record(other, in: behind, now: day * UTCDay.seconds)
         }

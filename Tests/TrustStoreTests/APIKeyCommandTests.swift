@@ -13,8 +13,15 @@ struct APIKeyCommandTests {
     /// Changes of feature level 5 that are granted after `changes`.
     static let edits: [any Change] = {
         var edit = APIKeyEdit(of: NamedTokenRecord(token: created(1)))
-        (edit.name, edit.scopes, edit.audiences, edit.metadata, edit.lastFour) = ("new", ["reports"], ["b"], [], "1234")
-        (edit.newSubject, edit.expiresAt, edit.isDisabled, edit.roleID) = ("anna", 4_000_000_000, true, "")
+        edit.name = "new"
+        edit.scopes = ["reports"]
+        edit.audiences = ["b"]
+        edit.metadata = []
+        edit.lastFour = "1234"
+        edit.newSubject = "anna"
+        edit.expiresAt = 4_000_000_000
+        edit.isDisabled = true
+        edit.roleID = ""
         return [
             EditAPIKeys([edit], reason: "plan"), SuspendSubject("ann", reason: nil),
             SuspendSubject("bob", reason: "unpaid"), ResumeSubject("ann", reason: "paid"),
@@ -113,7 +120,8 @@ struct APIKeyCommandTests {
         var state = log.state
         record.token.apiKey?.prefix = nil
         for number in 0..<StateLimits.namedTokensMax {
-            (record.token.id, record.createdAt) = (String(number), Int64(number))
+            record.token.id = String(number)
+            record.createdAt = Int64(number)
             record.put(into: &state)
         }
         var admin = Fixtures.named("admin")
@@ -129,7 +137,8 @@ struct APIKeyCommandTests {
 
     @Test("a rotation does not move a key out of a revocation of its issuer's descendants")
     func rotationAfterRevocation() {
-        var (log, actor) = (Self.log(), Fixtures.actor)
+        var log = Self.log()
+        var actor = Fixtures.actor
         let principal = "AAAAAAAAAAAAAAAA"
         actor.trace.add(.init(principal: principal, index: LogIndex(log.index), seconds: Fixtures.startSeconds))
         log.apply(Self.created(1), by: actor)

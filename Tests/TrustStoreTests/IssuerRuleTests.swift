@@ -89,7 +89,8 @@ struct IssuerRuleTests {
         }
         var met = 0
         for _ in 0..<500 {
-            let (pattern, value) = (text("ab/***", 7), text("aab/", 8))
+            let pattern = text("ab/***", 7)
+            let value = text("aab/", 8)
             let expected = Self.matches(Array(pattern.utf8)[...], Array(value.utf8)[...])
             #expect(ClaimPattern(pattern).matches(value) == expected, "\(pattern) \(value)")
             met += expected ? 1 : 0
@@ -107,9 +108,8 @@ struct IssuerRuleTests {
     @Test("a rule needs a match for every claim, any one pattern suffices, and an empty rule never matches")
     func all() throws {
         let claims = try #require(Self.tokens["github"])
-        let (repository, branch) = (
-            ClaimMatch("repository", ["org/other", "org/app"]), ClaimMatch("ref", ["refs/heads/main"])
-        )
+        let repository = ClaimMatch("repository", ["org/other", "org/app"])
+        let branch = ClaimMatch("ref", ["refs/heads/main"])
         #expect(IssuerRule(match: [repository, branch], scopes: []).matches(claims))
         #expect(!IssuerRule(match: [repository, ClaimMatch("ref", ["refs/tags/*"])], scopes: []).matches(claims))
         #expect(!IssuerRule(match: [], scopes: ["admin"]).matches(claims))

@@ -43,7 +43,8 @@ struct IssuersTests {
     @Test("an issuer without an audience, or with a missing or inconsistent key source, is rejected")
     func incomplete() {
         var log = Log.founded()
-        let (name, issuer) = (Self.name, Fixtures.issuer().issuer)
+        let name = Self.name
+        let issuer = Fixtures.issuer().issuer
         #expect(log.apply(NewIssuer(name: name, issuer: issuer, audiences: [])).refusal == .invalid)
         #expect(log.apply(NewIssuer(name: name, issuer: issuer, audiences: ["a"], source: .file)).refusal == .invalid)
         #expect(log.apply(NewIssuer(name: name, issuer: issuer, audiences: ["a"], source: .url)).refusal == .invalid)
@@ -110,11 +111,10 @@ struct IssuersTests {
     @Test("a key is found by kid and algorithm, and a key without a kid matches any kid")
     func keyNamed() {
         var record = IssuerRecord()
-        let (one, two) = (Fixtures.issuerKey("one"), Fixtures.issuerKey("two"))
-        let (rsa, nameless) = (
-            IssuerKey(keyID: "one", algorithm: nil, publicKey: [3]),
-            IssuerKey(keyID: nil, algorithm: .edDSA, publicKey: [4])
-        )
+        let one = Fixtures.issuerKey("one")
+        let two = Fixtures.issuerKey("two")
+        let rsa = IssuerKey(keyID: "one", algorithm: nil, publicKey: [3])
+        let nameless = IssuerKey(keyID: nil, algorithm: .edDSA, publicKey: [4])
         record.keys = [one, two, rsa, nameless]
         #expect(record.keys(named: "one", for: .es256) == [one] && record.keys(named: "three", for: .es256).isEmpty)
         #expect(record.keys(named: "one", for: .rs256) == [rsa] && record.keys(named: "one", for: .ps512) == [rsa])

@@ -54,7 +54,8 @@ struct RestoredStateTests {
 
         func backup(at index: Int) throws -> Replay {
             var point = AppliedPoint.start
-            (point.position, point.chain) = (entries[index - 1].position, chains[index])
+            point.position = entries[index - 1].position
+            point.chain = chains[index]
             return Replay(try logs[index].reloaded(), at: point)
         }
 
@@ -95,7 +96,8 @@ struct RestoredStateTests {
             let limit: ReplayLimit =
                 seed % 3 == 0 && until > 1
                 ? .time(Fixtures.startSeconds + 20 * Int64(until - 2)) : .index(UInt64(until))
-            let (kept, original) = (try history.replayed(after: backup, until: limit).kept, history.logs[until])
+            let kept = try history.replayed(after: backup, until: limit).kept
+            let original = history.logs[until]
             try #require((kept.state == original.state) as Bool, "seed \(seed)")
             replayedKinds.formUnion(history.accepted[backup..<until].compactMap(\.self))
 

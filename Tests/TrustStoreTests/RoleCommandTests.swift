@@ -32,7 +32,9 @@ struct RoleCommandTests {
     private static func issued(_ digit: String, _ edit: (inout IssueCertificate) -> Void = { _ in }) -> IssueCertificate
     {
         var issued: IssueCertificate = Fixtures.issued(digit)
-        (issued.entry.name, issued.entry.isRestricted, issued.entry.projects) = ("shop/\(digit)", true, ["p1"])
+        issued.entry.name = "shop/\(digit)"
+        issued.entry.isRestricted = true
+        issued.entry.projects = ["p1"]
         edit(&issued)
         return issued
     }
@@ -51,9 +53,8 @@ struct RoleCommandTests {
         }
         var matchCount: Int = 0
         for _ in 0..<5_000 {
-            let (pattern, value) = (
-                text(["a", "/", "*", "*", "é", "\u{301}"]), text(["a", "/", "é", "e", "\u{301}", "*"])
-            )
+            let pattern = text(["a", "/", "*", "*", "é", "\u{301}"])
+            let value = text(["a", "/", "é", "e", "\u{301}", "*"])
             let matches: Bool = RolePattern.matches(value, anyOf: [pattern])
             #expect(matches == ClaimPattern(pattern).matches(value), "\(pattern) \(value)")
             matchCount += matches ? 1 : 0
@@ -79,7 +80,8 @@ struct RoleCommandTests {
         #expect(log.apply(update).refusal == nil && log.state.roles["r1"]?.version == version)
         update.audiences = []
         #expect(log.apply(update).refusal == .invalid)
-        (update.allow, update.expectedVersion) = ([.audit], version)
+        update.allow = [.audit]
+        update.expectedVersion = version
         #expect(log.apply(update).refusal == nil && log.state.roles["r1"]?.limits.subjects == ["shop/*"])
         #expect(log.apply(update).refusal == .roleChanged)
         #expect(log.apply(RemoveRole(name: "shop", expectedVersion: version)).refusal == .roleChanged)
@@ -162,7 +164,8 @@ struct RoleCommandTests {
         redemption.expiresAt = Fixtures.startSeconds + 2 * Fixtures.hour
         #expect(log.apply(redemption).refusal == .roleForbids)
         redemption.expiresAt = Fixtures.startSeconds + Fixtures.hour
-        var (narrowed, removed): (Log, Log) = (log, log)
+        var narrowed: Log = log
+        var removed: Log = log
         var narrowing = PutRole(name: "shop")
         narrowing.projects = ["p1"]
         narrowed.apply(narrowing)

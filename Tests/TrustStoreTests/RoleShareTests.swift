@@ -69,7 +69,8 @@ struct RoleShareTests {
     func otherTables(table: String) {
         var log: Log = cluster()
         var issued: IssueCertificate = Fixtures.issued("a")
-        (issued.entry.isRestricted, issued.entry.projects) = (true, [])
+        issued.entry.isRestricted = true
+        issued.entry.projects = []
         let change: any Change =
             switch table {
             case "tokens": token("new")

@@ -30,7 +30,8 @@ struct SampleFields: FieldVisitor {
 
 extension Record {
     static var sample: Self {
-        var (record, fields) = (Self(), SampleFields())
+        var record = Self()
+        var fields = SampleFields()
         record.fields(&fields)
         return record
     }

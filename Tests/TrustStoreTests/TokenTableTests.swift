@@ -16,9 +16,8 @@ struct TokenTableTests {
         record.token = RecordToken(
             id: id, name: pick(texts), subject: pick(texts), scopes: pick([[], ["x", "y"]]), keyID: "",
             issuedAt: pick([0, 7]), expiresAt: pick([9, StoredAPIKey.neverExpiresAt]))
-        (record.token.audiences, record.lastUsedOn) = (
-            pick([nil, [], ["a"], ["a"]]), pick([nil, UTCDay(containing: 0)])
-        )
+        record.token.audiences = pick([nil, [], ["a"], ["a"]])
+        record.lastUsedOn = pick([nil, UTCDay(containing: 0)])
         for letter in pick(["", "AB"]) {
             record.trace.add(
                 .init(
@@ -26,15 +25,16 @@ struct TokenTableTests {
                     seconds: pick([1, 1 << 32])))
         }
         guard pick([true, true, true, false]) else {
-            (record.token.keyID, record.statusIndex, record.token.originClaims) = (
-                "k", pick([0, 200]), pick([nil, [1]])
-            )
+            record.token.keyID = "k"
+            record.statusIndex = pick([0, 200])
+            record.token.originClaims = pick([nil, [1]])
             record.token.certificateFingerprint = pick([nil, "ab"])
             return record
         }
         var key = StoredAPIKey(
             hash: hash(), prefix: pick([nil, "crd"]), lastFour: pick([nil, "abcd"]), metadata: pick([nil, [1, 2]]))
-        (key.isSHA512, key.holds) = (pick([true, false]), pick([[], [], [], [Hold(reason: "r")]]))
+        key.isSHA512 = pick([true, false])
+        key.holds = pick([[], [], [], [Hold(reason: "r")]])
         key.previousSecrets = pick([
             [], [], [], [.init(hash: hash(), expiresAt: 8, lastFour: "wxyz", lastUsedOn: record.lastUsedOn)],
         ])
@@ -45,7 +45,8 @@ struct TokenTableTests {
     @Test("it returns the same bytes as a dictionary, keeps copies apart, and has the same indexes after loading")
     func model() throws {
         var random = SplitMix64(seed: 1)
-        var (table, rows) = (TokenTable(), [String: [UInt8]]())
+        var table = TokenTable()
+        var rows = [String: [UInt8]]()
         var copies: [(TokenTable, [String: [UInt8]])] = []
         for step in 1...24_000 {
             let id = "t\(Int.random(in: 0..<7_000, using: &random))"
@@ -68,7 +69,8 @@ struct TokenTableTests {
     @Test("the fast reader of rows agrees with the JSON reader, also on damaged rows")
     func rows() throws {
         var random = SplitMix64(seed: 2)
-        var (readCount, id) = (0, "t")
+        var readCount = 0
+        var id = "t"
         for _ in 0..<20_000 {
             id = "t\(readCount)"
             let original = record(id, &random)

@@ -73,7 +73,8 @@ struct TrustChangeTests {
             }
         }
         func fields<Stored: Row>(_ type: Stored.Type) -> [String] {
-            var (record, finder) = (Stored(), Finder())
+            var record = Stored()
+            var finder = Finder()
             record.fields(&finder)
             return finder.names.map { "\(Stored.collection.rawValue).\($0)" }
         }

@@ -23,14 +23,16 @@ enum AccessEndpoints {
         guard request.since == nil || extent != .own else {
             throw request.problem(\.since, "requires with_descendants")
         }
-        let (view, now): (TokenView, Int64) = (try await exchange.latestView(), exchange.member.time.roughSeconds)
+        let view: TokenView = try await exchange.latestView()
+        let now: Int64 = exchange.member.time.roughSeconds
         let advice: [String] = try await exchange.offLoop {
             extent == .descendants ? [] : Resolver(in: view, at: now).warnings(forSubject: request.of)
         }
         let run = try await RevocationRun(
             AccessRevocation(
                 of: .holder(request.of), extent: extent, since: request.since ?? 0, reason: request.reason), exchange)
-        let (before, after): ([AccessItem], MemberView) = (run.before.graph.items, exchange.member.view)
+        let before: [AccessItem] = run.before.graph.items
+        let after: MemberView = exchange.member.view
         let remaining: [AccessItem] = run.after.graph.items.filter { $0.standing == .works }
         // Tokens that were revoked by subject or by trace had no change of their own.
         let listed = Set((remaining + run.revoked).map(\.id))
@@ -41,7 +43,8 @@ enum AccessEndpoints {
         result.effect = await RevocationEffect.report(
             id: run.revocationID ?? String(after.index.rawValue), index: after.index,
             waitsEverywhere: request.wait == "everywhere", at: exchange.member)
-        (result.of, result.complete) = (request.of, !remaining.contains(where: run.revocation.includes))
+        result.of = request.of
+        result.complete = !remaining.contains(where: run.revocation.includes)
         (result.revoked, result.revokedCount) = (
             AccessReport.list(revoked.map(\.afterRevocation), in: after.state), revoked.total
         )

@@ -71,7 +71,8 @@ private struct ProviderSignInFlow {
             guard let answer = try? QueryItems(form: Array(text.utf8)) else {
                 throw .badRequest("answer must be the query string of the provider's redirect")
             }
-            (provider, page) = (name, wanted)
+            provider = name
+            page = wanted
             tokens = try await ProviderCalls(to: name, for: exchange).call {
                 (client, document) async throws(SignInError) in
                 let code = try grant.code(in: answer, from: client.provider)
@@ -80,7 +81,8 @@ private struct ProviderSignInFlow {
                 return tokens
             }
         case (.renewable(let renewal)?, nil):
-            (provider, previous) = (renewal.provider, renewal)
+            provider = renewal.provider
+            previous = renewal
             tokens = try await ProviderCalls(to: provider, for: exchange).call {
                 (client, document) async throws(SignInError) in
                 let tokens = try await client.tokens(refreshing: renewal.refreshToken, at: document)
@@ -92,7 +94,10 @@ private struct ProviderSignInFlow {
         let refreshToken = tokens.refreshToken ?? previous?.refreshToken
         let (answer, session) = try await signedIn(
             by: tokens.idToken ?? "", continuing: previous?.history,
-            Body { ($0.renewable, $0.page) = (refreshToken != nil, page) })
+            Body {
+                $0.renewable = refreshToken != nil
+                $0.page = page
+            })
         guard let refreshToken else { return ConsoleCookies(exchange: exchange).forgettingProvider(in: answer) }
         let renewal = ConsoleRenewal(
             provider: provider, refreshToken: refreshToken, session: session, after: previous,

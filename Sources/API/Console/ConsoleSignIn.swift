@@ -246,7 +246,8 @@ struct ConsoleSessions {
         answer.scopes = session.scopes.names
         answer.roles = view.tokens.roles(heldBy: session).map(RoleEndpoints.describe)
         answer.cluster = view.state.cluster?.name ?? ""
-        (answer.renewable, answer.page) = (more.renewable, more.page)
+        answer.renewable = more.renewable
+        answer.page = more.page
         return exchange.markingAge(Answer.json(answer.json).with(.cacheControl, "no-store"))
     }
 
@@ -257,7 +258,10 @@ struct ConsoleSessions {
             exchange.state.certificateEntry(presented: record.fingerprint) != nil,
             let scope = ConsoleSession.highestScope(of: exchange.caller)
         {
-            certificate = Body { ($0.name, $0.scopes) = (record.name, [scope]) }
+            certificate = Body {
+                $0.name = record.name
+                $0.scopes = [scope]
+            }
         }
         // A session that was rejected for any reason other than expiry must not be renewed automatically.
         let isOver = reason.map { $0 != .expired } ?? false

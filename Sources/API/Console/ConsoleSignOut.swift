@@ -21,7 +21,8 @@ struct ConsoleSignOut {
         let openRenewal = renewal.flatMap { exchange.state.revokedTokens.contains($0.id) ? nil : $0 }
         var isRevoked = true
         do throws(ProposeError) {
-            let (member, timeout) = (exchange.member, exchange.conditions.timeout)
+            let member = exchange.member
+            let timeout = exchange.conditions.timeout
             if let openRenewal {
                 try await member.propose(
                     openRenewal.revocation(now: member.time.roughSeconds), by: actor, timeout: timeout)

@@ -48,7 +48,8 @@ enum DoctorEndpoint {
     }
 
     private static func certificateFindings(_ exchange: Exchange) async -> [Finding] {
-        let (view, now) = (exchange.view.tokens, exchange.member.time.roughSeconds)
+        let view = exchange.view.tokens
+        let now = exchange.member.time.roughSeconds
         guard !view.state.certificates.isEmpty || !view.state.issuedCertificates.isEmpty else {
             return AdministratorFindings.all(in: view, at: now)
         }

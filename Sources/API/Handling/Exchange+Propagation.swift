@@ -7,7 +7,10 @@ extension Exchange {
     func effect(wait: String? = "everywhere") async -> Body<ChangeEffectFields> {
         let report: Body<RevocationEffectFields> = await RevocationEffect.report(
             id: "", index: member.view.index, waitsEverywhere: wait == "everywhere", at: member)
-        return Body { ($0.effectiveEverywhere, $0.members) = (report.effectiveEverywhere, report.members) }
+        return Body {
+            $0.effectiveEverywhere = report.effectiveEverywhere
+            $0.members = report.members
+        }
     }
 
     /// A view that has every change that was committed before this call.

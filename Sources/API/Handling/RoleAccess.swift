@@ -17,7 +17,8 @@ struct RoleAccess {
 
     /// Returns the exchange with which to make these changes.
     func acting(_ permission: RolePermission, making changes: [any Change]) async throws(Problem) -> Exchange {
-        let (now, author): (Int64, String) = (exchange.member.time.roughSeconds, exchange.caller.id)
+        let now: Int64 = exchange.member.time.roughSeconds
+        let author: String = exchange.caller.id
         return try await acting(permission) { (role, state) throws(CommandRefusal) in
             for change in changes { try role.check(change, in: state, at: now, by: author) }
             for change in changes { try RoleQuota.check(change, of: role.id, in: state, at: now) }

@@ -34,7 +34,8 @@ enum BackChannelLogout {
     private static func revoke(_ target: Revoke.Target, of token: LogoutToken, _ exchange: Exchange)
         async throws(ProposeError)
     {
-        let (member, view) = (exchange.member, exchange.member.view)
+        let member = exchange.member
+        let view = exchange.member.view
         if member.freshness(of: view).isFresh, SignOuts.isCovered(target, in: view.state, at: member.time.roughSeconds)
         {
             return

@@ -15,7 +15,8 @@ struct IssuerSettingsBody {
     let keys: IssuerKeyList?
 
     init(_ fields: Body<IssuerSettingsFields>, audiences: [String]?) throws(Problem) {
-        (self.fields, self.audiences) = (fields, audiences)
+        self.fields = fields
+        self.audiences = audiences
         do throws(CertificateFile.Flaw) {
             authorities = try fields.ca.map { (text) throws(CertificateFile.Flaw) in
                 text.isEmpty ? [] : try CertificateFile(sent: text).certificates.map(\.der)

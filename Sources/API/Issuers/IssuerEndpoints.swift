@@ -33,9 +33,8 @@ enum IssuerEndpoints {
             return Answer.sync(json(issuer)).with(.eTag, VersionCondition.tag(issuer.version))
         },
         .post(path, creation, reading: NewIssuerFields.self) { (exchange, body) async throws(Problem) in
-            let (name, settings) = (
-                body.name.lowercased(), try IssuerSettingsBody(body.settings, audiences: body.audiences)
-            )
+            let name = body.name.lowercased()
+            let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences)
             guard settings.allAudiences()?.isEmpty == false else {
                 throw body.problem(
                     \.audiences,
@@ -67,9 +66,8 @@ enum IssuerEndpoints {
             return .created(now(exchange, name), location: "\(path)/\(name)")
         },
         .patch(path + "/{name}", change, reading: IssuerChangeFields.self) { (exchange, body) async throws(Problem) in
-            let (settings, rules) = (
-                try IssuerSettingsBody(body.settings, audiences: body.audiences), try IssuerRule.all(in: body)
-            )
+            let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences)
+            let rules = try IssuerRule.all(in: body)
             let issuer = try named(exchange)
             let condition = try VersionCondition(exchange, version: issuer.version)
             var change = try await IssuerUpdate(exchange: exchange).change(of: issuer, to: settings)
@@ -96,7 +94,10 @@ enum IssuerEndpoints {
             let issuer = try named(exchange)
             let rule = try await exchange.propose(AddIssuerRule(new, to: issuer.name)).result.id
             return Answer.created(
-                Body<CreatedIssuerRuleFields> { ($0.name, $0.version) = (rule, new.version) }.json,
+                Body<CreatedIssuerRuleFields> {
+                    $0.name = rule
+                    $0.version = new.version
+                }.json,
                 location: "\(path)/\(issuer.name)/rules/\(rule)"
             )
             .noting(Notice.administratorRule, if: new.scopes.grantsAdministration && new.projects.isEmpty)
@@ -106,7 +107,8 @@ enum IssuerEndpoints {
             .sync(try IssuerRuleTest(body).result(for: try named(exchange), in: exchange.state).json)
         },
         .delete(path + "/{name}/rules/{rule}", ruleRemoval) { (exchange) async throws(Problem) in
-            let (issuer, rule) = (try named(exchange), exchange.parameter("rule").lowercased())
+            let issuer = try named(exchange)
+            let rule = exchange.parameter("rule").lowercased()
             if !exchange.query.isGiven("force", as: "true") { try checkNobodyGains(removing: rule, of: issuer) }
             _ = try await exchange.propose(RemoveIssuerRule(rule, of: issuer.name))
             return .sync(.object([:]))
@@ -179,10 +181,18 @@ enum IssuerEndpoints {
             $0.discoveryURL = issuer.discoveryURL
             $0.loginScopes = issuer.loginScopes
             $0.refreshSeconds = issuer.source == .file ? nil : issuer.refreshSeconds
-            $0.keys = issuer.keys.map { key in Body { ($0.id, $0.algorithm) = (key.keyID, key.algorithm?.rawValue) } }
+            $0.keys = issuer.keys.map { key in
+                Body {
+                    $0.id = key.keyID
+                    $0.algorithm = key.algorithm?.rawValue
+                }
+            }
             $0.staticKeys = StaticIssuerKeys.json(of: issuer).objectValue
             $0.skippedKeys = issuer.skippedKeys.map { key in
-                Body { ($0.reason, $0.otherUse) = (key.reason, key.isForOtherUse) }
+                Body {
+                    $0.reason = key.reason
+                    $0.otherUse = key.isForOtherUse
+                }
             }
             $0.audienceClaim = issuer.audienceClaim
             $0.subjectClaim = issuer.subjectClaim

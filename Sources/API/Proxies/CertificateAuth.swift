@@ -41,7 +41,8 @@ struct CertificateAuth {
         let header = try ForwardedCertificate.header(namedBy: head, after: Self.prefix)
         let query = head.queryRange == nil ? .none : try QueryParameters(head)
         try query.requireOnly(Self.parameters)
-        let (project, conditions) = (try query.value("project"), try Conditions(head, query))
+        let project = try query.value("project")
+        let conditions = try Conditions(head, query)
         if conditions.areMet(by: view) { return .now(try answer(header: header, project: project, view)) }
         if !request.connection.isUnix { try handler.limitStrangers(request) }
         return .later {

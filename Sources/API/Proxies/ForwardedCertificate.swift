@@ -39,7 +39,8 @@ enum ForwardedCertificate {
     private static let pemEnd = Array("-----END CERTIFICATE-----".utf8)
 
     private static func base64(in value: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
-        let (colon, dash) = (UInt8(ascii: ":"), UInt8(ascii: "-"))
+        let colon = UInt8(ascii: ":")
+        let dash = UInt8(ascii: "-")
         let first = value.prefix { $0 != UInt8(ascii: ",") }
         switch first.first {
         case colon:

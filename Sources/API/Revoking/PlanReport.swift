@@ -11,9 +11,10 @@ enum PlanReport {
     static func list(_ entries: [PlanEntry]) -> ([Body<PlanEntryFields>]?, Int64?) {
         let listed: [Body<PlanEntryFields>] = entries.prefix(PlanEntryFields.listedMax).map { entry in
             Body {
-                ($0.kind, $0.id, $0.summary, $0.command) = (
-                    entry.kind, entry.id.unlessEmpty, entry.summary, entry.remedy?.command
-                )
+                $0.kind = entry.kind
+                $0.id = entry.id.unlessEmpty
+                $0.summary = entry.summary
+                $0.command = entry.remedy?.command
             }
         }
         return (listed, entries.reduce(0) { $0 + Int64($1.count) })

@@ -31,7 +31,10 @@ struct RevocationRun {
             throw .badRequest("this is an API key and not an owner, so nothing was revoked; use `credence revoke KEY`")
         }
         var round: Round = try await Self.round(of: revocation, isApplied: false, exchange)
-        (self.revocation, self.exchange, before, after) = (revocation, exchange, round.plan, round.plan)
+        self.revocation = revocation
+        self.exchange = exchange
+        before = round.plan
+        after = round.plan
         for _ in 0..<Self.roundsMax where !isDryRun {
             for action in round.actions where action.items.isEmpty || itemChangesCount < Self.itemChangesMax {
                 try await apply(action)
@@ -47,7 +50,8 @@ struct RevocationRun {
         async throws(Problem) -> Round
     {
         try await exchange.offLoop { [member = exchange.member] in
-            let (view, now): (TokenView, Int64) = (member.view.tokens, member.time.roughSeconds)
+            let view: TokenView = member.view.tokens
+            let now: Int64 = member.time.roughSeconds
             let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: isApplied)
             var next: AccessRevocation = revocation
             let actions: [AccessRevocation.Action] = next.nextRound(in: view, at: now, plan: plan)

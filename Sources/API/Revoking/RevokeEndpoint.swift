@@ -61,9 +61,8 @@ enum RevokeEndpoint {
         if !request.dryRun {
             response.index = Int64(clamping: exchange.member.view.index.rawValue)
             response.effect = await exchange.effect(wait: request.wait)
-            (response.outcome, response.undoIDs) = (
-                isEnforced ? .revoked : .incomplete, runs.flatMap(\.undoIDs).unlessEmpty
-            )
+            response.outcome = isEnforced ? .revoked : .incomplete
+            response.undoIDs = runs.flatMap(\.undoIDs).unlessEmpty
         }
         response.remainder = PlanReport.remainder(
             runs.flatMap(\.after.stillWorks).distinct.filter { !ended.contains([$0.kind, $0.id]) })
@@ -74,9 +73,8 @@ enum RevokeEndpoint {
     private static func resolve(
         _ request: Body<RevokeRequestFields>, in view: TokenView, at now: Int64, roles: [RoleRecord]?
     ) throws(Problem) -> ([Match], Body<RevokeResultFields>) {
-        let (resolver, kind): (Resolver, Match.Kind?) = (
-            Resolver(in: view, at: now, roles: roles), request.kind.flatMap(Match.Kind.init)
-        )
+        let resolver = Resolver(in: view, at: now, roles: roles)
+        let kind: Match.Kind? = request.kind.flatMap(Match.Kind.init)
         func secrets(_ resolver: Resolver) -> [Match] {
             resolver.secrets(among: request.secrets ?? Resolver.candidates(in: request.text ?? "")).filter {
                 $0.kind == kind ?? $0.kind

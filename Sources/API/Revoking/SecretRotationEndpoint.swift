@@ -37,7 +37,10 @@ enum SecretRotationEndpoint {
         try await requireReachableKeyHolders(member)
         let before: TrustState = member.view.state
         let replaced: [EncryptedSecret] = before.encryptedSecrets.filter { SecretRotation.canReplace($0, in: before) }
-        var response = Body<SecretRotationResultFields> { ($0.outcome, $0.warnings) = (.planned, [diskWarning]) }
+        var response = Body<SecretRotationResultFields> {
+            $0.outcome = .planned
+            $0.warnings = [diskWarning]
+        }
         (response.stops, response.stopsCount) = PlanReport.list(
             replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) })
         if !request.dryRun {

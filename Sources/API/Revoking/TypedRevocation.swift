@@ -36,7 +36,8 @@ struct TypedRevocation: Sendable {
     }
 
     private init(_ exchange: Exchange) throws(Problem) {
-        (self.exchange, roles) = (exchange, RevokeEndpoint.roles(of: exchange))
+        self.exchange = exchange
+        roles = RevokeEndpoint.roles(of: exchange)
         request = try RevocationRequest(exchange.body(RevocationRequestFields.self))
         try request.requireNoAPIKey(in: exchange.view.tokens)
         if let end: Int64 = request.expiresAt, end <= exchange.member.time.roughSeconds {
@@ -79,7 +80,8 @@ struct TypedRevocation: Sendable {
         {
         case .accepted(let token), .rejected(_, let token?):
             changes = [RoleAccess(exchange: exchange).revocation(of: token, reason: request.reason)]
-            (match, tokens) = (.known(.token, id: token.tokenID, token: token), ([token.tokenID], []))
+            match = .known(.token, id: token.tokenID, token: token)
+            tokens = ([token.tokenID], [])
         case .rejected(let reason, nil):
             throw .field(
                 "token", "is not a valid token of this cluster (\(reason.rawValue)); use token_id to revoke by ID")
@@ -87,9 +89,11 @@ struct TypedRevocation: Sendable {
     }
 
     private mutating func add(tokens texts: [String], isList: Bool) {
-        let (view, now): (TokenView, Int64) = (exchange.view.tokens, exchange.member.time.roughSeconds)
+        let view: TokenView = exchange.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
         let list = TokenList(texts, in: view, at: now, roles: roles)
-        let (end, reason): (Int64?, String?) = (view.state.correctsTokenEnds ? request.expiresAt : nil, request.reason)
+        let end: Int64? = view.state.correctsTokenEnds ? request.expiresAt : nil
+        let reason: String? = request.reason
         tokens = (Array(list.ids.prefix(texts.count)), list.ambiguous)
         warnings = list.ambiguous.prefix(Resolver.suggestionsMax).map {
             "\(QuotedText.quoted(texts[$0])) is the name or the subject of tokens that still work. Revoke them with `credence revoke`."
@@ -150,7 +154,8 @@ struct TypedRevocation: Sendable {
                 throw error.afterPart(min(count, results.count * RevokeTokens.countMax), of: count)
             }
         }
-        let (id, index): (String, LogIndex) = (results.last?.result.id ?? "", results.map(\.index).max() ?? .zero)
+        let id: String = results.last?.result.id ?? ""
+        let index: LogIndex = results.map(\.index).max() ?? .zero
         var response = Body<RevocationResultFields>()
         // Version 0.1.0 ignored other values of the parameter, and an error would leave the token valid.
         let waits: Bool = request.waitsEverywhere || exchange.query.isGiven("wait", as: "everywhere")
@@ -167,10 +172,11 @@ struct TypedRevocation: Sendable {
 
     /// Adds what the member's state shows after the revocation.
     private func checked(_ committed: Body<RevocationResultFields>, mayScan: Bool) -> Body<RevocationResultFields> {
-        var (response, notes, entries): (Body<RevocationResultFields>, [String], [PlanEntry]?) = (
-            committed, warnings, []
-        )
-        let (view, now): (TokenView, Int64) = (exchange.member.view.tokens, exchange.member.time.roughSeconds)
+        var response: Body<RevocationResultFields> = committed
+        var notes: [String] = warnings
+        var entries: [PlanEntry]? = []
+        let view: TokenView = exchange.member.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
         if let tokens {
             response.confirmed = Int64(
                 tokens.ids.count(where: view.state.revokedTokens.contains) - tokens.ambiguous.count)
@@ -180,7 +186,8 @@ struct TypedRevocation: Sendable {
             if mayScan, view.state.namedTokens.count + view.state.certificates.count <= Self.credentialsMax {
                 let plan = RevocationPlan(
                     of: AccessRevocation(of: match, extent: .own, roles: roles), in: view, at: now, isApplied: true)
-                (entries, notes) = (plan.stillWorks, notes + plan.warnings)
+                entries = plan.stillWorks
+                notes = notes + plan.warnings
                 if match.kind == .owner {
                     notes += Resolver(in: view, at: now, roles: roles).warnings(forSubject: match.id)
                 }

@@ -11,7 +11,8 @@ enum Withdrawal {
         let record: BroadRevocationRecord? = try await exchange.latestView().state.broadRevocation(
             id: exchange.parameter("id"))
         _ = try await exchange.propose(WithdrawRevocation(id: exchange.parameter("id")))
-        let (view, now): (TokenView, Int64) = (exchange.member.view.tokens, exchange.member.time.roughSeconds)
+        let view: TokenView = exchange.member.view.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
         var result = Body<WithdrawalResultFields>()
         if let record {
             result.undone = RevocationDescription.broad(record).body(in: view.state)

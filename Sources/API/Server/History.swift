@@ -106,7 +106,9 @@ final class History: Sendable {
             each { $0.sizes.map { Int64(clamping: value($0)) } }
         }
         return Body<MetricsHistoryFields> {
-            ($0.member, $0.step, $0.from) = (member, step, first * step)
+            $0.member = member
+            $0.step = step
+            $0.from = first * step
             $0.accepted = each { Int64($0.accepted) }
             $0.refused = refused
             $0.answers = [
@@ -116,8 +118,10 @@ final class History: Sendable {
             $0.p50Us = each { $0.median.map(Int64.init) }
             $0.p99Us = each { $0.slowest.map(Int64.init) }
             $0.changes = each { Int64($0.changes) }
-            ($0.logBytes, $0.stateBytes) = (size(\.log), size(\.state))
-            ($0.auditBytes, $0.freeBytes) = (size(\.audit), size(\.free))
+            $0.logBytes = size(\.log)
+            $0.stateBytes = size(\.state)
+            $0.auditBytes = size(\.audit)
+            $0.freeBytes = size(\.free)
         }.json
     }
 }

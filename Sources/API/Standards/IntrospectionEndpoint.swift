@@ -76,7 +76,8 @@ struct IntrospectionEndpoint {
 
     private func describe(_ token: VerifiedToken, claims: RequestedClaims?) -> Body<IntrospectionFields> {
         var body = Body<IntrospectionFields>()
-        (body.active, body.tokenType) = (true, "Bearer")
+        body.active = true
+        body.tokenType = "Bearer"
         body.scope = token.scopes.text
         body.sub = token.subject
         body.username = token.subject

@@ -44,7 +44,8 @@ struct OAuthClient {
         choosesAudience = permitted.permits("admin")
         certificate = nil
         certificatesClaim = nil
-        (self.record, exchangeFrom) = (record, record.exchangeFrom ?? [])
+        self.record = record
+        exchangeFrom = record.exchangeFrom ?? []
     }
 
     /// A caller whose only credential is a token from a trusted external issuer.

@@ -39,7 +39,12 @@ struct OAuthError: Error, Equatable {
         .invalidClient,
         "client_assertion was already used or is revoked; sign a new one with a unique jti for each request")
 
-    var json: JSON { Body<OAuthErrorFields> { ($0.error, $0.errorDescription) = (code.rawValue, description) }.json }
+    var json: JSON {
+        Body<OAuthErrorFields> {
+            $0.error = code.rawValue
+            $0.errorDescription = description
+        }.json
+    }
 
     var answer: Answer {
         let status: HTTPResponse.Status =

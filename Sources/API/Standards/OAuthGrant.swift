@@ -51,7 +51,8 @@ struct OAuthGrant {
                 problem.status == .serviceUnavailable ? .temporarilyUnavailable : .invalidRequest, problem.message)
         }
         var answer = Body<OAuthTokenFields>()
-        (answer.accessToken, answer.tokenType) = (token.token, "Bearer")
+        answer.accessToken = token.token
+        answer.tokenType = "Bearer"
         answer.expiresIn = token.expiresAt - token.issuedAt
         answer.scope = token.scopes.joined(separator: " ")
         if case .exchange = request.grant {

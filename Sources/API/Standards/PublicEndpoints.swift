@@ -159,6 +159,10 @@ enum PublicEndpoints {
     }
 
     private static func health(_ status: String, warning: String? = nil) -> Answer {
-        .json(Body<HealthFields> { ($0.status, $0.warning) = (status, warning) }.json)
+        .json(
+            Body<HealthFields> {
+                $0.status = status
+                $0.warning = warning
+            }.json)
     }
 }

@@ -24,7 +24,8 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         var reader = try JSONObjectReader(json, context: path)
         for field in fields.all { try field.checkRequest(&reader) }
         try reader.finish(unknown: unknown)
-        (object, self.path) = (json.objectValue ?? [:], path)
+        object = json.objectValue ?? [:]
+        self.path = path
     }
 
     /// Reads a response of any version. It may have unknown fields and exceed this version's limits.
@@ -36,7 +37,10 @@ package struct Body<Declaration: Fields>: Sendable, Equatable {
         self.object = object
     }
 
-    init(checked object: JSONObject, path: String = "") { (self.object, self.path) = (object, path) }
+    init(checked object: JSONObject, path: String = "") {
+        self.object = object
+        self.path = path
+    }
 
     package static func == (one: Body, other: Body) -> Bool { one.object == other.object }
 

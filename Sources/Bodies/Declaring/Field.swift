@@ -15,7 +15,9 @@ package final class Field<Value: Sendable>: NamedField, FieldSource {
     /// - Parameter absent: the value of the field if a request omits it, or if an older member does not send it.
     ///   Without this value, a body that lacks the field is rejected.
     init(_ name: String, _ kind: FieldKind<Value>, _ summary: String? = nil, absent: Value? = nil) {
-        (self.name, self.kind, self.absent) = (name, kind, absent)
+        self.name = name
+        self.kind = kind
+        self.absent = absent
         definitions = [FieldDefinition(name, kind.form, summary, isAlwaysSent: true, isRequired: absent == nil)]
     }
 }
@@ -28,7 +30,8 @@ package final class OptionalField<Value: Sendable>: NamedField, FieldSource {
 
     /// - Parameter isDocumented: false for a field of a request that the OpenAPI document does not list.
     init(_ name: String, _ kind: FieldKind<Value>, _ summary: String? = nil, isDocumented: Bool = true) {
-        (self.name, self.kind) = (name, kind)
+        self.name = name
+        self.kind = kind
         definitions = [FieldDefinition(name, kind.form, summary, isDocumented: isDocumented)]
     }
 }
@@ -41,7 +44,8 @@ package final class NullableField<Value: Sendable>: NamedField, FieldSource {
 
     /// - Parameter mayBeOmitted: true if some responses do not set the field at all.
     init(_ name: String, _ kind: FieldKind<Value>, _ summary: String? = nil, mayBeOmitted: Bool = false) {
-        (self.name, self.kind) = (name, kind)
+        self.name = name
+        self.kind = kind
         definitions = [FieldDefinition(name, kind.nullable.form, summary, isAlwaysSent: !mayBeOmitted)]
     }
 }
@@ -66,8 +70,12 @@ struct FieldDefinition: Sendable {
         _ name: String, _ form: FieldForm, _ summary: String?, isAlwaysSent: Bool = false, isRequired: Bool = false,
         isDocumented: Bool = true
     ) {
-        (self.name, self.form, self.summary) = (name, form, summary)
-        (self.isAlwaysSent, self.isRequired, self.isDocumented) = (isAlwaysSent, isRequired, isDocumented)
+        self.name = name
+        self.form = form
+        self.summary = summary
+        self.isAlwaysSent = isAlwaysSent
+        self.isRequired = isRequired
+        self.isDocumented = isDocumented
     }
 
     var responseProperty: Schema.Property {

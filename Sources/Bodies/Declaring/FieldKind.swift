@@ -23,7 +23,8 @@ struct FieldKind<Value: Sendable>: Sendable {
         accepts: (@Sendable (JSON) -> Bool)? = nil, check: @escaping FieldForm.RequestCheck
     ) {
         form = FieldForm(schema: schema, accepts: accepts ?? { read($0) != nil }, checkRequest: check)
-        (self.read, self.write) = (read, write)
+        self.read = read
+        self.write = write
     }
 
     /// The same kind with another schema in the OpenAPI document.

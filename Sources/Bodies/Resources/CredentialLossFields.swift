@@ -14,7 +14,9 @@ package struct CredentialLossFields: Fields {
 extension Body<CredentialLossFields> {
     package init(_ loss: CredentialLoss) {
         self.init()
-        (self.apiKeys, self.tokens) = (Int64(loss.apiKeyCount), Int64(loss.tokenCount))
-        (self.certificates, self.permanent) = (Int64(loss.certificateCount), loss.isPermanent)
+        self.apiKeys = Int64(loss.apiKeyCount)
+        self.tokens = Int64(loss.tokenCount)
+        self.certificates = Int64(loss.certificateCount)
+        self.permanent = loss.isPermanent
     }
 }

@@ -34,10 +34,12 @@ struct StateApplier {
     mutating func publish(_ update: StateUpdate) {
         let previous = shared.view
         var distrusted: Set<String> = []
-        var (hasNewCluster, hasNewMembers) = (true, true)
+        var hasNewCluster = true
+        var hasNewMembers = true
         switch update.source {
         case .entries(let changes, let collections):
-            (hasNewCluster, hasNewMembers) = (collections.contains(.cluster), collections.contains(.members))
+            hasNewCluster = collections.contains(.cluster)
+            hasNewMembers = collections.contains(.members)
             if hasNewCluster { followDataKey(update) }
             updateKeys(to: update.state, changes: changes, collections: collections)
             distrusted = Set(changes.lazy.compactMap(\.distrustedCertificate))

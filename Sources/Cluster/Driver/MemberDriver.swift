@@ -63,7 +63,8 @@ actor MemberDriver {
     func stop() {
         tickTimer?.cancel()
         batchTimer?.cancel()
-        (tickTimer, batchTimer) = (nil, nil)
+        tickTimer = nil
+        batchTimer = nil
         handle(.stop)
         transport.closeAll()
     }

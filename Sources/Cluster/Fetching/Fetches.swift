@@ -30,7 +30,8 @@ struct Fetches: Sendable {
     /// - Returns: Nil if the issuer has no key URL, or was asked less than `IssuerFetch.askSecondsMin` ago.
     func keyRefresh(for name: String) -> KeyRefresh? {
         guard let issuer = shared.view.state.issuers[name], issuer.source != .file else { return nil }
-        let (now, records) = (shared.time.roughSeconds, shared.fetchRecords)
+        let now = shared.time.roughSeconds
+        let records = shared.fetchRecords
         return records.keyRefreshes.withLock { refreshes in
             if let refresh = refreshes[name] { return refresh }
             guard issuer.fetch.isAsked || issuer.fetch.mayAsk(at: now) else { return nil }

@@ -11,7 +11,8 @@ extension Member {
         requestID: RequestID?
     ) async throws(MintFailure) -> RecordToken {
         var request: MintRequest = request
-        (request.trace, request.roleID) = (actor.trace, actor.role?.id)
+        request.trace = actor.trace
+        request.roleID = actor.role?.id
         let record: RecordToken = try await afterRevocation { [request] (view, now) throws(MintError) in
             try APIKeyMinter.record(request, secret: secret, metadata: metadata, in: view.tokens, now: now)
         }

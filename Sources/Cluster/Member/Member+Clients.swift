@@ -34,7 +34,8 @@ extension Member {
             id: OAuthClientID.of(random: Hex.encode(SecureRandom.bytes(OAuthClientID.randomByteCount))),
             secret: ClientSecret.make())
         var new = client
-        (new.id, new.secretHash) = (grant.id, ClientSecretHash.of(grant.secret))
+        new.id = grant.id
+        new.secretHash = ClientSecretHash.of(grant.secret)
         let committed = try await propose(new, by: actor, requestID: requestID)
         // On a retry, the first request has already been applied, and its secret cannot be recovered.
         guard committed.result.id == grant.id else { throw .refused(ClientSecret.isGone) }

@@ -27,7 +27,8 @@ package struct RebuildPlan: Sendable {
         lastIndex = history.kept.applied.index.rawValue
         changedAt = before.appliedAtMilliseconds / 1_000
         replayedCount = history.keptEntries.count
-        (grants, undone) = (history.grants, history.undone)
+        grants = history.grants
+        undone = history.undone
         let keys: KeyRing = KeyRing.of(before, unseal: { _ in nil }, unsealImported: { _ in nil })
         loss = CredentialLoss(
             from: TokenView(state: before, keys: keys), to: TokenView(state: rebuilding.state, keys: keys),

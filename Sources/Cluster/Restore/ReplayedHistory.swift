@@ -40,7 +40,9 @@ struct ReplayedHistory {
     private(set) var undone: [LoggedChange] = []
 
     init(_ entries: [Entry], after start: Replay, until limit: ReplayLimit? = nil) throws(StartError) {
-        (kept, decryptable, latest) = (start, start.state, start.state)
+        kept = start
+        decryptable = start.state
+        latest = start.state
         keptEntries = Array(entries.prefix(try Self.count(of: entries, after: start, until: limit)))
         for entry in keptEntries {
             for applied in try kept.apply([entry]).commands {

@@ -28,9 +28,10 @@ struct RestoredSecrets {
     private static let reason: String = "the restore replaced the cluster's secrets"
 
     init(_ history: ReplayedHistory, cluster: ClusterRecord, backupCustody: KeyCustody, isTestCopy: Bool) throws {
-        (self.history, self.cluster, self.backupCustody, self.isTestCopy) = (
-            history, cluster, backupCustody, isTestCopy
-        )
+        self.history = history
+        self.cluster = cluster
+        self.backupCustody = backupCustody
+        self.isTestCopy = isTestCopy
         let latestKeyID: [UInt8]? = history.latest.cluster?.dataKeyID
         let undoesRotation: Bool = latestKeyID != cluster.dataKeyID
         compromised =
@@ -41,7 +42,8 @@ struct RestoredSecrets {
             ? nil : Self.key(ofAuthority: cluster.caCertificate, history, backupCustody)
         hasLostAuthority = known == nil
         if let known, !isTestCopy {
-            (authority, authorityKey) = (try Certificate(der: cluster.caCertificate), try PrivateKey(pkcs8: known))
+            authority = try Certificate(der: cluster.caCertificate)
+            authorityKey = try PrivateKey(pkcs8: known)
         } else {
             (authority, authorityKey) = try AuthorityRotation.generate(
                 clusterID: cluster.id, at: WallClock.nowSeconds())

@@ -147,9 +147,10 @@ package actor SuccessorSearch {
         guard let target = try? HostPort(parsing: address),
             let context = try? TLSContext.client(identity: nil, alpn: ["http/1.1"], verification: .custom { _ in true })
         else { return nil }
-        let (identity, state, name, isSuperseded) = (
-            member.identity, member.view.state, member.name, member.isSuperseded
-        )
+        let identity = member.identity
+        let state = member.view.state
+        let name = member.name
+        let isSuperseded = member.isSuperseded
         let endpoint = HTTPEndpoint.tls(host: target.host, port: target.port, context, serverName: nil)
         let client = HTTPClient(loop: loop, bodyBytesMax: Self.responseBytesMax)
         let response: ClientResponse? = try? await client.send(to: endpoint, timeout: timeout) { channelBinding in

@@ -12,7 +12,8 @@ final class PeerKeyFilter: Sendable {
     /// The key of a removed member also passes, so that the member can be notified of its removal.
     func admits(_ key: [UInt8], _ shared: SharedMemberState) -> Bool {
         if introducedKeys.withLock({ $0.contains(key) }) { return true }
-        let (state, own) = (shared.view.state, shared.identity.id)
+        let state = shared.view.state
+        let own = shared.identity.id
         if !state.hasOrHad(member: own), shared.bootstrapPeers.contains(where: { $0.publicKey == key }) { return true }
         return state.member(publicKey: key).map { $0.id != own } ?? (state.removedMember(publicKey: key) != nil)
     }

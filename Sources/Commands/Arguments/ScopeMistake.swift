@@ -16,10 +16,12 @@ enum ScopeMistake {
 
     /// Whether the strings differ by at most one insertion, deletion, substitution or swap of adjacent letters.
     static func isNear(_ text: String, _ word: String) -> Bool {
-        let (text, word) = (Array(text), Array(word))
+        let text = Array(text)
+        let word = Array(word)
         guard abs(text.count - word.count) <= 1 else { return false }
         let same = zip(text, word).prefix { $0 == $1 }.count
-        let (rest, other) = (text[same...], word[same...])
+        let rest = text[same...]
+        let other = word[same...]
         if rest.isEmpty, other.isEmpty { return true }
         if rest.dropFirst() == other || rest == other.dropFirst() || rest.dropFirst() == other.dropFirst() {
             return true

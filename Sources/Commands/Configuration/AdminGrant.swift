@@ -15,7 +15,8 @@ enum AdminGrant {
         case .roles, .certificates: return false
         case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
         case .clients:
-            let (before, after): ([String], [String]) = (old.texts("audiences"), new.texts("audiences"))
+            let before: [String] = old.texts("audiences")
+            let after: [String] = new.texts("audiences")
             return !before.isEmpty && (after.isEmpty || !Set(after).isSubset(of: before))
         case .issuers:
             return issuerTrustFields.contains { old.values[$0] != new.values[$0] }

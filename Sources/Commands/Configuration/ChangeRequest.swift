@@ -11,7 +11,8 @@ struct ChangeRequest: Sendable {
 
     var rehearsalStep: JSON {
         var step = Body<RehearsalStepFields>()
-        (step.method, step.target) = (method.rawValue, path)
+        step.method = method.rawValue
+        step.target = path
         step.body = body
         return step.json
     }

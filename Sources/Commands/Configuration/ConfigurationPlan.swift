@@ -70,7 +70,8 @@ struct ConfigurationPlan {
 
     private mutating func planSettings(_ file: TrustConfiguration) {
         var merged: JSONObject = cluster.configuration.settings
-        var (old, new): (JSONObject, JSONObject) = (JSONObject(), JSONObject())
+        var old = JSONObject()
+        var new = JSONObject()
         for setting in file.settings.members where merged[setting.name] != setting.value {
             // A member that does not know a setting behaves as its default says.
             let usual: JSON? = ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] }

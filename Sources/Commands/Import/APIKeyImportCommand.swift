@@ -144,8 +144,14 @@ struct APIKeyImportCommand: Verb {
     private func send(_ all: APIKeyBatches, isDryRun: Bool, to remote: Remote) async throws(CommandFailure) -> (
         Counts, Counts
     ) {
-        var (keys, done): (APIKeyBatches, Int) = (all, 0)
-        var sum = Counts { ($0.imported, $0.alreadyStored, $0.revoked, $0.expired) = (0, 0, 0, 0) }
+        var keys: APIKeyBatches = all
+        var done: Int = 0
+        var sum = Counts {
+            $0.imported = 0
+            $0.alreadyStored = 0
+            $0.revoked = 0
+            $0.expired = 0
+        }
         var part: Counts = sum
         let progress = Progress(isDryRun ? "checking" : "importing", of: keys.count)
         defer { progress.end() }
@@ -154,7 +160,8 @@ struct APIKeyImportCommand: Verb {
             let batch: [JSON] = keys.next(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
             var request: JSONObject = Body<APIKeyImportFields> {
                 // Only the last request needs to wait, because log entries take effect in order.
-                ($0.wait, $0.role) = (done + batch.count == keys.count ? "everywhere" : "committed", role)
+                $0.wait = done + batch.count == keys.count ? "everywhere" : "committed"
+                $0.role = role
                 if update { $0.update = true }
                 if isDryRun { $0.dryRun = true }
             }.object

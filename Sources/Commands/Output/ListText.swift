@@ -10,7 +10,8 @@ struct ListText<Item: Fields> {
     var rows: [String] = []
 
     init(_ format: OutputFormat, columns: [Table.Column<Body<Item>>]) {
-        (self.format, self.columns) = (format, columns)
+        self.format = format
+        self.columns = columns
     }
 
     func row(_ item: Body<Item>) -> String {

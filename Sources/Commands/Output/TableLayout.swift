@@ -23,7 +23,9 @@ package struct TableLayout {
         var width: Int
 
         init(_ cells: [String], _ fit: Fit) {
-            (self.cells, self.fit, width) = (cells, fit, cells.lazy.map(\.count).max() ?? 0)
+            self.cells = cells
+            self.fit = fit
+            width = cells.lazy.map(\.count).max() ?? 0
         }
 
         var isEmpty: Bool { cells.count > 1 && cells.dropFirst().allSatisfy { $0.isEmpty || $0 == "-" } }
@@ -91,7 +93,8 @@ package struct TableLayout {
             return isCut ? [Self.abridged(cell, column.width - 1) + "…"] : Self.wrapped(cell, column.width)
         }
         return (0..<(cells.map(\.count).max() ?? 1)).map { number in
-            var (line, padding): (String, Int) = ("", 0)
+            var line: String = ""
+            var padding: Int = 0
             for (cell, column) in zip(cells, columns) {
                 let text: String = number < cell.count ? cell[number] : ""
                 if !text.isEmpty {

@@ -33,7 +33,10 @@ extension Remote {
             var body = Body<ClusterTimeFields>()
             if status[\.time] != nil { body.time = status.time }
             body.members = status.members.map { member in
-                Body { ($0.name, $0.useReportedAt) = (member.name, member.useReportedAt) }
+                Body {
+                    $0.name = member.name
+                    $0.useReportedAt = member.useReportedAt
+                }
             }
             return body
         } catch {

@@ -61,7 +61,8 @@ struct CertificateRenewCommand: Verb {
         var isRenewed: Bool = false
         if let key = nextKey, Self.belongs(key, to: current) {
             try files.install(current, key)
-            (nextKey, isRenewed) = (nil, true)
+            nextKey = nil
+            isRenewed = true
         }
         var schedule: RenewalSchedule
         if let earlier, earlier.certificate == current {

@@ -16,7 +16,8 @@ enum FileAccess {
         if original < 0, errno == ENOENT { return giveToOwner(ofDirectory: model.directoryStatus, file) }
         guard original >= 0 else { throw .system("read", model.path) }
         defer { close(original) }
-        var (wanted, actual) = (stat(), stat())
+        var wanted = stat()
+        var actual = stat()
         guard unsafe fstat(original, &wanted) == 0, unsafe fstat(file, &actual) == 0 else {
             throw .system("read", model.path)
         }

@@ -19,7 +19,8 @@ struct FileLocation: Equatable {
             guard opened >= 0 else { throw .system("open the directory of", path) }
             var found = stat()
             unsafe fstat(opened, &found)
-            (descriptor, status) = (opened, found)
+            descriptor = opened
+            status = found
         }
 
         deinit { close(descriptor) }
@@ -38,7 +39,10 @@ struct FileLocation: Equatable {
         return unsafe fstatat(directory, name, &found, AT_SYMLINK_NOFOLLOW) == 0 ? found : nil
     }
 
-    private init(path: String, parent: Directory) { (self.path, self.parent) = (path, parent) }
+    private init(path: String, parent: Directory) {
+        self.path = path
+        self.parent = parent
+    }
 
     /// A link that belongs to another user must lead to a file of that user. Otherwise the user could make this process
     /// overwrite any file.

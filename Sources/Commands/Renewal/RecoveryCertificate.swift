@@ -12,7 +12,8 @@ struct RecoveryCertificate {
     func remote(_ connection: ConnectionOptions) -> Remote? {
         guard let path: String = try? location().path, PrivateFile.exists(path) else { return nil }
         var options: ConnectionOptions = connection
-        (options.clientCertificate, options.clientKey) = (path, keyPath)
+        options.clientCertificate = path
+        options.clientKey = keyPath
         return try? options.remote()
     }
 

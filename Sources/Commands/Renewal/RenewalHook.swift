@@ -34,7 +34,8 @@ struct RenewalHook: ParsableArguments {
         guard unsafe posix_spawnattr_init(&attributes) == 0 else { return nil }
         defer { unsafe posix_spawnattr_destroy(&attributes) }
         // A child inherits blocked and ignored signals, and this process has both.
-        var (none, pipe) = (sigset_t(), sigset_t())
+        var none = sigset_t()
+        var pipe = sigset_t()
         unsafe sigemptyset(&none)
         unsafe sigemptyset(&pipe)
         unsafe sigaddset(&pipe, SIGPIPE)

@@ -9,7 +9,8 @@ struct RenewalOutcome {
     let dueAt: Int64
 
     func show(as format: OutputFormat) {
-        let (expiry, due) = (RFC3339.text(expiresAt), RFC3339.text(dueAt))
+        let expiry = RFC3339.text(expiresAt)
+        let due = RFC3339.text(dueAt)
         let json: JSON = ["renewed": .bool(isRenewed), "expires_at": .string(expiry), "renew_at": .string(due)]
         if let text = format.text(of: json) { return Terminal.out(text) }
         Terminal.error(

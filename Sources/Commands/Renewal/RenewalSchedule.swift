@@ -49,7 +49,8 @@ struct RenewalSchedule {
         if response.status == .forbidden, let recovering: Remote = RecoveryCertificate(files).remote(connection),
             let second: ClientResponse = try? await Self.ask(recovering), second.status == .ok
         {
-            (remote, response) = (recovering, second)
+            remote = recovering
+            response = second
         }
         if let rejection: CommandFailure = Self.rejection(in: response) { throw rejection }
         guard response.status == .ok else {

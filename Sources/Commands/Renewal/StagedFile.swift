@@ -17,7 +17,8 @@ final class StagedFile {
         try Self.requireReplaceable(location)
         let temporary: FileLocation = location.appending(".staged")
         try Self.write(bytes, to: temporary, like: model)
-        (self.location, self.temporary) = (location, temporary)
+        self.location = location
+        self.temporary = temporary
     }
 
     /// Follows symbolic links in both paths.

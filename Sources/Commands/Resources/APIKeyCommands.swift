@@ -68,7 +68,9 @@ extension TokenCommand {
         func perform() async throws(CommandFailure) {
             guard !disable || !enable else { throw .usage("pass either --disable or --enable") }
             var body = Body<APIKeyChangeFields> {
-                ($0.name, $0.role, $0.disabled) = (name, role, disable || enable ? disable : nil)
+                $0.name = name
+                $0.role = role
+                $0.disabled = disable || enable ? disable : nil
             }
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
             if !audience.isEmpty { body.audience = audience }

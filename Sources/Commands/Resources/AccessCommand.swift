@@ -61,7 +61,10 @@ extension AccessCommand {
         func perform() async throws(CommandFailure) {
             try options.checkWait()
             guard since == nil || withDescendants else { throw .usage("--since requires --with-descendants") }
-            var body = Body<AccessRevocationRequestFields> { ($0.of, $0.withDescendants) = (holder, withDescendants) }
+            var body = Body<AccessRevocationRequestFields> {
+                $0.of = holder
+                $0.withDescendants = withDescendants
+            }
             body.since = try await Moment.since(since, at: options.connection)
             let removal = AccessRemoval(options: options)
             try await removal.requireSupport()

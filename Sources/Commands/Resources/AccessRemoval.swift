@@ -43,7 +43,11 @@ struct AccessRemoval {
             try await check(target, of: holder, after: first)
             return try options.checkEffect(first.effect)
         }
-        let answer = try await run(Body { ($0.of, $0.onlyDescendants) = (holder, true) })
+        let answer = try await run(
+            Body {
+                $0.of = holder
+                $0.onlyDescendants = true
+            })
         try Self.checkSpelling(of: target, among: answer.remaining)
         try options.checkEffect(answer.effect)
         _ = showWhatRemains(after: answer, of: holder)

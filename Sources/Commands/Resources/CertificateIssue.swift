@@ -12,7 +12,8 @@ struct CertificateIssue {
 
     /// Creates `BASE.key`, readable only by the current user.
     init(base: String) throws(CommandFailure) {
-        (keyPath, certificatePath) = (base + ".key", base + ".crt")
+        keyPath = base + ".key"
+        certificatePath = base + ".crt"
         guard !PrivateFile.exists(certificatePath) else {
             throw .refused("\(certificatePath) already exists; choose a different --out")
         }

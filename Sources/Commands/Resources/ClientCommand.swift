@@ -91,7 +91,9 @@ extension ClientCommand {
             }
             if exists { return }
             let body = Body<NewOAuthClientFields> {
-                ($0.name, $0.scopes, $0.limits) = (name, ClientCommand.names(scopes), limits.body)
+                $0.name = name
+                $0.scopes = ClientCommand.names(scopes)
+                $0.limits = limits.body
             }
             try ClientCommand.show(await connection.remote().post(ClientCommand.path, body.object), connection)
             await UnknownRoleWarning.print(for: ClientCommand.names(scopes), try connection.remote())

@@ -69,7 +69,9 @@ extension ClusterCommand {
         /// An older member ignores fields that it does not know, and its token would hand a verifier all keys.
         private func operation(_ remote: Remote) async throws(CommandFailure) -> Body<OperationFields> {
             let body = Body<JoinTokenRequestFields> {
-                ($0.serverName, $0.verifier, $0.replicas) = (name, verifier ? true : nil, replicas)
+                $0.serverName = name
+                $0.verifier = verifier ? true : nil
+                $0.replicas = replicas
                 $0.ephemeral = ephemeral ? true : nil
             }
             let operation = try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)

@@ -25,7 +25,8 @@ struct DeclareGoneCommand: Verb {
         let remote: Remote = try connection.remote()
         try await remote.requireVersion(minor: 5, alternative: "skip this step")
         let request = Body<PreviousMembersRequestFields> {
-            ($0.names, $0.discardRevocations) = (all ? nil : names, discardRevocations)
+            $0.names = all ? nil : names
+            $0.discardRevocations = discardRevocations
         }
         let result: JSON = try await remote.post("/1.0/cluster/declare-gone", request.object)
         if let text = connection.format.text(of: result) { return Terminal.out(text) }

@@ -101,7 +101,10 @@ extension IssuerCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            var body = Body<NewIssuerFields> { ($0.name, $0.issuer) = (name, issuer) }
+            var body = Body<NewIssuerFields> {
+                $0.name = name
+                $0.issuer = issuer
+            }
             if !settings.audiences.isEmpty { body.audiences = settings.audiences }
             body.settings = try settings.body()
             guard body.audiences != nil || settings.clientID != nil else {
@@ -222,7 +225,8 @@ extension IssuerCommand {
 
             func perform() async throws(CommandFailure) {
                 var body = Body<NewIssuerRuleFields>()
-                (body.match, body.scopes) = (try Self.claims(matches), ClientCommand.names(scopes))
+                body.match = try Self.claims(matches)
+                body.scopes = ClientCommand.names(scopes)
                 if let name { body.name = name }
                 if !audience.isEmpty { body.audiences = audience }
                 if !projects.isEmpty { body.projects = ClientCommand.names(projects) }

@@ -31,9 +31,9 @@ struct IssuerRuleTestCommand: Verb {
         if !matches.isEmpty {
             let claims: JSONObject = try IssuerCommand.RuleCommand.Add.claims(matches)
             body.rule = Body {
-                ($0.match, $0.scopes, $0.projects) = (
-                    claims, ClientCommand.names(scopes), ClientCommand.names(projects)
-                )
+                $0.match = claims
+                $0.scopes = ClientCommand.names(scopes)
+                $0.projects = ClientCommand.names(projects)
             }
         }
         let result: Body<IssuerTestResultFields> = try await connection.remote().post(

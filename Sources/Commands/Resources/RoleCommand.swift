@@ -140,7 +140,8 @@ extension RoleCommand {
                     "--allow is required; pass one or more of tokens, certificates, revoke, audit, backup and introspect"
                 )
             }
-            (body.name, body.allow) = (name, allow)
+            body.name = name
+            body.allow = allow
             let remote: Remote = try connection.remote()
             let exists: Bool = try await existing.skips("a role named \(name)", connection.format) {
                 () async throws(CommandFailure) in

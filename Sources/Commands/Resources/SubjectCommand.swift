@@ -51,7 +51,11 @@ struct SubjectCommand: Noun {
         func send(_ verb: String) async throws(CommandFailure) {
             let remote: Remote = try connection.remote()
             try await remote.requireVersion(minor: 5, alternative: "upgrade this one")
-            let body = Body<SuspensionRequestFields> { ($0.subject, $0.reason, $0.unseen) = (subject, reason, unseen) }
+            let body = Body<SuspensionRequestFields> {
+                $0.subject = subject
+                $0.reason = reason
+                $0.unseen = unseen
+            }
             let result: Body<SuspensionResultFields> = try await remote.postLong("/1.0/subjects/" + verb, body.object)
                 .decoded(as: SuspensionResultFields.self)
             if let text: String = connection.format.text(of: result.json) { Terminal.out(text) }

@@ -35,8 +35,13 @@ extension TrustCommand {
                 return try await resources.unusedToken(for: name) { $0.request?.name }
             }
             if exists { return }
-            var body = Body<NewCertificateFields> { ($0.entry.name, $0.entry.type, $0.token) = (name, "client", true) }
-            (body.entry.restricted, body.entry.projects) = (conditions.restricted, conditions.projectNames)
+            var body = Body<NewCertificateFields> {
+                $0.entry.name = name
+                $0.entry.type = "client"
+                $0.token = true
+            }
+            body.entry.restricted = conditions.restricted
+            body.entry.projects = conditions.projectNames
             conditions.warnIfUnrestricted()
             let metadata = try await connection.remote().post("/1.0/certificates", body.object).decoded(
                 as: OperationFields.self

@@ -80,7 +80,10 @@ extension TrustCommand {
         private func issue(_ request: String, _ remote: Remote) async throws(CommandFailure) -> Body<
             IssuedCertificateFields
         > {
-            var body = Body<IssueRequestFields> { ($0.name, $0.request.certificateRequest) = (name, request) }
+            var body = Body<IssueRequestFields> {
+                $0.name = name
+                $0.request.certificateRequest = request
+            }
             guard days == nil || expiresIn == nil else { throw .usage("pass only one of --days and --expires-in") }
             if let expiresIn { body.expiresIn = try Lifetime.seconds(expiresIn, option: "--expires-in") }
             if renewable { body.renewable = true }
@@ -92,7 +95,8 @@ extension TrustCommand {
                 }
             }
             body.description = description
-            (body.restricted, body.projects) = (conditions.restricted, conditions.projectNames)
+            body.restricted = conditions.restricted
+            body.projects = conditions.projectNames
             conditions.warnIfUnrestricted()
             return try await remote.post("/1.0/certificates/issue", body.object).decoded(
                 as: IssuedCertificateFields.self)

@@ -105,8 +105,10 @@ extension TrustCommand {
             let remote = try connection.remote()
             var body = Body<NewCertificateFields>()
             (body.entry.type, body.entry.certificate) = (type, try FileArgument.client(file))
-            (body.entry.name, body.entry.description) = (name, description)
-            (body.entry.restricted, body.entry.projects) = (conditions.restricted, conditions.projectNames)
+            body.entry.name = name
+            body.entry.description = description
+            body.entry.restricted = conditions.restricted
+            body.entry.projects = conditions.projectNames
             conditions.warnIfUnrestricted()
             let exists = try await existing.skips("an entry for this certificate", connection.format) {
                 () async throws(CommandFailure) in
@@ -190,10 +192,13 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             var body = Body<CertificateChangeFields> {
-                ($0.entry.name, $0.entry.description, $0.renewable) = (name, description, renewable)
+                $0.entry.name = name
+                $0.entry.description = description
+                $0.renewable = renewable
             }
             if let certificate { body.entry.certificate = try FileArgument.client(certificate) }
-            (body.entry.restricted, body.entry.projects) = (conditions.restricted, conditions.projectNames)
+            body.entry.restricted = conditions.restricted
+            body.entry.projects = conditions.projectNames
             guard !body.object.isEmpty else {
                 throw .usage(
                     "nothing to change; pass --name, --description, --restricted, --no-restricted, --project, --renewable, --no-renewable or --certificate"

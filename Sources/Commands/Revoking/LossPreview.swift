@@ -35,7 +35,9 @@ package struct LossPreview {
     {
         var request = Body<RehearsalRequestFields>()
         request.steps = []
-        (request.revokeEverything, request.before, request.keepAPIKeys) = (true, before, keepsAPIKeys)
+        request.revokeEverything = true
+        request.before = before
+        request.keepAPIKeys = keepsAPIKeys
         return await rehearsed(request, at: remote)
     }
 

@@ -27,7 +27,8 @@ struct RevocationInput {
         let isOld: Bool = try await remote.olderVersion(than: 5) != nil
         var request: Request = with(
             text: isOld || pem.utf8.count > JWSCompact.bytesMax ? try FileArgument.fingerprint(argument) : pem)
-        (request.kind, request.unseen) = ("certificate", true)
+        request.kind = "certificate"
+        request.unseen = true
         return request
     }
 
@@ -78,7 +79,14 @@ extension Remote {
 
     /// The credentials of one kind that a text identifies. Nil if the member runs a version before 0.4.0.
     func matches(of text: String, kind: String) async throws(CommandFailure) -> [Body<CredentialMatchFields>]? {
-        do throws(CommandFailure) { return try await plan(Body { ($0.text, $0.kind) = (text, kind) }).matches } catch {
+        do throws(CommandFailure) {
+            return try await plan(
+                Body {
+                    $0.text = text
+                    $0.kind = kind
+                }
+            ).matches
+        } catch {
             guard error.code == .unknownRoute else { throw error }
             return nil
         }

@@ -55,9 +55,11 @@ struct RevokeCredentialCommand: Verb {
         try await remote.requireVersion(
             minor: 4, alternative: "use `credence access revoke` or `credence token revoke`")
         var request = Request {
-            ($0.withDescendants, $0.unseen, $0.dryRun, $0.kind, $0.reason) = (
-                withDescendants, unseen, dryRun, kind, reason
-            )
+            $0.withDescendants = withDescendants
+            $0.unseen = unseen
+            $0.dryRun = dryRun
+            $0.kind = kind
+            $0.reason = reason
         }
         request.since = try await Moment.since(since, at: connection)
         request = try await RevocationInput(remote: remote, base: request).request(for: text)
@@ -72,7 +74,9 @@ struct RevokeCredentialCommand: Verb {
             // The text could match something else by now. Secrets of tokens are sent again, because they may not be stored.
             var next: Request = request
             if match.kind != "token" || match.matchedBy != "secret" {
-                (next.text, next.secrets, next.unseen) = (match.id, nil, true)
+                next.text = match.id
+                next.secrets = nil
+                next.unseen = true
             }
             next.kind = match.kind
             for _ in 0..<AccessRemoval.requestsMax {

@@ -29,7 +29,10 @@ struct RotateSecretsCommand: Verb {
         if !dryRun, !yes, Terminal.isInteractive {
             try Terminal.confirm("Revoke all tokens and replace the cluster CA?")
         }
-        let request = Body<SecretRotationRequestFields> { ($0.since, $0.dryRun) = (start, dryRun) }
+        let request = Body<SecretRotationRequestFields> {
+            $0.since = start
+            $0.dryRun = dryRun
+        }
         let result: Body<SecretRotationResultFields> = try await remote.postLong(
             "/1.0/cluster/rotate-secrets", request.object
         ).decoded(as: SecretRotationResultFields.self)

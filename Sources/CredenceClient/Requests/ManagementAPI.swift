@@ -8,13 +8,15 @@ struct ManagementAPI: Sendable {
         self.failover = failover
         switch credentials.kind {
         case .connection:
-            (fixedToken, tokenSource) = (nil, nil)
+            fixedToken = nil
+            tokenSource = nil
         case .token(let token):
             guard token.fitsInHeader else {
                 throw CredenceError(
                     .invalidConfiguration, "the bearer token is empty, too long, or contains a space or a line break")
             }
-            (fixedToken, tokenSource) = (token, nil)
+            fixedToken = token
+            tokenSource = nil
         case .client(let id, let secret, let scopes, let audiences):
             fixedToken = nil
             tokenSource = try CredenceClient.TokenSource(

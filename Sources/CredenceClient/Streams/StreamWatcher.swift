@@ -104,7 +104,8 @@ final class StreamWatcher: Sendable, CustomReflectable {
                     return
                 }
                 _ = update(query, id) { watch in
-                    (watch.validUntil, watch.lastFailure) = (max(watch.validUntil, decision.validUntil), nil)
+                    watch.validUntil = max(watch.validUntil, decision.validUntil)
+                    watch.lastFailure = nil
                     return nil
                 }
             } catch {

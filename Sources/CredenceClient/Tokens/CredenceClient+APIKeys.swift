@@ -128,7 +128,8 @@ private struct IssuedAPIKeyBody: Decodable {
 
     var key: CredenceClient.IssuedAPIKey {
         var key = CredenceClient.IssuedAPIKey(key: token, id: id, expiresAt: expiresAt?.asExpiry)
-        (key.previousSecrets, key.isEffectiveEverywhere) = (previousSecrets ?? [], effectiveEverywhere)
+        key.previousSecrets = previousSecrets ?? []
+        key.isEffectiveEverywhere = effectiveEverywhere
         return key
     }
 }

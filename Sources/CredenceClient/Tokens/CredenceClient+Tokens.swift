@@ -164,7 +164,8 @@ struct StoredTokenBody: Decodable {
         var details = CredenceClient.APIKeyDetails(
             lastFour: lastFour, audiences: audience ?? [], metadata: metadata ?? [:],
             previousExpiresAt: previousExpiresAt)
-        (details.previousSecrets, details.isDisabled) = (previousSecrets ?? [], disabled == true)
+        details.previousSecrets = previousSecrets ?? []
+        details.isDisabled = disabled == true
         var token = CredenceClient.StoredToken(
             id: id, name: name, subject: subject, scopes: scopes, createdAt: createdAt, createdBy: createdBy,
             expiresAt: expiresAt?.asExpiry ?? .distantFuture, isRevoked: revoked, role: role,

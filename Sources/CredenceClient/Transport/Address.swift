@@ -27,7 +27,9 @@ extension CredenceClient {
         /// An error names the position and not the text, because a URL can contain a password.
         init(_ text: String, position: Int) throws {
             if text.hasPrefix("unix:"), text.count > "unix:".count {
-                (scheme, authority, socketPath) = ("http", "localhost", String(text.dropFirst("unix:".count)))
+                scheme = "http"
+                authority = "localhost"
+                socketPath = String(text.dropFirst("unix:".count))
                 return
             }
             guard let url = URLComponents(string: text), let scheme = url.scheme?.lowercased(),

@@ -56,8 +56,10 @@ package enum ProxyHeader: Equatable, Sendable {
         func number(at offset: Int, count: Int) -> UInt64 {
             bytes[offset..<offset + count].reduce(0) { $0 << 8 | UInt64($1) }
         }
-        let (local, proxy): (UInt8, UInt8) = (0x20, 0x21)
-        let (command, family) = (bytes[12], bytes[13])
+        let local: UInt8 = 0x20
+        let proxy: UInt8 = 0x21
+        let command = bytes[12]
+        let family = bytes[13]
         let byteCount = binaryFixedBytes + Int(number(at: 14, count: 2))
         guard command == local || command == proxy, byteCount <= binaryBytesMax else { return .invalid }
         guard bytes.count >= byteCount else { return .incomplete }

@@ -58,7 +58,8 @@ package struct WebClient: Sendable {
             guard redirectsLeft > 0, let next = response.fields[.location].flatMap(url.sameOriginRedirect) else {
                 throw .redirectNotFollowed
             }
-            (url, redirectsLeft) = (next, redirectsLeft - 1)
+            url = next
+            redirectsLeft = redirectsLeft - 1
         }
     }
 

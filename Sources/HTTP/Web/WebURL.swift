@@ -27,7 +27,9 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
         guard authority.isHost(0..<authority.count) else { throw .noHost }
         guard authority.count == parts.authority.utf8.count, parts.hasValidTarget else { throw .badPath }
         guard let port = parts.port(default: isSecure ? 443 : 80) else { throw .noHost }
-        (host, self.port, target) = (parts.host.lowercased(), port, parts.target)
+        host = parts.host.lowercased()
+        self.port = port
+        target = parts.target
         guard isSecure || Self.isLoopback(host) else { throw .clearText }
     }
 

@@ -124,7 +124,10 @@ struct ClusterClock: Sendable {
             earliest: Self.earliestMilliseconds - steady)
         let leapt = isToldLater
         isToldLater = false
-        if leapt { (offset, doubt) = (nil, nil) }
+        if leapt {
+            offset = nil
+            doubt = nil
+        }
         guard let offset else {
             self.offset = begin(bounds, steady)
             slewedAt = steady

@@ -162,7 +162,8 @@ struct Leadership {
     {
         let peers = Dictionary(status.peers.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
         let members = context.state.members.values.map { record in
-            let (peer, isSelf) = (peers[record.id], record.id == context.id)
+            let peer = peers[record.id]
+            let isSelf = record.id == context.id
             // A leader counts silence from the start of its term at the earliest.
             let lastContact = max(reports.direct[record.id]?.at ?? tenure.since, tenure.since)
             // A member that has stored the log may still be busy applying it, and would then not answer heartbeats.

@@ -78,7 +78,8 @@ struct Propagation {
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         guard isWaiting else { return [] }
         let members = progress(reports, context)
-        let (lowest, now) = (members.lazy.map(\.index).min() ?? .max, context.now)
+        let lowest = members.lazy.map(\.index).min() ?? .max
+        let now = context.now
         for wait in waits.remove(where: { $0.value <= lowest || $0.deadline <= now }) {
             let result: [MemberEffect] = members.map { $0.effect(of: wait.value, hasBoundPassed: wait.deadline <= now) }
             effects.answer(wait.call, .propagated(result))

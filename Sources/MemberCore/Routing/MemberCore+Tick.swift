@@ -60,7 +60,8 @@ extension MemberCore {
         case .remove(let member): memberToRemove = member
         case nil: break
         }
-        let (table, level) = (reports.table, context.state.featureLevel)
+        let table = reports.table
+        let level = context.state.featureLevel
         let inputs = DutyInputs(
             term: context.raft.term, now: context.now, mayForget: timekeeper.mayForget(context),
             applied: table.direct.mapValues(\.report.appliedIndex), reportedAt: table.direct.mapValues(\.at),

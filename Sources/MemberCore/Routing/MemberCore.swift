@@ -45,7 +45,8 @@ package final class MemberCore {
         _ setup: MemberSetup, raft: RaftCore, state: TrustState, applied: AppliedPosition, lineage: LineageRecord,
         digests: any DigestFunction, seed: UInt64, at clocks: ClockReading
     ) {
-        var (raft, random) = (raft, SplitMix64(seed: seed))
+        var raft = raft
+        var random = SplitMix64(seed: seed)
         context = MemberContext(
             setup, raft: RaftSummary(&raft), state: state.forReaders, appliedIndex: applied.index, at: clocks)
         self.raft = raft

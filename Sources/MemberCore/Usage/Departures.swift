@@ -30,11 +30,13 @@ struct Departures {
         for member in state.members.values where member.isLeaving {
             var departure: Departure = departures[member.id] ?? Departure(since: now, lastReportAt: now)
             if let isEmpty: Bool = reports[member.id] {
-                (departure.lastReportAt, departure.hasNothingLeft) = (now, isEmpty)
+                departure.lastReportAt = now
+                departure.hasNothingLeft = isEmpty
             }
             current[member.id] = departure
         }
-        (departures, reports) = (current, [:])
+        departures = current
+        reports = [:]
         return Set(
             current.filter { _, departure in
                 !departure.hasNothingLeft && now - departure.lastReportAt < Self.silenceMax

@@ -87,14 +87,18 @@ package struct UseReporting {
     package mutating func step(leader: MemberID?, in state: TrustState, now: MonotonicInstant, time: Int64) -> [Output]
     {
         if leader != self.leader {
-            (self.leader, round, lastReportAt, departures) = (leader, UseRound([]), nil, Departures())
+            self.leader = leader
+            round = UseRound([])
+            lastReportAt = nil
+            departures = Departures()
         }
         guard state.tracksUse, let leader else { return [] }
         let interval: Duration = .seconds(state.settings.useReportSeconds)
         guard leader != own else {
             reportedAt[own] = time
             if round.isEmpty, now - lastProposalAt >= (hasUrgentUses ? Self.urgentInterval : interval) {
-                (round, hasUrgentUses) = (UseRound(pending.keys), false)
+                round = UseRound(pending.keys)
+                hasUrgentUses = false
             }
             let notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
             if !notes.isEmpty { lastProposalAt = now }
@@ -102,7 +106,10 @@ package struct UseReporting {
         }
         let isLeaving: Bool = state.members[own]?.isLeaving == true
         let isDue: Bool = round.isEmpty && (isLeaving || lastReportAt.map { now - $0 >= interval } ?? true)
-        if isDue { (round, lastReportAt) = (UseRound(pending.keys), now) }
+        if isDue {
+            round = UseRound(pending.keys)
+            lastReportAt = now
+        }
         var notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
         // An empty report from a leaving member tells the leader that it has nothing left.
         if isDue, notes.isEmpty, !isLeaving || pending.isEmpty { notes = [NoteUse([], on: UTCDay(containing: time))] }
@@ -150,7 +157,8 @@ package struct UseReporting {
         forgetRemovedMembers(state)
         let receivers: [MemberID] = awaitingTimes.filter { $0 != own && state.members[$0]?.isVerifier == false }
             .sorted()
-        (awaitingTimes, lastTimesAt) = ([], now)
+        awaitingTimes = []
+        lastTimesAt = now
         return receivers.map { .send(.reportTimes(reportedAt), to: $0) }
     }
 

@@ -28,7 +28,8 @@ final class Acknowledgements {
     /// Returns the entries after `tail` that the log lost in a power failure, as far as the journal has them without a
     /// gap.
     func entriesLost(after tail: LogTail) -> [Entry] {
-        var (tail, lost) = (tail, [Entry]())
+        var tail = tail
+        var lost = [Entry]()
         for record in found where record.mark.position.index > tail.position.index {
             guard let entries = record.entries(after: tail) else { break }
             lost += entries
@@ -59,6 +60,7 @@ final class Acknowledgements {
         // The mark file had lost marks, and this write has not moved its sequence number past the journal's.
         if found.contains(where: { $0.markSequence >= markFile.sequence }) { try journal?.erase() }
         journal?.beginAnew()
-        (journaled, found) = (nil, [])
+        journaled = nil
+        found = []
     }
 }

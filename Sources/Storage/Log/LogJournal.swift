@@ -56,13 +56,17 @@ final class LogJournal {
     /// Returns the records that have an intact copy and belong to the newest mark at or after `sequence`, oldest first.
     /// That mark is later than `sequence` if the mark file has lost a write.
     func records(sinceMark sequence: UInt64) throws(StorageError) -> [JournalRecord] {
-        var (newest, found) = (sequence, [JournalRecord]())
+        var newest = sequence
+        var found = [JournalRecord]()
         let bytes = try onDisk(path) { try RedundantBlocks(of: file, byteCount: Self.fileBytes).bytes }
         for offset in stride(from: 0, to: Self.fileBytes, by: Self.blockBytes) {
             guard let record = Self.record(startingAt: bytes[offset...]), record.markSequence >= newest else {
                 continue
             }
-            if record.markSequence > newest { (newest, found) = (record.markSequence, []) }
+            if record.markSequence > newest {
+                newest = record.markSequence
+                found = []
+            }
             found.append(record)
         }
         return found.sorted { $0.mark.position.index < $1.mark.position.index }

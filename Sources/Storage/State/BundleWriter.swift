@@ -92,6 +92,7 @@ final class BundleWriter {
         } else if !draft.isNew {
             try table.remove(at: draft.origins.lowerBound, in: db)
         }
-        (draft.isNew, draft.isChanged) = (false, false)
+        draft.isNew = false
+        draft.isChanged = false
     }
 }

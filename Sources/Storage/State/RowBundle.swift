@@ -84,7 +84,8 @@ struct RowBundle {
         var start = 0
         while start < text.count {
             let sameEnd = text.endOfSame(as: before, from: start)
-            var (end, sameCount) = (sameEnd, 0)
+            var end = sameEnd
+            var sameCount = 0
             while end < text.count, sameCount < sameCountMin {
                 sameCount = end < before.count && text[end] == before[end] ? sameCount + 1 : 0
                 end += 1
@@ -138,7 +139,8 @@ struct RowBundle {
                 return nil
             }
             let layout = Layout(valueCount: valueCount, key: keyStart..<keyStart + keyCount)
-            let (count, beforeCount) = (layout.textCount, text.count)
+            let count = layout.textCount
+            let beforeCount = text.count
             guard count <= bytesLeft, count <= beforeCount + bytes.count - position else { return nil }
             bytesLeft -= count
             if count > beforeCount { text += repeatElement(0, count: count - beforeCount) }
@@ -159,7 +161,8 @@ struct RowBundle {
 
         @inline(__always)
         private mutating func number(_ bytes: Span<UInt8>) -> Int? {
-            var (number, shift) = (0, 0)
+            var number = 0
+            var shift = 0
             while position < bytes.count, shift < Self.numberBitsMax {
                 let byte = bytes[position]
                 position += 1

@@ -111,7 +111,8 @@ struct StateLoading: ~Copyable {
 
     /// Adds a row from a bundle whose checksum has been verified.
     mutating func add(checkedKey key: Span<UInt8>, value: Span<UInt8>) throws(StorageError) {
-        let (key, value) = (batch.bytes.append(key), batch.bytes.append(value))
+        let key = batch.bytes.append(key)
+        let value = batch.bytes.append(value)
         batch.rows.append((key, value, nil))
         try handOverIfFull()
     }

@@ -36,7 +36,8 @@ package struct APIKeyBatches: Sendable {
             blocks.append([])
             blocks[blocks.count - 1].reserveCapacity(Self.blockBytes)
         }
-        let (block, start): (Int, Int32) = (blocks.count - 1, Int32(blocks[blocks.count - 1].count))
+        let block: Int = blocks.count - 1
+        let start = Int32(blocks[blocks.count - 1].count)
         blocks[block] += encoded
         let order: UInt64 = key.hash.tokenID.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
         entries.append(
@@ -57,9 +58,8 @@ package struct APIKeyBatches: Sendable {
 
     /// The line of the file that has the hash of this key.
     package func line(ofKey key: String) -> Int? {
-        let (short, long): (APIKeyHash, APIKeyHash?) = (
-            APIKeyHash(ofKey: key.utf8.span), APIKeyHash(sha512Of: key.utf8.span)
-        )
+        let short = APIKeyHash(ofKey: key.utf8.span)
+        let long: APIKeyHash? = APIKeyHash(sha512Of: key.utf8.span)
         return entries.first { $0.hash == short || $0.hash == long }.map { Int($0.line) }
     }
 

@@ -27,7 +27,9 @@ package struct APIKeyFile: Sendable {
 
     /// - Parameter secondsMax: the longest lifetime of a key, or zero.
     package init(defaults: JSONObject = [:], secondsMax: Int64, now: Int64) {
-        (self.defaults, self.secondsMax, self.now) = (defaults, secondsMax, now)
+        self.defaults = defaults
+        self.secondsMax = secondsMax
+        self.now = now
     }
 
     package mutating func read(_ piece: [UInt8]) throws(Flaw) { try read(piece, isLast: false) }

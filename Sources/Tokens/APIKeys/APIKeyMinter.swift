@@ -56,7 +56,8 @@ package enum APIKeyMinter {
             id: secret.hash.tokenID, name: request.name ?? request.subject, subject: request.subject,
             scopes: request.scopes, keyID: "", issuedAt: now,
             expiresAt: lifetime.map { now + $0 } ?? StoredAPIKey.neverExpiresAt)
-        (record.audiences, record.apiKey) = (request.audiences, stored)
+        record.audiences = request.audiences
+        record.apiKey = stored
         try view.checkCanIssue(with: request.trace)
         let claims: JSONObject = [
             "sub": .string(record.subject), "jti": .string(record.id), "iat": .integer(now),

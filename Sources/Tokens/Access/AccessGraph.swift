@@ -36,7 +36,8 @@ package struct AccessGraph: Sendable {
         at now: Int64
     ) {
         spellings = [holder.principal(in: view.state)].compactMap(\.self)
-        (sources, self.roles) = (known, roles)
+        sources = known
+        self.roles = roles
         fingerprint =
             holder.kind == .certificate || holder.kind == .owner && holder.way == .id
             ? FingerprintText.whole(holder.id) : nil

@@ -71,7 +71,8 @@ package struct AccessRevocation: Sendable {
         actions += traceActions + later
         // The credentials in `later` could issue until they were revoked.
         if !later.isEmpty { actions += traceActions }
-        (isFirstRound, sources) = (false, graph.sources)
+        isFirstRound = false
+        sources = graph.sources
         return actions
     }
 

@@ -12,7 +12,8 @@ package struct CredentialLoss: Sendable, Equatable {
     package let isPermanent: Bool
 
     package init(from before: TokenView, to after: TokenView, at now: Int64) {
-        let (old, new): (TrustState, TrustState) = (before.state, after.state)
+        let old: TrustState = before.state
+        let new: TrustState = after.state
         certificateCount = old.certificates.values.count { record in
             new.certificateEntry(everNamed: record.fingerprint).map(after.isRevoked) ?? true
                 && before.standing(of: record, at: now) == .works

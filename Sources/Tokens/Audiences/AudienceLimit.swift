@@ -18,7 +18,8 @@ package struct AudienceLimit: Sendable {
     /// - Parameter list: the audiences of an OAuth client or of an issuer rule.
     package init?(listed list: [String]?, in state: TrustState) {
         guard list != nil || state.requiresClientAudiences else { return nil }
-        (patterns, includesCluster) = (list ?? [], list == nil)
+        patterns = list ?? []
+        includesCluster = list == nil
     }
 
     /// A certificate can always get a token for the cluster, because that token grants nothing that the certificate lacks.
@@ -26,7 +27,9 @@ package struct AudienceLimit: Sendable {
         guard certificate.isRestricted, certificate.roleID != nil || state.requiresClientAudiences else { return nil }
         // After the role has been removed, only the cluster is left.
         let limits: RoleLimits? = certificate.roleID.flatMap { state.roles[$0]?.limits }
-        (patterns, includesCluster, isOfRole) = (limits?.audiences ?? [], true, certificate.roleID != nil)
+        patterns = limits?.audiences ?? []
+        includesCluster = true
+        isOfRole = certificate.roleID != nil
         if let seconds = limits?.secondsMax, seconds > 0 { secondsMax = seconds }
     }
 

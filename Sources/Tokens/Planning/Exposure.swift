@@ -15,7 +15,9 @@ struct Exposure {
     private let roleIDs: Set<String>
 
     init(of revocation: AccessRevocation, graph: AccessGraph, in view: TokenView, at now: Int64) {
-        (self.graph, self.view, self.now) = (graph, view, now)
+        self.graph = graph
+        self.view = view
+        self.now = now
         let holder: Match = revocation.holder
         let state: TrustState = view.state
         let own: [AccessItem] = graph.items.filter { !$0.isMade }

@@ -11,7 +11,8 @@ struct OtherIdentities {
     private(set) var warnings: [String] = []
 
     init(of revocation: AccessRevocation, in view: TokenView, at now: Int64) {
-        let (holder, state): (Match, TrustState) = (revocation.holder, view.state)
+        let holder: Match = revocation.holder
+        let state: TrustState = view.state
         if holder.kind == .certificate, !holder.isJoint, state.cluster?.rebuild != nil,
             state.certificateEntry(everNamed: holder.id) == nil, state.issuedCertificates[holder.id] == nil
         {

@@ -9,7 +9,10 @@ package struct PlanEntry: Sendable, Equatable {
     package private(set) var count: Int = 1
 
     package init(kind: String, id: String = "", summary: String, remedy: Remedy? = nil) {
-        (self.kind, self.id, self.summary, self.remedy) = (kind, id, summary, remedy)
+        self.kind = kind
+        self.id = id
+        self.summary = summary
+        self.remedy = remedy
     }
 
     /// - Parameter note: says why the item is listed.

@@ -36,7 +36,8 @@ package struct TrustChangeReview {
     /// No signing key ends an API key, so a thief keeps those that they created, imported or rotated. A rotation adds
     /// its caller and its time to the key's trace.
     private var apiKeys: [PlanEntry] {
-        var (entries, othersCount): ([PlanEntry], Int) = ([], 0)
+        var entries: [PlanEntry] = []
+        var othersCount: Int = 0
         for record in view.state.tokensByCreation(newestFirst: true) where record.apiKey != nil {
             guard record.createdAt >= since || record.trace.steps.contains(where: { $0.seconds >= since }),
                 StatusList.isGood(record, in: view, at: now)

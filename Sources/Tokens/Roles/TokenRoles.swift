@@ -15,14 +15,18 @@ final class TokenRoles: Sendable {
 
     /// Nil for a token without these claims. A class keeps that usual case to one word in `VerifiedToken`.
     init?(_ claims: JSONObject) {
-        let (issued, held): (JSON?, JSON?) = (claims[Self.issuedClaim], claims[Self.heldClaim])
+        let issued: JSON? = claims[Self.issuedClaim]
+        let held: JSON? = claims[Self.heldClaim]
         guard issued != nil || held != nil else { return nil }
         // No role has an empty ID, so a claim that is not a string causes a rejection.
         issuedThrough = issued.map { $0.stringValue ?? "" }
         self.held = held?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
-    init(issuedThrough id: String) { (issuedThrough, held) = (id, []) }
+    init(issuedThrough id: String) {
+        issuedThrough = id
+        held = []
+    }
 }
 
 extension TokenView {

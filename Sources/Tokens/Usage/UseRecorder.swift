@@ -87,7 +87,8 @@ package final class UseRecorder: Sendable {
             taken.used[credential] = max(day, taken.used[credential] ?? day)
         }
         for (id, usedAt) in taken.unconfirmed {
-            let (token, day): (UsedCredential, UTCDay) = (UsedCredential(.token, id), UTCDay(containing: usedAt))
+            let token = UsedCredential(.token, id)
+            let day = UTCDay(containing: usedAt)
             if token.isNews(on: day, in: view.state) { taken.used[token] = max(day, taken.used[token] ?? day) }
         }
         return taken.used

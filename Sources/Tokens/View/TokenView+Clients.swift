@@ -40,7 +40,8 @@ extension TokenView {
     /// That certificate either signed the first token of the lineage, or obtained it with `client_credentials` and is
     /// its subject. A client that only exchanged another principal's token contributed no scopes.
     func restrictedMaker(of token: VerifiedToken) -> String? {
-        let (subject, lineage) = (token.subject, token.lineage)
+        let subject = token.subject
+        let lineage = token.lineage
         if let signer = lineage.keyIDs.first(where: isRestricted(signer:)) { return signer }
         let isOwnGrant = lineage.clients.contains(subject) || (lineage.tokenIDs.isEmpty && token.client == subject)
         return isOwnGrant && isRestricted(signer: subject) ? subject : nil

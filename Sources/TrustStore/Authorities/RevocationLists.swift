@@ -70,7 +70,8 @@ package struct RevocationListContents: Sendable, Equatable, Record {
         guard thisUpdateAt >= other.thisUpdateAt else { return false }
         guard let former = other.number else { return true }
         guard let number else { return false }
-        let (new, old) = (Array(number.utf8), Array(former.utf8))
+        let new = Array(number.utf8)
+        let old = Array(former.utf8)
         return new.count != old.count ? new.count > old.count : !new.lexicographicallyPrecedes(old)
     }
 }

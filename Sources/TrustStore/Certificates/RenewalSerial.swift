@@ -9,7 +9,10 @@ package struct RenewalPosition: Sendable, Hashable, Comparable, Record {
 
     package init() {}
 
-    package init(epoch: Int64, count: Int64) { (self.epoch, self.count) = (epoch, count) }
+    package init(epoch: Int64, count: Int64) {
+        self.epoch = epoch
+        self.count = count
+    }
 
     package static func < (first: Self, second: Self) -> Bool {
         (first.epoch, first.count) < (second.epoch, second.count)

@@ -265,9 +265,14 @@ package struct ChangeCertificate: AppliedChange {
                     "cannot be replaced by its holder, because the cluster CA renews it; use credence trust renew")
             }
             step.unlinkSupersededCertificates(of: former)
-            (record.renewsForSeconds, record.history, record.isRenewedThroughRole) = (nil, nil, false)
+            record.renewsForSeconds = nil
+            record.history = nil
+            record.isRenewedThroughRole = false
             // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
-            if replacement.allowance == nil { (record.trace, record.roleID) = (step.trace, nil) }
+            if replacement.allowance == nil {
+                record.trace = step.trace
+                record.roleID = nil
+            }
             try step.checkMayBeTrusted(replacement.fingerprint)
             // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
             if let roleID = record.roleID, replacement.formerUntil != nil {

@@ -17,8 +17,14 @@ struct Shown: ExpressibleByBooleanLiteral, ExpressibleByStringLiteral {
     private let isShown: Bool
     private let name: String?
 
-    init(booleanLiteral isShown: Bool) { (self.isShown, name) = (isShown, nil) }
-    init(stringLiteral name: String) { (isShown, self.name) = (true, name) }
+    init(booleanLiteral isShown: Bool) {
+        self.isShown = isShown
+        name = nil
+    }
+    init(stringLiteral name: String) {
+        isShown = true
+        self.name = name
+    }
 
     func name(of field: String) -> String? { isShown ? name ?? field : nil }
 }

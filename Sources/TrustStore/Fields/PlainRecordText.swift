@@ -51,7 +51,8 @@ struct PlainRecordText {
 
     /// Returns the range up to the closing quote, and advances past that quote.
     mutating func text(_ bytes: Span<UInt8>) -> Range<Int>? {
-        let (start, end) = (position, bytes.endOfPrintableText(from: position))
+        let start = position
+        let end = bytes.endOfPrintableText(from: position)
         guard end < bytes.count, bytes[end] == UInt8(ascii: "\""), end - start <= Self.textBytesMax else { return nil }
         position = end + 1
         return start..<end
@@ -60,7 +61,8 @@ struct PlainRecordText {
     /// Reads a non-negative integer.
     mutating func number(_ bytes: Span<UInt8>) -> Int64? {
         let start = position
-        var (end, value) = (start, Int64(0))
+        var end = start
+        var value = Int64(0)
         while end < bytes.count, bytes[end] &- UInt8(ascii: "0") < 10 {
             guard end - start < Self.digitsMax else { return nil }
             value = value &* 10 &+ Int64(bytes[end] &- UInt8(ascii: "0"))
@@ -77,7 +79,8 @@ extension Span<UInt8> {
     @inline(__always)
     func hasSameBytes(as other: Span<UInt8>) -> Bool {
         guard count == other.count else { return false }
-        var (at, difference) = (0, UInt64(0))
+        var at = 0
+        var difference = UInt64(0)
         while at + 8 <= count {
             difference |= word(at: at) ^ other.word(at: at)
             at += 8
@@ -94,8 +97,10 @@ extension Span<UInt8> {
         while at + 8 <= count {
             let word = word(at: at)
             // Together, these masks set the high bit of the first such byte and of no earlier byte.
-            let (quotes, backslashes) = ((word ^ (ones &* 0x22)) &- ones, (word ^ (ones &* 0x5C)) &- ones)
-            let (controls, beyond) = (word &- ones &* 0x20, word | (word &+ ones))
+            let quotes = (word ^ (ones &* 0x22)) &- ones
+            let backslashes = (word ^ (ones &* 0x5C)) &- ones
+            let controls = word &- ones &* 0x20
+            let beyond = word | (word &+ ones)
             let found = (quotes | backslashes | controls | beyond) & (ones &* 0x80)
             if found != 0 { return at + found.trailingZeroBitCount / 8 }
             at += 8

@@ -35,7 +35,8 @@ extension Record {
     }
 
     var json: JSON {
-        var (record, writer) = (self, RecordWriter())
+        var record = self
+        var writer = RecordWriter()
         record.fields(&writer)
         return .object(JSONObject(uniqueMembers: writer.members))
     }
@@ -51,7 +52,8 @@ extension Record {
 
     /// Checks the rules that do not depend on the state.
     func checkFields() throws(CommandRefusal) {
-        var (record, checker) = (self, FieldChecker())
+        var record = self
+        var checker = FieldChecker()
         record.visitInside(&checker)
         if let refusal = checker.refusal { throw refusal }
     }

@@ -16,7 +16,9 @@ extension Step {
 
     mutating func store(_ change: TrustChangeRecord) {
         var record: TrustChangeRecord = change
-        (record.changedAt, record.changedBy, record.index) = (now, author, index)
+        record.changedAt = now
+        record.changedBy = author
+        record.index = index
         for earlier in state.records(TrustChangeRecord.byResource, at: IndexRank(hashing: record.identity))
         where earlier.identity == record.identity {
             record.trace = record.trace.merging(earlier.trace)

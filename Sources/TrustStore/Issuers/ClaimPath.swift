@@ -49,7 +49,8 @@ package struct ClaimPath: Sendable, Hashable {
     /// - Parameter text: the string that this path was parsed from.
     func find(_ text: String, in claims: JSONObject) -> JSON? {
         if let value = value(in: claims) { return value }
-        var (object, rest) = (claims, Array(text.utf8)[...])
+        var object = claims
+        var rest = Array(text.utf8)[...]
         for _ in 0..<Self.depthMax {
             let inner = rest.indices.lazy.filter { [rest] in rest[$0] == UInt8(ascii: "/") }.compactMap {
                 [rest, object] slash -> (JSONObject, Int)? in
@@ -59,7 +60,8 @@ package struct ClaimPath: Sendable, Hashable {
                 return (inner, slash)
             }.first
             guard let inner else { return object[String(decoding: rest, as: UTF8.self)] }
-            (object, rest) = (inner.0, rest[(inner.1 + 1)...])
+            object = inner.0
+            rest = rest[(inner.1 + 1)...]
         }
         return nil
     }

@@ -119,13 +119,15 @@ extension Change {
 
 extension AppliedChange {
     fileprivate func fieldLevel(atLeast level: Int64) -> Int64 {
-        var (change, finder) = (self, LevelFinder(level: level))
+        var change = self
+        var finder = LevelFinder(level: level)
         change.fields(&finder)
         return finder.level
     }
 
     fileprivate var shownFields: JSONObject {
-        var (change, summary) = (self, FieldSummary())
+        var change = self
+        var summary = FieldSummary()
         change.fields(&summary)
         summarize(to: &summary.writer)
         return JSONObject(summary.writer.members.map { ($0.name, $0.value) })

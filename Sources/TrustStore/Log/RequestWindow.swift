@@ -23,7 +23,8 @@ struct RequestWindow: Sendable {
     /// make each log entry copy two tables.
     var forReaders: RequestWindow {
         var window = self
-        (window.indexes, window.isForReaders) = (.init(), true)
+        window.indexes = .init()
+        window.isForReaders = true
         return window
     }
 

@@ -103,7 +103,8 @@ struct Step {
         for evicted in state.requests.evict(applying: index, after: state.lastCommandIndex) {
             note(.requests, RequestRowKey.text(evicted), nil, RowOrigin(index: evicted, isNew: false))
         }
-        let (index, stamp) = (index, command.stampedAtMilliseconds)
+        let index = index
+        let stamp = command.stampedAtMilliseconds
         putMeta { meta in
             meta.lastCommandIndex = index
             meta.appliedAtMilliseconds = max(meta.appliedAtMilliseconds, stamp)

@@ -50,7 +50,10 @@ package struct Admission: Sendable, Equatable {
     /// has no addresses, because no member connects to it and clients must not treat it as an endpoint of the cluster.
     func restrict(_ member: inout MemberRecord) {
         if isForVerifiers || replicas != nil { member.role = .replica }
-        if isForVerifiers { (member.isVerifier, member.addresses) = (true, []) }
+        if isForVerifiers {
+            member.isVerifier = true
+            member.addresses = []
+        }
         member.isEphemeral = isEphemeral
     }
 }

@@ -112,12 +112,27 @@ package struct Revoke: AppliedChange {
         var session: String?
         var before: Int64?
         switch target {
-        case .subject(let name, let time): (kind, subject, before) = (.subject, name, time)
-        case .certificate(let name): (kind, fingerprint) = (.certificate, name)
-        case .key(let name): (kind, kid) = (.key, name)
-        case .everything(let time): (kind, before) = (.everything, time)
-        case .issuer(let name, let time): (kind, issuer, before) = (.issuer, name, time)
-        case .session(let id, let name): (kind, session, issuer) = (.session, id, name)
+        case .subject(let name, let time):
+            kind = .subject
+            subject = name
+            before = time
+        case .certificate(let name):
+            kind = .certificate
+            fingerprint = name
+        case .key(let name):
+            kind = .key
+            kid = name
+        case .everything(let time):
+            kind = .everything
+            before = time
+        case .issuer(let name, let time):
+            kind = .issuer
+            issuer = name
+            before = time
+        case .session(let id, let name):
+            kind = .session
+            session = id
+            issuer = name
         }
         visit("kind", &kind)
         if kind == .subject { visit("subject", &subject, .text, shown: true) }

@@ -114,7 +114,8 @@ extension RevocationTarget: Record {
         visit("kind", &kind)
         switch kind {
         case .subject:
-            var (subject, before) = ("", before ?? 0)
+            var subject = ""
+            var before = before ?? 0
             if case .subject(let known, _) = self { subject = known }
             visit("subject", &subject, .text)
             visit("before", &before, .time)
@@ -134,21 +135,32 @@ extension RevocationTarget: Record {
             visit("before", &before, .time)
             self = .everything(before: before)
         case .issuer:
-            var (name, before) = ("", before ?? 0)
+            var name = ""
+            var before = before ?? 0
             if case .issuer(let known, _) = self { name = known }
             visit("issuer", &name, .issuerName)
             visit("before", &before, .time)
             self = .issuer(name, before: before)
         case .session:
-            var (id, issuer, until) = ("", "", Int64(0))
-            if case .session(let known, let name, let end) = self { (id, issuer, until) = (known, name, end) }
+            var id = ""
+            var issuer = ""
+            var until = Int64(0)
+            if case .session(let known, let name, let end) = self {
+                id = known
+                issuer = name
+                until = end
+            }
             visit("issuer", &issuer, .issuerName)
             visit("session", &id, .text)
             visit("until", &until)
             self = .session(id, issuer: issuer, until: until)
         case .formerCertificate:
-            var (fingerprint, until) = ("", Int64(0))
-            if case .formerCertificate(let known, let end) = self { (fingerprint, until) = (known, end) }
+            var fingerprint = ""
+            var until = Int64(0)
+            if case .formerCertificate(let known, let end) = self {
+                fingerprint = known
+                until = end
+            }
             visit("fingerprint", &fingerprint, .fingerprint)
             visit("until", &until)
             self = .formerCertificate(fingerprint: fingerprint, until: until)

@@ -23,8 +23,12 @@ struct APIKeyRow {
             share(text.text(after: #","created_by":""#, row), row), readTrace(&text, row),
             text.skip(#","status_index":0"#, row)
         else { return nil }
-        (own.token.id, own.token.name, own.token.subject) = (row.string(id), row.string(name), row.string(subject))
-        (own.token.issuedAt, own.createdAt, own.token.expiresAt) = (issuedAt, createdAt, expiresAt)
+        own.token.id = row.string(id)
+        own.token.name = row.string(name)
+        own.token.subject = row.string(subject)
+        own.token.issuedAt = issuedAt
+        own.createdAt = createdAt
+        own.token.expiresAt = expiresAt
         if text.skip(#","last_used_on":""#, row) {
             guard let range = text.text(row), let day = UTCDay(row.string(range)) else { return nil }
             own.lastUsedOn = day
@@ -38,10 +42,15 @@ struct APIKeyRow {
 
     func record(like template: NamedTokenRecord) -> NamedTokenRecord? {
         guard template.trace.steps.count == steps.count else { return nil }
-        var (record, key): (NamedTokenRecord, StoredAPIKey) = (own, secret)
+        var record: NamedTokenRecord = own
+        var key: StoredAPIKey = secret
         key.prefix = template.apiKey?.prefix
-        (record.token.scopes, record.token.audiences, record.token.apiKey) = (template.scopes, template.audiences, key)
-        (record.createdBy, record.roleID, record.trace) = (template.createdBy, template.roleID, template.trace)
+        record.token.scopes = template.scopes
+        record.token.audiences = template.audiences
+        record.token.apiKey = key
+        record.createdBy = template.createdBy
+        record.roleID = template.roleID
+        record.trace = template.trace
         record.trace.redate { steps[$0] }
         return record
     }

@@ -36,7 +36,8 @@ struct PackedReader {
     var position: Int
 
     mutating func number() -> Int64 {
-        var (value, shift): (Int64, Int64) = (0, 0)
+        var value: Int64 = 0
+        var shift: Int64 = 0
         while true {
             let byte: UInt8 = bytes[position]
             position += 1

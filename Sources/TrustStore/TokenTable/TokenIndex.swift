@@ -17,7 +17,9 @@ enum TokenIndex: Int, CaseIterable {
         var slot: UInt32
 
         init(rank: Int64, slot: UInt32) {
-            (high, low, self.slot) = (Int32(truncatingIfNeeded: rank >> 32), UInt32(truncatingIfNeeded: rank), slot)
+            high = Int32(truncatingIfNeeded: rank >> 32)
+            low = UInt32(truncatingIfNeeded: rank)
+            self.slot = slot
         }
 
         var rank: Int64 { Int64(high) << 32 | Int64(low) }

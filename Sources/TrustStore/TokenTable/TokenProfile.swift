@@ -69,7 +69,9 @@ final class TokenProfile: Sendable {
         record.trace.redate { _ in (LogIndex(UInt64(truncatingIfNeeded: reader.number())), reader.number() ^ createdAt)
         }
         guard var key: StoredAPIKey = record.token.apiKey.take() else { return record }
-        (key.hash, key.lastFour, key.metadata) = (reader.hash(), reader.text(), reader.blob().map(Array.init))
+        key.hash = reader.hash()
+        key.lastFour = reader.text()
+        key.metadata = reader.blob().map(Array.init)
         key.previousSecrets = (0..<reader.number()).map { _ in
             .init(hash: reader.hash(), expiresAt: reader.number(), lastFour: reader.text(), lastUsedOn: reader.day())
         }

@@ -20,7 +20,10 @@ package struct TokenTable: Sendable {
 
     /// - Parameter packed: has no free slots.
     init(_ packed: PackedTokens, trees: [SortedTree<TokenIndex.Entry>], apiKeyCount: Int) {
-        (self.packed, self.trees, count, self.apiKeyCount) = (packed, trees, Int(packed.slotCount), apiKeyCount)
+        self.packed = packed
+        self.trees = trees
+        count = Int(packed.slotCount)
+        self.apiKeyCount = apiKeyCount
     }
 
     package var isEmpty: Bool { count == 0 }
@@ -41,7 +44,8 @@ package struct TokenTable: Sendable {
         guard known != nil || record != nil else { return }
         let old: NamedTokenRecord? = known.flatMap { packed[$0] }
         let slot: UInt32 = known ?? freeSlots.first { _ in true } ?? packed.slotCount
-        let (before, after): ([(TokenIndex, Int64)], [(TokenIndex, Int64)]) = (Self.ranks(old), Self.ranks(record))
+        let before: [(TokenIndex, Int64)] = Self.ranks(old)
+        let after: [(TokenIndex, Int64)] = Self.ranks(record)
         let moves: Bool = old?.createdAt != record?.createdAt
         for (index, rank) in before where moves || !after.contains(where: { $0 == (index, rank) }) {
             trees[index.rawValue].remove(.init(rank: rank, slot: slot)) { [packed] in packed.precedes($0, $1, in: index)
@@ -145,7 +149,8 @@ extension TreeDictionary<[UInt8], TokenProfile> {
 extension PackedTokens {
     fileprivate func precedes(_ one: TokenIndex.Entry, _ other: TokenIndex.Entry, in index: TokenIndex) -> Bool {
         guard one.rank == other.rank else { return one.rank < other.rank }
-        let (first, second) = (order(of: one.slot), order(of: other.slot))
+        let first = order(of: one.slot)
+        let second = order(of: other.slot)
         guard index.ignoresCreation || first.createdAt == second.createdAt else {
             return first.createdAt < second.createdAt
         }

@@ -21,7 +21,10 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
 
     init() {}
 
-    package init(of record: NamedTokenRecord) { (id, subject) = (record.id, record.subject) }
+    package init(of record: NamedTokenRecord) {
+        id = record.id
+        subject = record.subject
+    }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("id", &id, .key, shown: "token_id")
@@ -72,8 +75,11 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
             key.holds = [hold]
         }
         var new: NamedTokenRecord = old
-        (new.token.name, new.token.subject, new.token.apiKey) = (name ?? old.name, newSubject ?? old.subject, key)
-        (new.token.scopes, new.token.audiences) = (scopes ?? old.scopes, audiences ?? old.audiences)
+        new.token.name = name ?? old.name
+        new.token.subject = newSubject ?? old.subject
+        new.token.apiKey = key
+        new.token.scopes = scopes ?? old.scopes
+        new.token.audiences = audiences ?? old.audiences
         new.token.expiresAt = expiresAt ?? old.expiresAt
         if let roleID { new.roleID = roleID.isEmpty ? nil : roleID }
         try key.checkWhole()
@@ -106,7 +112,10 @@ package struct EditAPIKeys: AppliedChange {
 
     init() {}
 
-    package init(_ edits: [APIKeyEdit], reason: String? = nil) { (self.edits, self.reason) = (edits, reason) }
+    package init(_ edits: [APIKeyEdit], reason: String? = nil) {
+        self.edits = edits
+        self.reason = reason
+    }
 
     /// Divides the edits among changes that each fit into one log entry.
     package static func parts(of edits: [APIKeyEdit]) -> [EditAPIKeys] {
@@ -120,7 +129,8 @@ package struct EditAPIKeys: AppliedChange {
 
     func summarize(to writer: inout RecordWriter) {
         guard edits.count == 1 else { return ForgetRevocations.summarize(edits.map(\.id), to: &writer) }
-        var (edit, summary): (APIKeyEdit, FieldSummary) = (edits[0], FieldSummary(writer: writer))
+        var edit: APIKeyEdit = edits[0]
+        var summary = FieldSummary(writer: writer)
         edit.fields(&summary)
         writer = summary.writer
         if edit.metadata != nil { writer.put("metadata_changed", true) }

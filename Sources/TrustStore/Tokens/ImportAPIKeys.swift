@@ -20,8 +20,12 @@ package struct ImportAPIKeys: AppliedChange {
             _ secret: StoredAPIKey, name: String, subject: String, scopes: [String], audiences: [String],
             expiresAt: Int64
         ) {
-            (self.secret, self.name, self.subject) = (secret, name, subject)
-            (self.scopes, self.audiences, self.expiresAt) = (scopes, audiences, expiresAt)
+            self.secret = secret
+            self.name = name
+            self.subject = subject
+            self.scopes = scopes
+            self.audiences = audiences
+            self.expiresAt = expiresAt
         }
 
         package var hash: APIKeyHash { secret.hash }
@@ -71,7 +75,8 @@ package struct ImportAPIKeys: AppliedChange {
     package static func parts(of keys: [Key], roleID: String? = nil) -> [ImportAPIKeys] {
         batches(of: keys, size: \.byteCount).map { batch in
             var part = ImportAPIKeys()
-            (part.keys, part.roleID) = (batch, roleID)
+            part.keys = batch
+            part.roleID = roleID
             return part
         }
     }
@@ -139,7 +144,8 @@ package struct ImportAPIKeys: AppliedChange {
             var token = RecordToken(
                 id: key.hash.tokenID, name: key.name, subject: key.subject, scopes: key.scopes, keyID: "",
                 issuedAt: step.now, expiresAt: key.expiresAt)
-            (token.audiences, token.apiKey) = (key.audiences, key.secret)
+            token.audiences = key.audiences
+            token.apiKey = key.secret
             step.put(
                 NamedTokenRecord(
                     token: token, createdAt: step.now, createdBy: step.author, trace: step.trace, roleID: roleID))

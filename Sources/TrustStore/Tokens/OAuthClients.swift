@@ -117,7 +117,8 @@ extension OAuthClientRecord: TableRow {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         client.fields(&visit)
-        var (newest, earlier): (FormerSecret?, [FormerSecret]) = (formerSecrets.first, Array(formerSecrets.dropFirst()))
+        var newest: FormerSecret? = formerSecrets.first
+        var earlier: [FormerSecret] = Array(formerSecrets.dropFirst())
         visit("former_secret", &newest)
         visit("earlier_secrets", &earlier, absent: [], max: StateLimits.previousSecretsMax)
         formerSecrets = [newest].compactMap(\.self) + earlier
@@ -193,7 +194,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     func repetition(in state: TrustState) -> Repetition {
         guard let secret else { return Repetition(lost: self) }
         var edit: ChangeOAuthClient = self
-        (edit.secret, edit.expectedVersion) = (nil, nil)
+        edit.secret = nil
+        edit.expectedVersion = nil
         let rotation = ChangeOAuthClient(id: id, secret: NewSecret(hash: secret.hash, formerSeconds: 0))
         return Repetition(changes: [rotation], lost: edit == ChangeOAuthClient(id: id) ? nil : edit)
     }

@@ -18,7 +18,10 @@ package struct RotateAPIKey: AppliedChange {
     init() {}
 
     package init(id: String, hash: APIKeyHash, prefix: String, lastFour: String, overlapSeconds: Int64) {
-        (self.id, self.hash, self.prefix, self.lastFour) = (id, hash, prefix, lastFour)
+        self.id = id
+        self.hash = hash
+        self.prefix = prefix
+        self.lastFour = lastFour
         self.overlapSeconds = overlapSeconds
     }
 
@@ -60,7 +63,9 @@ package struct RotateAPIKey: AppliedChange {
         }
         key.previousSecrets = overlapSeconds == 0 ? [] : previous
         guard key.previousSecrets.count <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
-        (key.hash, key.prefix, key.lastFour) = (hash, prefix, lastFour)
+        key.hash = hash
+        key.prefix = prefix
+        key.lastFour = lastFour
         record.token.apiKey = key
         step.put(record)
         return step.done(id)

@@ -42,7 +42,10 @@ package struct StoredAPIKey: Sendable, Equatable {
     init() {}
 
     package init(hash: APIKeyHash, prefix: String?, lastFour: String?, metadata: [UInt8]?) {
-        (self.hash, self.prefix, self.lastFour, self.metadata) = (hash, prefix, lastFour, metadata)
+        self.hash = hash
+        self.prefix = prefix
+        self.lastFour = lastFour
+        self.metadata = metadata
     }
 
     package var disabled: Hold? { holds.first }

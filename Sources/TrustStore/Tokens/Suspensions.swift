@@ -53,7 +53,10 @@ package struct SuspendSubject: AppliedChange {
 
     init() {}
 
-    package init(_ subject: String, reason: String?) { (self.subject, self.reason) = (subject, reason) }
+    package init(_ subject: String, reason: String?) {
+        self.subject = subject
+        self.reason = reason
+    }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("subject", &subject, .text, shown: true)
@@ -89,7 +92,10 @@ package struct ResumeSubject: AppliedChange {
 
     init() {}
 
-    package init(_ subject: String, reason: String?) { (self.subject, self.reason) = (subject, reason) }
+    package init(_ subject: String, reason: String?) {
+        self.subject = subject
+        self.reason = reason
+    }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("subject", &subject, .text, shown: true)

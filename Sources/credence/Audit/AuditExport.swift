@@ -70,7 +70,10 @@ extension AuditCommand {
         private var check = AuditCheck()
         private var continuesBackup: Bool = false
 
-        init(writer: AuditExportFile.Writer, backup: Backup?) { (self.writer, self.backup) = (writer, backup) }
+        init(writer: AuditExportFile.Writer, backup: Backup?) {
+            self.writer = writer
+            self.backup = backup
+        }
 
         /// The backup's own last entry is included, so that the export is never empty.
         var firstIndex: Int64 { Int64(clamping: backup?.index ?? 1) }

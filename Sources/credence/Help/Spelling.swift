@@ -32,7 +32,8 @@ enum Spelling {
             }
             rest.removeFirst()
             if words == ["member"], memberVerbs.contains(word) {
-                (words, command) = (["cluster"], CommandList.cluster.configuration)
+                words = ["cluster"]
+                command = CommandList.cluster.configuration
             }
             let next: (any ParsableCommand.Type)? = subcommand(word, of: command)
             words.append(next?._commandName ?? word)

@@ -42,8 +42,10 @@ struct DevelopmentServer {
         flags.listen = "127.0.0.1:\(listen.port == 0 ? ports.tls : listen.port)"
         flags.listenLoopback = given.listenLoopback ?? String(ports.plain)
         flags.data = "\(Terminal.environment("TMPDIR") ?? "/tmp")/credence-dev-\(Hex.encode(SecureRandom.bytes(4)))"
-        (flags.name, flags.logLevel) = (given.name ?? "dev", given.logLevel ?? "warning")
-        (flags.encryptKeystore, flags.diskReserve) = ("false", "0")
+        flags.name = given.name ?? "dev"
+        flags.logLevel = given.logLevel ?? "warning"
+        flags.encryptKeystore = "false"
+        flags.diskReserve = "0"
         settings = try ServeSettings(flags, OptionSources(file: nil) { _ in nil })
         format = given.format ?? .table
     }
@@ -86,7 +88,8 @@ struct DevelopmentServer {
         let authority = try Certificate(der: member.view.state.cluster?.caCertificate ?? [])
         try PrivateFile.write(Array(authority.pem.utf8), to: authorityPath)
         var request = MintRequest(subject: Self.subject, scopes: [Self.scope])
-        (request.name, request.audiences) = ("example", [Self.audience])
+        request.name = "example"
+        request.audiences = [Self.audience]
         let secret = try APIKeySecret(prefix: "dev")
         _ = try await member.createAPIKey(request, secret: secret, metadata: nil, by: .system, requestID: nil)
         return secret.text

@@ -92,7 +92,8 @@ final class ModelCaller {
         ]
         body["name"] = name.map(JSON.string)
         if body["scopes"] == ["shop:read"] {
-            (body["audience"], body["api_key"]) = ("shop.example", pick([true, true, nil]))
+            body["audience"] = "shop.example"
+            body["api_key"] = pick([true, true, nil])
         }
         return try await describe(token: send("POST", "/1.0/tokens", .object(body))?["token"]?.stringValue, name: name)
     }
@@ -168,7 +169,8 @@ final class ModelCaller {
 
     /// Replaces the certificate of one of the thief's entries.
     func replacement(_ method: String) async throws -> [ModelCredential] {
-        let (new, old) = (try TestClient(), pick([credential ?? pick(kept), pick(kept)]))
+        let new = try TestClient()
+        let old = pick([credential ?? pick(kept), pick(kept)])
         let body = MockTokenIssuer.merged(try new.renewal(of: old.id).objectValue ?? [:], ["type": "client"])
         return try await send(method, "/1.0/certificates/\(old.id)", body) == nil
             ? [] : [describe(new.certificate, name: old.owner)]
@@ -189,7 +191,8 @@ final class ModelCaller {
     }
 
     func authority() async throws -> [ModelCredential] {
-        let (key, now) = (try PrivateKey.generate(.p256), WallClock.nowSeconds())
+        let key = try PrivateKey.generate(.p256)
+        let now = WallClock.nowSeconds()
         let root = try Certificate.issue(
             CertificateTemplate(
                 commonName: "CA \(random.next())", notBeforeAt: now - 60, notAfterAt: now + 3_600, isAuthority: true),

@@ -19,7 +19,8 @@ struct RevocationRouteModelTests {
     @Test("a leak ends exactly the secrets in it, whatever names surround them", arguments: 0..<UInt64(8))
     func leak(seed: UInt64) async throws {
         try await withCredentials(seed: seed) { caller, credentials async throws in
-            var (lines, leaked) = (caller.pool + credentials.map(\.id), Set<String>())
+            var lines = caller.pool + credentials.map(\.id)
+            var leaked = Set<String>()
             for credential in credentials where leaked.isEmpty || caller.pick([true, false]) {
                 switch credential.secret {
                 case .token(let text), .client(let text), .enrollment(let text):
@@ -48,7 +49,8 @@ struct RevocationRouteModelTests {
             }
             for credential in credentials.shuffled(using: &caller.random)
             where try await credential.works(at: caller.served) {
-                let (id, owner) = (JSON.string(credential.id), JSON.string(credential.owner))
+                let id = JSON.string(credential.id)
+                let owner = JSON.string(credential.owner)
                 var requests: [(String, JSON)] = [
                     ("access/revoke", ["of": owner]), ("revoke", ["text": owner, "kind": "owner", "unseen": true]),
                     ("revocations", ["subject": owner]),

@@ -13,7 +13,8 @@ enum FreePorts {
         try next.withLock { next in
             while range.contains(next) {
                 let port = next
-                let (isFirst, descriptor) = (port.isMultiple(of: blockCount), listening(on: port))
+                let isFirst = port.isMultiple(of: blockCount)
+                let descriptor = listening(on: port)
                 next += isFirst && descriptor == nil ? blockCount : 1
                 guard !isFirst, let descriptor else { continue }
                 // A child that is being started has a copy of the descriptor.
@@ -27,7 +28,8 @@ enum FreePorts {
 
     private static func listening(on port: Int) -> Int32? {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        var (address, isOn) = (sockaddr_in(), Int32(1))
+        var address = sockaddr_in()
+        var isOn = Int32(1)
         address.sin_family = sa_family_t(AF_INET)
         address.sin_port = UInt16(port).bigEndian
         address.sin_addr.s_addr = INADDR_LOOPBACK.bigEndian

@@ -24,7 +24,8 @@ enum OwnClient {
 
     /// The headers that these curl options set, or nil if there is any other kind of option.
     static func fields(in options: [String]) -> HTTPFields? {
-        var (fields, rest) = (HTTPFields(), options[...])
+        var fields = HTTPFields()
+        var rest = options[...]
         while let option = rest.popFirst() {
             guard option == "--header", let parts = rest.popFirst()?.split(separator: ": ", maxSplits: 1),
                 parts.count == 2, let name = HTTPField.Name(String(parts[0]))

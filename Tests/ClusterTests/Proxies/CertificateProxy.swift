@@ -100,7 +100,8 @@ struct CertificateProxy: Sendable {
     }
 
     private func arguments(_ kind: Kind) -> [String] {
-        let (folder, file) = (shell.directory, "\(shell.directory)/\(kind.example)")
+        let folder = shell.directory
+        let file = "\(shell.directory)/\(kind.example)"
         return switch kind {
         case .nginx: ["-e", "stderr", "-p", folder, "-c", file]
         case .haproxy: ["-db", "-C", folder, "-f", file]

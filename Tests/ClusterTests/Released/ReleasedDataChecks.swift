@@ -223,7 +223,8 @@ struct ReleasedDataChecks {
     /// The client renews its certificate when that is due, and the new one is trusted. This moves the voters' clocks.
     func renewableCertificate() async throws {
         let later = try await cluster.restartVoters(daysLater: 600)
-        let (path, old) = ("\(cluster.directory)/sensor", cluster.token("sensor.crt"))
+        let path = "\(cluster.directory)/sensor"
+        let old = cluster.token("sensor.crt")
         let renewal = ["trust", "renew", "--cert", "\(path).crt", "--key", "\(path).key"] + overTLS
         let renewed = try await cluster.run(renewal, environment: later)
         #expect(renewed.exitCode == 0 && cluster.token("sensor.crt") != old, "\(renewed.transcript)")

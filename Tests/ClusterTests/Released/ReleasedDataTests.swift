@@ -61,19 +61,16 @@ extension ClusterTests {
             for command in commands {
                 let (before, now) = try await both(command + ["--format", "json"], cluster, released)
                 #expect(now.exitCode == before.exitCode, "\(command): \(now.transcript), was \(before.transcript)")
-                let (old, new) = (
-                    (try? JSON(parsing: before.output)) ?? .null, (try? JSON(parsing: now.output)) ?? .null
-                )
+                let old = (try? JSON(parsing: before.output)) ?? .null
+                let new = (try? JSON(parsing: now.output)) ?? .null
                 #expect(AnswerComparison.lostForm(old, in: new) == [], "\(command)")
                 codes.insert(before.exitCode)
             }
             #expect(codes == [0, 1, 2, 3, 4], "each was seen")
             for command in [["key", "list"], ["trust", "list"], ["revocation", "list"], ["cluster", "status"]] {
                 let (before, now) = try await both(command + ["--format", "csv"], cluster, released)
-                let (old, new) = (
-                    before.output.split(whereSeparator: \.isNewline).first ?? "",
-                    now.output.split(whereSeparator: \.isNewline).first ?? ""
-                )
+                let old = before.output.split(whereSeparator: \.isNewline).first ?? ""
+                let new = now.output.split(whereSeparator: \.isNewline).first ?? ""
                 #expect(old.contains(",") && new.hasPrefix(old), "columns keep their places: \(command)")
             }
         }

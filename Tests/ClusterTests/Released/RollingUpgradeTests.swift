@@ -40,7 +40,8 @@ extension ClusterTests {
                     for (replaced, leader) in [(members[0], members[0]), (members[1], members[2])] {
                         try await replace(replaced, by: Binary.path, in: cluster, under: load)
                         try await lead(leader, of: cluster)
-                        let (end, before) = (ContinuousClock.now + .seconds(30), await load.revoked.count)
+                        let end = ContinuousClock.now + .seconds(30)
+                        let before = await load.revoked.count
                         _ = try await eventually("half a minute of changes") {
                             await load.revoked.count > before && ContinuousClock.now > end ? true : nil
                         }
@@ -89,8 +90,10 @@ extension ClusterTests {
 
         private func upgrade(_ cluster: ReleasedCluster, under load: UpgradeLoad) async throws {
             let members = cluster.members
-            let (first, last) = (members[0], members[2])
-            let (released, releasedLevel) = (try await cluster.releasedBinary(), cluster.release.featureLevel)
+            let first = members[0]
+            let last = members[2]
+            let released = try await cluster.releasedBinary()
+            let releasedLevel = cluster.release.featureLevel
             try await replace(first, by: Binary.path, Self.holding, in: cluster, under: load)
             try await lead(first, of: cluster)
             try await expectSameAnswers(from: first, as: last, of: cluster)

@@ -89,7 +89,8 @@ extension ClusterTests {
         func withoutMajority() async throws {
             try await Self.withIssuer(["m1", "m2"], options: ["--client-id", "credence"]) { cluster, issuer in
                 let member = await cluster[1]
-                let (known, new) = (try await issuer.token(), try await issuer.token(kid: "two"))
+                let known = try await issuer.token()
+                let new = try await issuer.token(kid: "two")
                 try await cluster.kill(cluster[0])
                 #expect(try await Self.exchange(member, new).status == 503)
                 let logout = try await member.call(
@@ -313,9 +314,8 @@ extension ClusterTests {
                 }
                 #expect(
                     try await member.operate("token", "explain", wrong[2].token).output.contains("either alg is none"))
-                let (one, other) = (
-                    try await issuer.token(), try await issuer.token(["sub": "repo:org/app:environment:test"])
-                )
+                let one = try await issuer.token()
+                let other = try await issuer.token(["sub": "repo:org/app:environment:test"])
                 #expect(try await [Self.status(member, one), Self.status(member, other)] == [200, 200])
                 try await Self.operate(member, "token", "revoke", one)
                 #expect(try await [Self.status(member, one), Self.status(member, other)] == [401, 200])

@@ -13,8 +13,10 @@ struct TokenIssuer: Sendable {
 
     /// - Parameter name: The host name in the server certificate.
     static func start(in folder: String, certificateFor name: String = "localhost") async throws -> TokenIssuer {
-        let (port, steering) = (try await FreePorts.take(), try await FreePorts.take())
-        let (certificate, key) = ("\(folder)/issuer.pem", "\(folder)/issuer.key")
+        let port = try await FreePorts.take()
+        let steering = try await FreePorts.take()
+        let certificate = "\(folder)/issuer.pem"
+        let key = "\(folder)/issuer.key"
         let made = try await Command.run(
             "openssl",
             [

@@ -10,7 +10,8 @@ enum CommandComparison {
     private static func lost(_ parents: [String], _ old: JSON, in new: JSON) -> [String] {
         let path = parents + [old["commandName"]?.stringValue ?? ""]
         let line = path.joined(separator: " ")
-        let (before, now) = (arguments(of: old), arguments(of: new))
+        let before = arguments(of: old)
+        let now = arguments(of: new)
         var lost = before.flatMap { name, argument in
             now.first { $0.name == name }.map { change("\(line) \(name)", argument, to: $0.argument) } ?? [
                 "\(line) \(name) is gone"
@@ -36,7 +37,8 @@ enum CommandComparison {
 
     /// Finds ambiguous definitions. ArgumentParser rejects them only in a debug build; a release build guesses.
     static func ambiguities(in command: JSON) -> [String] {
-        let (line, all) = (command["commandName"]?.stringValue ?? "", command["arguments"]?.arrayValue ?? [])
+        let line = command["commandName"]?.stringValue ?? ""
+        let all = command["arguments"]?.arrayValue ?? []
         let twice = Dictionary(grouping: all.flatMap(names)) { $0 }.filter { $0.value.count > 1 }
         let lists = all.filter { $0["kind"] == "positional" }.dropLast().filter { $0["isRepeating"] == true }
         return twice.keys.map { "\(line) has \($0) twice" } + lists.map { _ in "\(line) has a value behind a list" }

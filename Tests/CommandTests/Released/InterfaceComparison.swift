@@ -38,7 +38,8 @@ enum InterfaceComparison {
         if !isLetIn(old["x-credence-scope"], by: new["x-credence-scope"]) {
             lost.append("\(route) needs another scope")
         }
-        let (before, now) = (old["parameters"]?.arrayValue ?? [], new["parameters"]?.arrayValue ?? [])
+        let before = old["parameters"]?.arrayValue ?? []
+        let now = new["parameters"]?.arrayValue ?? []
         for parameter in before where !now.contains(where: { isSame($0, parameter) }) {
             lost.append("\(route) parameter \(parameter["name"]?.stringValue ?? "") is gone")
         }

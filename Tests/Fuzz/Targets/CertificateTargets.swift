@@ -24,7 +24,8 @@ enum CertificateTargets {
     static func der(_ input: [UInt8]) {
         _ = (UnverifiedRevocationList(input), PKCS12.isLikely(input), try? CertificateRequest(der: input))
         _ = (ECDSASignatureEncoding.raw(fromDER: input.span, byteCount: 64), try? PublicKey(spki: input))
-        let (end, serial) = (CertificateEnd.seconds(ofDER: input), SerialNumber.octets(ofCertificate: input))
+        let end = CertificateEnd.seconds(ofDER: input)
+        let serial = SerialNumber.octets(ofCertificate: input)
         guard let certificate = try? Certificate(der: input) else { return }
         require(end == nil || end == certificate.notAfterAt, "OpenSSL reads another expiry")
         require(serial == nil || serial == certificate.serial, "OpenSSL reads another serial number")

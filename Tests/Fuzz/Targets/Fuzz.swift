@@ -85,7 +85,8 @@ extension [UInt8] {
             pieces.append(Array(self[start..<end]))
             start = end
         }
-        let (whole, split): (Result, Result) = (read([self]), read(pieces))
+        let whole: Result = read([self])
+        let split: Result = read(pieces)
         require(whole == split, "the result depends on how the input is split: \(whole) or \(split)")
         return whole
     }

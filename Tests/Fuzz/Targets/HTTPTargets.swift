@@ -8,8 +8,12 @@ enum HTTPTargets {
     /// The limits are small, so that short inputs reach them.
     private static let limits: HTTPLimits = {
         var limits = HTTPLimits()
-        (limits.startLineBytesMax, limits.headerBytesMax, limits.fieldsMax) = (256, 1_024, 16)
-        (limits.bodyBytesMax, limits.chunkExtensionBytesMax, limits.trailerBytesMax) = (1_024, 64, 256)
+        limits.startLineBytesMax = 256
+        limits.headerBytesMax = 1_024
+        limits.fieldsMax = 16
+        limits.bodyBytesMax = 1_024
+        limits.chunkExtensionBytesMax = 64
+        limits.trailerBytesMax = 256
         limits.opaqueTargetPrefix = Array("/auth/envoy".utf8)
         return limits
     }()
@@ -48,7 +52,9 @@ enum HTTPTargets {
     }
 
     private static func requests(in pieces: [[UInt8]]) -> Reading {
-        var (parser, reading, passed) = (RequestParser(limits: limits), Reading(), 0)
+        var parser = RequestParser(limits: limits)
+        var reading = Reading()
+        var passed = 0
         for piece in pieces {
             var offset: Int = 0
             parsing: while true {

@@ -4,7 +4,9 @@ import Notation
 /// Asks `reference.py` whether an independent parser reads accepted bytes in the same way.
 enum Reference {
     private static let pipes: (questions: Pipe, answers: Pipe) = {
-        let (questions, answers, process) = (Pipe(), Pipe(), Process())
+        let questions = Pipe()
+        let answers = Pipe()
+        let process = Process()
         process.executableURL = URL(filePath: Fuzz.setting("CREDENCE_FUZZ_PYTHON"))
         process.arguments = ["Tests/Fuzz/reference.py"]
         process.standardInput = questions

@@ -145,10 +145,12 @@ final class ClockWorld {
         case .most:
             let fault = jump(Array(Self.sizes[2...]), from: start + 10, to: start + 40)
             for machine in minority(2) { machine.fault = fault }
-            (repairAt, voidUntil) = (start + 55, start + 55)
+            repairAt = start + 55
+            voidUntil = start + 55
         case .repair:
             log += Self.year
-            (repairAt, voidUntil) = (start + 20, start + 20)
+            repairAt = start + 20
+            voidUntil = start + 20
         case .pause:
             let lengths: [Double] = [30, 3_600, 2_592_000]
             let length: Double = lengths.randomElement(using: &random) ?? 30
@@ -222,7 +224,8 @@ final class ClockWorld {
         guard let pause else { return }
         let machine = machines[pause.machine]
         if machine.lost == 0, time >= pause.at {
-            (machine.lost, machine.isSetSince) = (pause.length, false)
+            machine.lost = pause.length
+            machine.isSetSince = false
             // Another leader was elected during the pause.
             if leader == pause.machine, machines.count > 2 { leader = (pause.machine + 1) % machines.count }
         }
@@ -252,7 +255,10 @@ final class ClockWorld {
 
     private func elect(_ running: [ClockMachine], _ time: Double) {
         let isMajority = running.count * 2 > machines.count
-        if let leader, !machines[leader].isUp || !isMajority { (self.leader, electionAt) = (nil, time + 1) }
+        if let leader, !machines[leader].isUp || !isMajority {
+            self.leader = nil
+            electionAt = time + 1
+        }
         if leader == nil, isMajority, time >= electionAt {
             leader = running.randomElement(using: &random)?.number
         } else if isMajority, chance(0.01), let heir = running.randomElement(using: &random), !isExcused(heir, time) {

@@ -27,7 +27,8 @@ struct Disk {
     mutating func perform(_ operation: StorageOperation, snapshot: StoredState?) {
         if let descriptor = operation.install, let snapshot {
             base = LogBase(position: descriptor.position, configuration: descriptor.configuration)
-            (entries, state) = ([], snapshot)
+            entries = []
+            state = snapshot
         }
         if let first = operation.truncateFrom { entries.removeAll { $0.index >= first } }
         entries += operation.entries

@@ -34,7 +34,8 @@ final class MemberProcess {
         setup.announcesAddresses = true
         setup.bootstrapPeers = machine.bootstrapPeers
         machine.disk.lineage.counter += 1
-        let (disk, state) = (machine.disk, try machine.disk.state.load())
+        let disk = machine.disk
+        let state = try machine.disk.state.load()
         let raft = try RaftCore(
             id: machine.id, settings: cluster.profile.raft, restored: disk.restored, seed: cluster.random.next())
         digests = SimulatedDigests()
@@ -78,7 +79,11 @@ final class MemberProcess {
         for action in exchange(&backlog, with: []) where isAlive { action() }
     }
 
-    func terminate() { (isAlive, pausedAt, backlog) = (false, nil, []) }
+    func terminate() {
+        isAlive = false
+        pausedAt = nil
+        backlog = []
+    }
 
     // MARK: - Inputs
 
@@ -117,7 +122,8 @@ final class MemberProcess {
                 perform(effect)
             }
         } while !batch.isEmpty
-        (effects, isPerforming) = (batch, false)
+        effects = batch
+        isPerforming = false
     }
 
     private func perform(_ effect: Effect) {

@@ -15,7 +15,8 @@ final class SimulatedDigests: DigestFunction {
     func diverge() { divergesNext.store(true, ordering: .relaxed) }
 
     func digest(after previous: AppliedDigest, entry: Entry, changes: [StateChange]) -> AppliedDigest {
-        var (chain, effects) = (StableHash(), StableHash())
+        var chain = StableHash()
+        var effects = StableHash()
         chain.mix(bytes: previous.chain.prefix(8))
         chain.mix(entry.term.rawValue)
         chain.mix(bytes: entry.payload)

@@ -42,7 +42,8 @@ final class SimulatedNetwork {
 
     /// Opens a connection, and returns the socket of the dialing side.
     func connect(_ dialer: MemberProcess, to listener: MemberProcess) -> Socket {
-        let (near, far) = (Socket(of: dialer, isDialed: true), Socket(of: listener, isDialed: false))
+        let near = Socket(of: dialer, isDialed: true)
+        let far = Socket(of: listener, isDialed: false)
         (near.remote, far.remote) = (far, near)
         sockets += [near, far]
         send(.open, from: near)

@@ -112,7 +112,10 @@ final class SimulatedStorage {
         let snapshot = operation.install.flatMap { descriptor in
             cluster.snapshots.first { $0.id == descriptor.id }?.state
         }
-        if snapshot != nil { (unsyncedUpdates, staged) = ([], nil) }
+        if snapshot != nil {
+            unsyncedUpdates = []
+            staged = nil
+        }
         machine.disk.perform(operation, snapshot: snapshot)
     }
 

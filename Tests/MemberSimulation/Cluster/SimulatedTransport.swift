@@ -75,7 +75,8 @@ final class SimulatedTransport {
                 hasNewPeers = true
             case (let link?, let peer?) where link.peer != peer:
                 link.addresses.moved(to: peer.addresses)
-                (link.peer, link.failures) = (peer, 0)
+                link.peer = peer
+                link.failures = 0
             case (_?, nil): removeLink(to: machine.slot)
             default: break
             }
@@ -105,7 +106,8 @@ final class SimulatedTransport {
 
     private func finishDialing(_ link: Link, at address: String) {
         guard links[link.peer.id.slot] === link else { return }
-        let (own, network) = (process.machine, cluster.network)
+        let own = process.machine
+        let network = cluster.network
         guard let host = cluster.machines.first(where: { $0.address == address }), host.process?.isPaused != true,
             !network.isBlocked(from: own, to: host), !network.isBlocked(from: host, to: own)
         else { return process.schedule(after: Self.connectTimeout) { [unowned self] in scheduleRetry(of: link) } }
@@ -116,7 +118,8 @@ final class SimulatedTransport {
             return process.handle(.keySeen(host.publicKey, address: address))
         }
         let socket = network.connect(process, to: listener)
-        (link.socket, link.connectedAt) = (socket, process.now)
+        link.socket = socket
+        link.connectedAt = process.now
         socket.isToVerifier = process.core.isVerifier(host.id)
         greet(on: socket)
         reportConnection(to: host)

@@ -29,7 +29,8 @@
         private static func isCaught(_ mutant: MemberMutant) -> Bool {
             MemberMutant.active = mutant
             let (invariant, canExpose) = expectation(for: mutant)
-            var (catches, runs) = ([UInt64](), 0)
+            var catches = [UInt64]()
+            var runs = 0
             for seed in UInt64(1)... where canExpose(RunPlan(seed: seed)) {
                 guard catches.count < catchesRequired, runs < runsMax else { break }
                 runs += 1

@@ -69,7 +69,8 @@ final class FaultInjector {
     }
 
     private func inject(_ fault: Fault, _ victim: MemberProcess) {
-        let (machine, duration) = (victim.machine, random.milliseconds(in: 100...7_000))
+        let machine = victim.machine
+        let duration = random.milliseconds(in: 100...7_000)
         cluster.trace.note("fault: \(fault), \(machine.name), \(duration)", at: cluster.now)
         switch fault {
         case .isolate: partition([machine], for: duration)

@@ -27,7 +27,8 @@ struct RunPlan {
         if random.chance(percent: 40) { profile.networkLatency = 100...random.int(in: 2_000...60_000) }
         if random.chance(percent: 30) { profile.diskLatency = 200...random.int(in: 2_000...30_000) }
         if random.chance(percent: 40) {
-            (profile.raft.trailingEntries, profile.raft.compactionStepEntries) = (random.int(in: 0...4), 1)
+            profile.raft.trailingEntries = random.int(in: 0...4)
+            profile.raft.compactionStepEntries = 1
         }
         if random.chance(percent: 40) { profile.raft.maxUncommittedEntries = random.int(in: 2...4) }
         profile.raft.snapshotChunkBytes = 64

@@ -22,7 +22,8 @@ struct AuthorityRemover {
         }
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         let condition = try VersionCondition(exchange, version: authority.version)
-        let (newest, now) = (exchange.newestView, exchange.member.time.roughSeconds)
+        let newest = exchange.newestView
+        let now = exchange.member.time.roughSeconds
         let removal = try await exchange.offLoop { newest.tokens.removal(ofAuthority: authority.fingerprint, at: now) }
         if !isForced { try requireNobodyGains(by: removal, of: authority, in: newest.state) }
         guard removal.revokedEntries.count <= Self.carriedRevocationsMax else {

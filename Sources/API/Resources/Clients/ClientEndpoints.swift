@@ -51,9 +51,8 @@ enum ClientEndpoints {
         .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws(Problem) in
             let requestID = try exchange.requestID
             var client = NewOAuthClient(name: body.name, scopes: body.scopes)
-            (client.audiences, client.exchangeFrom) = (
-                body.limits.audiences?.unlessEmpty, body.limits.exchangeFrom?.unlessEmpty
-            )
+            client.audiences = body.limits.audiences?.unlessEmpty
+            client.exchangeFrom = body.limits.exchangeFrom?.unlessEmpty
             let grant: ClientGrant
             do throws(ProposeError) {
                 grant = try await exchange.member.createClient(client, by: exchange.actor, requestID: requestID)
@@ -85,7 +84,8 @@ enum ClientEndpoints {
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
             (exchange, body) async throws(Problem) in
             let client = try named(exchange)
-            let (requestID, now): (RequestID?, Int64) = (try exchange.requestID, exchange.member.time.roughSeconds)
+            let requestID: RequestID? = try exchange.requestID
+            let now: Int64 = exchange.member.time.roughSeconds
             try APIKeyEndpoints.requireRoom(
                 forOverlap: body.overlapSeconds, besides: previousSecrets(of: client, at: now).count, in: exchange.state
             )
@@ -143,12 +143,18 @@ enum ClientEndpoints {
     }
 
     private static func describe(_ grant: ClientGrant) -> Body<OAuthClientSecretFields> {
-        Body { ($0.clientID, $0.clientSecret) = (grant.id, grant.secret) }
+        Body {
+            $0.clientID = grant.id
+            $0.clientSecret = grant.secret
+        }
     }
 
     private static func previousSecrets(of client: OAuthClientRecord, at now: Int64) -> [Body<PreviousSecretFields>] {
         client.formerSecrets.filter { now < $0.goodUntil }.map { secret in
-            Body { ($0.expiresAt, $0.lastUsedOn) = (secret.goodUntil, secret.lastUsedOn?.description) }
+            Body {
+                $0.expiresAt = secret.goodUntil
+                $0.lastUsedOn = secret.lastUsedOn?.description
+            }
         }
     }
 
@@ -163,7 +169,8 @@ enum ClientEndpoints {
             $0.formerSecretUntil = client.formerSecrets.map(\.goodUntil).max()
             $0.previousSecrets = previousSecrets(of: client, at: now).unlessEmpty
             $0.use = Body(ofClient: UseTracking(state)?.lastUse(of: client))
-            ($0.audiences, $0.exchangeFrom) = (client.audiences ?? [], client.exchangeFrom ?? [])
+            $0.audiences = client.audiences ?? []
+            $0.exchangeFrom = client.exchangeFrom ?? []
         }.json
     }
 }

@@ -11,7 +11,10 @@ enum ClusterTimeEndpoint {
             var body = Body<ClusterTimeFields>()
             body.time = status.clusterTimeMilliseconds.map { $0 / 1_000 }
             body.members = status.members.map { member in
-                Body { ($0.name, $0.useReportedAt) = (member.name, member.useReportedAt) }
+                Body {
+                    $0.name = member.name
+                    $0.useReportedAt = member.useReportedAt
+                }
             }
             return .sync(body.json)
         },

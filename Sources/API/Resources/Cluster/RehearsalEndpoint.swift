@@ -58,7 +58,8 @@ enum RehearsalEndpoint {
             let refusal: RefusalCode? = rehearsal.takeRefusal()
             if let problem {
                 var failure = Body<RehearsalFailureFields>()
-                (failure.step, failure.error) = (Int64(position), problem.message)
+                failure.step = Int64(position)
+                failure.error = problem.message
                 failure.certificateRevoked = refusal == .certificateRevoked
                 failures.append(failure)
             } else if let caller = caller(of: exchange, in: rehearsal.view.tokens), caller.holds(.admin) {

@@ -61,7 +61,8 @@ enum ExpiryEndpoint {
     private static func answer(_ selection: ExpirySelection, _ page: Page, in state: TrustState, at now: Int64)
         throws(Problem) -> JSON
     {
-        let (found, weeks) = (selection.items, selection.weeks)
+        let found = selection.items
+        let weeks = selection.weeks
         let place = try page.after.map { (text) throws(Problem) in
             guard let place = ExpiringItem.Place(text) else {
                 throw .badRequest("query parameter after must be the next_after value of the previous page")

@@ -12,7 +12,9 @@ enum RevocationEffect {
         RevocationEffectFields
     > {
         var answer = Body<RevocationEffectFields> {
-            ($0.id, $0.index, $0.effectiveEverywhere) = (id, Int64(clamping: index.rawValue), false)
+            $0.id = id
+            $0.index = Int64(clamping: index.rawValue)
+            $0.effectiveEverywhere = false
         }
         guard waitsEverywhere else {
             // Other members have rarely reported a new entry yet, and collecting their reports would delay the response.
@@ -24,7 +26,10 @@ enum RevocationEffect {
             let effects = try await member.untilEverywhere(index)
             answer.effectiveEverywhere = effects.allSatisfy(\.isCertain)
             answer.members = effects.map { effect in
-                Body { ($0.name, $0.reason) = (effect.member, effect.standing.rawValue) }
+                Body {
+                    $0.name = effect.member
+                    $0.reason = effect.standing.rawValue
+                }
             }
         } catch {
             // The revocation is committed. Only the wait could not be finished.

@@ -53,7 +53,9 @@ extension RevocationEndpoints {
         status.effectiveEverywhere = effects.allSatisfy(\.isCertain)
         status.members = effects.map { effect in
             Body {
-                ($0.name, $0.reason, $0.afterMs) = (effect.member, effect.standing.rawValue, effect.afterMilliseconds)
+                $0.name = effect.member
+                $0.reason = effect.standing.rawValue
+                $0.afterMs = effect.afterMilliseconds
             }
         }
         return .sync(status.json)

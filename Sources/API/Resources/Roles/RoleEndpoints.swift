@@ -62,7 +62,8 @@ enum RoleEndpoints {
         do throws(CommandRefusal) { try change.check() } catch { throw Problem(error) }
         let before: TokenView? = change.newID == nil ? try await currentView(exchange) : nil
         _ = try await exchange.propose(change)
-        let (view, now): (TokenView, Int64) = (exchange.newestView.tokens, exchange.member.time.roughSeconds)
+        let view: TokenView = exchange.newestView.tokens
+        let now: Int64 = exchange.member.time.roughSeconds
         guard let role: RoleRecord = view.state.role(named: change.name) else {
             throw .conflict("the role was stored, but it has since been removed")
         }
@@ -80,8 +81,10 @@ enum RoleEndpoints {
     private static func change(_ name: String, allow: [String]?, _ limits: Body<RoleLimitFields>) -> PutRole {
         var change = PutRole(name: name)
         change.allow = allow?.compactMap(RolePermission.init)
-        (change.subjects, change.scopes) = (limits.subjects, limits.scopes)
-        (change.audiences, change.projects) = (limits.audiences, limits.projects)
+        change.subjects = limits.subjects
+        change.scopes = limits.scopes
+        change.audiences = limits.audiences
+        change.projects = limits.projects
         change.secondsMax = limits.expiresInMax
         return change
     }
@@ -107,7 +110,8 @@ enum RoleEndpoints {
             name: role.name, expectedVersion: try exchange.expectedVersion(of: role.version))
         let before: TokenView = try await currentView(exchange)
         let id: String = try await exchange.propose(removal).result.id
-        let (state, now): (TrustState, Int64) = (exchange.member.view.state, exchange.member.time.roughSeconds)
+        let state: TrustState = exchange.member.view.state
+        let now: Int64 = exchange.member.time.roughSeconds
         return .sync(
             await afterCommit(exchange) {
                 Body<RemovedRoleFields> {
@@ -133,7 +137,8 @@ enum RoleEndpoints {
         } catch {
             throw Problem(error)
         }
-        let (id, changed): (String, RoleRecord?) = (role.id, request.remove ? nil : role)
+        let id: String = role.id
+        let changed: RoleRecord? = request.remove ? nil : role
         let now: Int64 = exchange.member.time.roughSeconds
         let result: JSON = try await exchange.offLoop {
             var body = Body<RolePreviewFields>()
@@ -170,7 +175,12 @@ enum RoleEndpoints {
     private static func certificates(ofRole id: String, in state: TrustState) -> [Body<RoleCertificateFields>] {
         let issued: [TrustedCertificateRecord] = state.certificates.values.filter { $0.roleID == id }
             .sorted { ($0.name, $0.fingerprint) < ($1.name, $1.fingerprint) }
-        return issued.map { entry in Body { ($0.fingerprint, $0.name) = (entry.fingerprint, entry.name) } }
+        return issued.map { entry in
+            Body {
+                $0.fingerprint = entry.fingerprint
+                $0.name = entry.name
+            }
+        }
     }
 
     /// The change is committed, so a busy worker pool must not turn the response into an error.

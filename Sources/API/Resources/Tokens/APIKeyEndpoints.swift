@@ -44,10 +44,13 @@ enum APIKeyEndpoints {
 
     static func describe(_ key: StoredAPIKey, of record: NamedTokenRecord, at now: Int64) -> Body<StoredAPIKeyFields> {
         Body<StoredAPIKeyFields> {
-            ($0.apiKey, $0.prefix, $0.lastFour) = (true, key.prefix, key.lastFour)
+            $0.apiKey = true
+            $0.prefix = key.prefix
+            $0.lastFour = key.lastFour
             $0.metadata = key.metadata.flatMap { try? JSON(trusting: $0) }?.objectValue
             $0.previousExpiresAt = record.previousSecrets(at: now).map(\.expiresAt).max()
-            ($0.previousSecrets, $0.disabled) = (previousSecrets(of: record, at: now).unlessEmpty, key.disabled != nil)
+            $0.previousSecrets = previousSecrets(of: record, at: now).unlessEmpty
+            $0.disabled = key.disabled != nil
         }
     }
 
@@ -69,9 +72,9 @@ enum APIKeyEndpoints {
     private static func previousSecrets(of record: NamedTokenRecord, at now: Int64) -> [Body<PreviousSecretFields>] {
         record.previousSecrets(at: now).map { secret in
             Body {
-                ($0.lastFour, $0.expiresAt, $0.lastUsedOn) = (
-                    secret.lastFour, secret.expiresAt, secret.lastUsedOn?.description
-                )
+                $0.lastFour = secret.lastFour
+                $0.expiresAt = secret.expiresAt
+                $0.lastUsedOn = secret.lastUsedOn?.description
             }
         }
     }
@@ -85,11 +88,13 @@ enum APIKeyEndpoints {
 
     private static func edit(_ exchange: Exchange, _ body: Body<APIKeyChangeFields>) async throws(Problem) -> Answer {
         let view: TokenView = try await exchange.latestView()
-        let (record, now): (NamedTokenRecord, Int64) = (try key(exchange, in: view), exchange.member.time.roughSeconds)
+        let record: NamedTokenRecord = try key(exchange, in: view)
+        let now: Int64 = exchange.member.time.roughSeconds
         var edit = APIKeyEdit(of: record)
-        (edit.name, edit.scopes, edit.audiences, edit.isDisabled) = (
-            body.name, body.scopes, body.audience, body.disabled
-        )
+        edit.name = body.name
+        edit.scopes = body.scopes
+        edit.audiences = body.audience
+        edit.isDisabled = body.disabled
         guard body.expiresIn == nil || body.expiresAt == nil else {
             throw body.problem(\.expiresIn, "cannot be combined with expires_at")
         }
@@ -102,7 +107,8 @@ enum APIKeyEndpoints {
         }
         do throws(JSONFieldError) {
             var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
-            (grant.name, grant.audiences) = (edit.name, edit.audiences ?? record.audiences ?? [])
+            grant.name = edit.name
+            grant.audiences = edit.audiences ?? record.audiences ?? []
             try grant.checkForAPIKey(secondsMax: 0)
             if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
         } catch {
@@ -122,7 +128,8 @@ enum APIKeyEndpoints {
     {
         // A key that another member has just revoked must not get a secret that never works.
         let view: TokenView = try await received.latestView()
-        let (record, now): (NamedTokenRecord, Int64) = (try key(received, in: view), received.member.time.roughSeconds)
+        let record: NamedTokenRecord = try key(received, in: view)
+        let now: Int64 = received.member.time.roughSeconds
         guard StatusList.isGood(record, in: view, at: now) else { throw Problem(CommandRefusal(.apiKeyEnded)) }
         try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
         let secret: APIKeySecret = try secret(prefix: body.prefix ?? record.apiKey?.prefix)
@@ -147,6 +154,11 @@ enum APIKeyEndpoints {
     }
 
     private static func issued(_ secret: APIKeySecret, id: String, expiresAt: Int64) -> Body<IssuedTokenFields> {
-        Body { ($0.token, $0.id, $0.keyID, $0.expiresAt) = (secret.text, id, "", expiresAt) }
+        Body {
+            $0.token = secret.text
+            $0.id = id
+            $0.keyID = ""
+            $0.expiresAt = expiresAt
+        }
     }
 }

@@ -62,7 +62,9 @@ private struct ImportPlan: Sendable {
 
     init(_ body: Body<APIKeyImportFields>, in state: TrustState, at now: Int64) throws(Problem) {
         role = try body.role.map { (name) throws(Problem) in try APIKeyEndpoints.role(named: name, in: state) }
-        (isDryRun, updates, wait) = (body.dryRun, body.update, body.wait ?? "everywhere")
+        isDryRun = body.dryRun
+        updates = body.update
+        wait = body.wait ?? "everywhere"
         let ofRole: Int64 = role?.limits.secondsMax ?? 0
         let limits: [Int64] = [state.settings.apiKeySecondsMax, ofRole, ofRole - Self.clockToleranceSeconds]
         let secondsMax: Int64 = limits.filter { $0 > 0 }.min() ?? 0
@@ -83,10 +85,10 @@ private struct ImportPlan: Sendable {
     var result: Body<APIKeyImportResultFields> {
         func count(_ outcome: ImportAPIKeys.Outcome) -> Int64 { Int64(counts[outcome.rawValue]) }
         var result = Body<APIKeyImportResultFields>()
-        (result.imported, result.alreadyStored) = (
-            count(.imported), count(.alreadyStored) - Int64(updates ? edits.count : 0)
-        )
-        (result.revoked, result.expired) = (count(.revoked), count(.expired))
+        result.imported = count(.imported)
+        result.alreadyStored = count(.alreadyStored) - Int64(updates ? edits.count : 0)
+        result.revoked = count(.revoked)
+        result.expired = count(.expired)
         if updates {
             result.updated = Int64(edits.count)
         } else if !edits.isEmpty {

@@ -25,7 +25,8 @@ struct RoleTokenAccess {
     }
 
     func explanation(for request: Body<TokenExplanationRequestFields>) throws(Problem) -> Explanation {
-        let (text, expectation): (String, Expectation) = (request.check.token, request.check.expectation)
+        let text: String = request.check.token
+        let expectation: Expectation = request.check.expectation
         if request.acceptID, mayExplain(id: text),
             let found = TokenExplainer.explain(
                 id: text, in: exchange.view.tokens, now: exchange.member.time.roughSeconds, expecting: expectation)

@@ -42,7 +42,8 @@ enum SuspensionEndpoints {
     private static func set(isSuspended: Bool, _ body: Body<SuspensionRequestFields>, _ exchange: Exchange)
         async throws(Problem) -> Answer
     {
-        let (view, subject): (TokenView, String) = (try await exchange.latestView(), body.subject)
+        let view: TokenView = try await exchange.latestView()
+        let subject: String = body.subject
         guard !view.isAPIKey(subject), !PastedToken.isWhole(in: subject) else {
             throw body.problem(\.subject, "is a credential and not its subject, so nothing was changed")
         }
@@ -70,7 +71,10 @@ enum SuspensionEndpoints {
             problem.isNewest = true
             throw problem
         }
-        var result = Body<SuspensionResultFields> { ($0.subject, $0.suspended) = (subject, isSuspended) }
+        var result = Body<SuspensionResultFields> {
+            $0.subject = subject
+            $0.suspended = isSuspended
+        }
         result.warnings =
             isKnown ? [] : ["No stored token has this subject, so the cluster cannot detect a typing error."]
         if !isSuspended, view.state.broadRevocations[RevocationTarget.name(ofSubject: subject)] != nil {
@@ -82,7 +86,8 @@ enum SuspensionEndpoints {
     }
 
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
-        let (page, state): (Page, TrustState) = (try Page(exchange.query), exchange.state)
+        let page: Page = try Page(exchange.query)
+        let state: TrustState = exchange.state
         let only: String? = exchange.query.isGiven("subject") ? try exchange.query.value("subject") ?? "" : nil
         let patterns: [String]? = RoleAccess(exchange: exchange).limitingRoles(.credentials)?.flatMap(\.limits.subjects)
         return try await exchange.list {
@@ -92,11 +97,12 @@ enum SuspensionEndpoints {
             var items: [Body<SuspensionFields>] = []
             for record in records where patterns.map({ RolePattern.matches(record.subject, anyOf: $0) }) ?? true {
                 var item = Body<SuspensionFields> {
-                    ($0.subject, $0.createdAt, $0.createdBy) = (
-                        record.subject, record.hold.createdAt, record.hold.createdBy
-                    )
+                    $0.subject = record.subject
+                    $0.createdAt = record.hold.createdAt
+                    $0.createdBy = record.hold.createdBy
                 }
-                (item.role, item.reason) = (record.hold.roleID.flatMap { state.roles[$0]?.name }, record.hold.reason)
+                item.role = record.hold.roleID.flatMap { state.roles[$0]?.name }
+                item.reason = record.hold.reason
                 items.append(item)
                 if items.count == page.limit { break }
             }
