@@ -16,7 +16,7 @@ struct UseReportingTests {
         var state = TrustState()
         var elapsed: Int64 = 0
 
-        init(tokens: Int = 2, level: Int64 = UseTracking.featureLevel) {
+        init(tokens: Int = 2, level: Int64 = Feature.useTracking.level) {
             func member(_ id: MemberID) -> NewMember {
                 NewMember(
                     id: id, name: "m\(id.low)", addresses: ["h:1"], publicKey: [1], certificate: [2], featureLevel: 3)

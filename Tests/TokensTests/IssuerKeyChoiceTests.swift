@@ -12,7 +12,7 @@ struct IssuerKeyChoiceTests {
         var issuer = try World.Issuer("corp", .es256)
         issuer.keys = try (0..<count).map { .init(signing: try .generate(.es256), keyID: name($0), algorithm: .es256) }
         world.issuers = [issuer]
-        world.featureLevel = IssuerFeatures.level
+        world.featureLevel = Feature.issuerExtensions.level
         return world
     }
 

@@ -13,7 +13,7 @@ struct UseRecorderTests {
 
     init() throws {
         world = try World(.hs256)
-        world.featureLevel = UseTracking.featureLevel
+        world.featureLevel = Feature.useTracking.level
     }
 
     private var record: RecordToken {

@@ -59,7 +59,7 @@ struct APIKeyCommandTests {
 
     private static func log() -> Log {
         var log = Log.founded()
-        log.apply(RaiseFeatureLevel(StoredAPIKey.featureLevel))
+        log.apply(RaiseFeatureLevel(Feature.apiKeys.level))
         return log
     }
 

@@ -14,7 +14,7 @@ struct RoleCommandTests {
     /// A cluster with the role `shop`, and an actor that acts through it.
     private func withRole(_ limits: RoleLimits = Self.limits) throws -> (log: Log, holder: Actor) {
         var log: Log = Log.founded()
-        log.apply(RaiseFeatureLevel(RoleRecord.featureLevel))
+        log.apply(RaiseFeatureLevel(Feature.roles.level))
         log.apply(PutRole(name: "shop", newID: "r1", limits: limits))
         var holder = Actor(id: "portal", method: "token", address: nil)
         holder.role = ActingRole(try #require(log.state.role(named: "shop")))

@@ -8,7 +8,7 @@ import Testing
 @Suite("Each role has a share of every table")
 struct RoleShareTests {
     /// A cluster with the roles `a` and `b`, whose IDs equal their names.
-    private func cluster(level: Int64 = RoleShare.featureLevel) -> Log {
+    private func cluster(level: Int64 = Feature.roleShares.level) -> Log {
         var log: Log = Log.founded()
         log.apply(RaiseFeatureLevel(level))
         for name in ["a", "b"] {

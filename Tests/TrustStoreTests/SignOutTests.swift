@@ -10,7 +10,7 @@ struct SignOutTests {
     private static let provider = Actor(id: issuer, method: SignOuts.method, address: nil)
     private static let day: Int64 = 86_400_000
 
-    private static func log(level: Int64 = SignOuts.featureLevel) -> Log {
+    private static func log(level: Int64 = Feature.signOutLimits.level) -> Log {
         var log = Log.founded()
         log.apply(RaiseFeatureLevel(level))
         log.apply(Fixtures.issuer())

@@ -27,7 +27,7 @@ extension Answer {
         guard let issued = state.issuedCertificates[record.fingerprint], issued.expiresAt >= now else { return self }
         if let delay: String = ClusterListDelay.warning(in: state, at: now) { return noting(delay) }
         // A leader of an earlier version does not list a certificate that was only removed.
-        guard state.featureLevel >= ReviseClusterList.featureLevel else {
+        guard state.supports(.clusterListRevisions) else {
             return noting(Notice.removedCertificateMayBeUnlisted, if: !exchange.newestView.tokens.isRevoked(record))
         }
         return noting(Notice.removedIssuedCertificate)

@@ -36,7 +36,7 @@ extension Member {
             // The condition keeps this change from lowering a value that another member has raised further.
             let change = ChangeSettings(
                 SettingsChange([.votersMax: .integer(Int64(count))]),
-                expecting: view.state.featureLevel >= 2 ? ExpectedSettings(cluster) : nil)
+                expecting: view.state.supports(.expectedSettings) ? ExpectedSettings(cluster) : nil)
             guard (try? await propose(change, by: .system)) != nil else { continue }
             return logger.notice("raised voters_max, as --voters requests", metadata: ["voters_max": "\(count)"])
         } while (try? await Task.sleep(for: Self.votersRetryDelay)) != nil

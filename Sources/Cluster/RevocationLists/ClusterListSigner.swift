@@ -36,7 +36,7 @@ struct ClusterListSigner: Sendable {
         let hasStrayEntries: Bool = state.clusterList?.layout != nil && Set(state.clusterListEntries) != Set(wanted)
         guard isOld || hasStrayEntries || state.clusterList?.hash != hash(of: wanted, cluster) else { return .upToDate }
         do {
-            if state.featureLevel >= ReviseClusterList.featureLevel {
+            if state.supports(.clusterListRevisions) {
                 return .change(try revision(toward: wanted, cluster))
             }
             guard ClusterList.mayFit(wanted.count) else { return .tooLong(count: wanted.count) }

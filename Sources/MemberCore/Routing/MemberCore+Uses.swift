@@ -47,6 +47,6 @@ extension MemberCore {
     /// enough, because an operator can start an older binary by mistake.
     private func understandsUses(_ peer: MemberID) -> Bool {
         context.connections[peer] == .bothWays
-            && Int64(reports.table.direct[peer]?.report.featureLevel ?? 0) >= UseTracking.featureLevel
+            && Int64(reports.table.direct[peer]?.report.featureLevel ?? 0) >= Feature.useTracking.level
     }
 }

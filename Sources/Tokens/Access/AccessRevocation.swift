@@ -53,7 +53,7 @@ package struct AccessRevocation: Sendable {
             $0.standing == .works && includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
         }
         guard isFirstRound || !working.isEmpty else { return [] }
-        let byTrace = extent != .own && view.state.featureLevel >= IssuanceTrace.featureLevel
+        let byTrace = extent != .own && view.state.supports(.issuanceTraces)
         let traceActions = byTrace ? revocations(ofDescendants: graph.sources) : []
 
         // In the first round, tokens are revoked by subject or by trace where possible, and not one by one.
@@ -82,7 +82,7 @@ package struct AccessRevocation: Sendable {
         case .owner, .client: targets = graph.spellings.map { .subject($0, before: nil) }
         case .issuer: targets = [.issuer(holder.id, before: nil)]
         case .key:
-            if view.state.importedKeys[holder.id] != nil, view.state.featureLevel < TrustChangeRecord.featureLevel {
+            if view.state.importedKeys[holder.id] != nil, !view.state.supports(.trustChangeRecords) {
                 return [Action(change: RemoveImportedKey(id: holder.id))]
             }
             targets = [.key(kid: holder.id)]

@@ -45,7 +45,7 @@ extension TokenView {
             trace = stored(client.trace, createdBy: client.createdBy, at: client.createdAt)
             names = client.previousNames + [client.name]
         }
-        if state.featureLevel >= TrustChangeRecord.featureLevel, let first = names.first,
+        if state.supports(.trustChangeRecords), let first = names.first,
             Principal.isTracedByName(first, trace: trace)
         {
             ids = []

@@ -15,7 +15,7 @@ extension TokenView {
     /// The limit of a certificate that the token exceeds. Older members do not check this, so it starts at their upgrade.
     func exceededLimit(of token: VerifiedToken) -> AudienceLimit? {
         guard let (fingerprint, limit) = limitingCertificate(of: token),
-            state.featureLevel >= ClientAudiences.featureLevel
+            state.supports(.clientAudiences)
         else { return nil }
         let audiences: [String] = limit.isOfRole ? token.audiences ?? [] : token.audiences(obtainedBy: fingerprint)
         guard limit.allows(audiences, in: self) else { return limit }

@@ -36,7 +36,7 @@ extension TokenView {
         guard let own = above.first else { return removal }
         if revocation(ofCertificate: fingerprint) != nil {
             // Members at feature level 1 cannot store a revoked CA name.
-            removal.revokedName = state.featureLevel >= 2 ? own.issuerName : nil
+            removal.revokedName = state.supports(.removalRestrictions) ? own.issuerName : nil
         } else {
             let hasList = state.revocationList(ofAuthority: fingerprint) != nil
             removal.successors = authorities.successors(of: fingerprint, includingEqual: hasList)

@@ -38,7 +38,7 @@ package struct RenewalPermit: Sendable {
         var cause: Cause = .age
         if record.history?.previousFingerprint == presented.fingerprint {
             cause = .superseded
-        } else if state.featureLevel >= CertificateRenewalRules.termsLevel {
+        } else if state.supports(.renewalTerms) {
             if record.fingerprint != presented.fingerprint {
                 cause = .restore
             } else if !Self.isIssued(presented, by: state.cluster?.caCertificate) {

@@ -113,7 +113,7 @@ extension ExplainerWalk {
                 .key, reason, "the header does not identify one key, and the issuer \(record.name) has several possible keys",
                 hint: IssuerFeatures.areEnabled(in: view.state)
                     ? "only the first \(StateLimits.issuerKeyCandidatesMax) are tried; remove old keys, or give each key a kid that its tokens use"
-                    : "several keys are tried only at feature level \(IssuerFeatures.level); upgrade all members")
+                    : "several keys are tried only at feature level \(Feature.issuerExtensions.level); upgrade all members")
         } else if keyID == nil {
             fail(.key, reason, "the token has no kid, and the issuer \(record.name) has no key for \(algorithm.rawValue)")
         } else {

@@ -122,8 +122,8 @@ package enum TokenMinter {
         return TokenDraft(
             claims: claims, type: request.type.rawValue, key: key, id: id, subject: request.subject,
             scopes: request.scopes, issuedAt: issuedAt, expiresAt: expiresAt, certificateFingerprint: thumbprint.map(Hex.encode),
-            audiences: audiences, trace: trace, storesAudiences: view.state.featureLevel >= RoleRecord.featureLevel,
-            hasOrigin: request.client != nil && view.state.featureLevel >= IssuanceTrace.featureLevel)
+            audiences: audiences, trace: trace, storesAudiences: view.state.supports(.roles),
+            hasOrigin: request.client != nil && view.state.supports(.issuanceTraces))
     }
 
     /// - Parameters:

@@ -30,7 +30,7 @@ extension MintedToken {
     /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope, and while the
     /// cluster has members of version 0.1.0, which keep no record of such tokens.
     package func nodeTokenRecord(in view: TokenView) -> RecordToken? {
-        guard view.state.featureLevel >= 2, scopes.contains(ScopeSet.administration) else { return nil }
+        guard view.state.supports(.nodeTokenRecords), scopes.contains(ScopeSet.administration) else { return nil }
         return RecordToken(
             id: id, name: MintRequest.administratorName, subject: subject, scopes: scopes, keyID: keyID,
             issuedAt: issuedAt, expiresAt: expiresAt)

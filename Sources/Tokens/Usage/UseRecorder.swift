@@ -33,7 +33,7 @@ package final class UseRecorder: Sendable {
         case .cluster, .imported:
             if let key: PresentedAPIKey = token.apiKey {
                 // `recordedDay` came from the key's record, so the state does not have this use yet.
-                let previous: APIKeyHash? = view.state.featureLevel >= 5 ? key.previousSecret : nil
+                let previous: APIKeyHash? = view.state.supports(.severalPreviousSecrets) ? key.previousSecret : nil
                 let used =
                     previous.map { UsedCredential(apiKey: token.tokenID, previousSecret: $0) }
                     ?? UsedCredential(.token, token.tokenID)

@@ -7,6 +7,6 @@ extension TokenView {
 
     /// The longest token that every member of this cluster accepts.
     var tokenBytesMax: Int {
-        state.featureLevel >= IssuerFeatures.level ? JWSCompact.bytesMax : Self.earlierTokenBytesMax
+        state.supports(.issuerExtensions) ? JWSCompact.bytesMax : Self.earlierTokenBytesMax
     }
 }

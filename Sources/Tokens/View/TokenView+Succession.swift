@@ -9,7 +9,7 @@ package import TrustStore
 /// Members at feature level 1 cannot store these restrictions. At that level, a certificate that a trusted CA could
 /// accept is revoked before its entry is removed.
 extension TokenView {
-    private var hasSuccession: Bool { state.featureLevel >= 2 }
+    private var hasSuccession: Bool { state.supports(.removalRestrictions) }
 
     package func removal(of record: TrustedCertificateRecord, expecting version: LogIndex?) -> [any Change] {
         let revokes: [any Change] = revocations(ofRenewing: record, expecting: version)

@@ -47,7 +47,7 @@ package struct ClusterListRecord: AppliedChange {
         visit("count", &count, shown: true)
         visit("der", &der, max: StateLimits.clusterListBytesMax)
         visit("former_der", &formerDER, max: StateLimits.clusterListBytesMax)
-        visit("layout", &layout, since: ReviseClusterList.featureLevel)
+        visit("layout", &layout, since: Feature.clusterListRevisions.level)
     }
 
     func checkWhole() throws(CommandRefusal) {

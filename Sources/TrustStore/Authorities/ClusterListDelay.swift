@@ -33,7 +33,7 @@ package enum ClusterListDelay: Sendable, Equatable {
     /// The warning for a caller that revokes or removes a certificate of the cluster CA. Nil if the CRL will list it
     /// within seconds.
     package static func warning(in state: TrustState, at now: Int64) -> String? {
-        let isLimited: Bool = state.featureLevel < ReviseClusterList.featureLevel
+        let isLimited: Bool = !state.supports(.clusterListRevisions)
         let isFull: Bool =
             isLimited && (state.clusterList?.byteCount ?? 0) + entryBytesMax > StateLimits.clusterListBytesMax
         guard isFull || ClusterListDelay(in: state, at: now) == .behind else { return nil }
@@ -43,7 +43,7 @@ package enum ClusterListDelay: Sendable, Equatable {
     }
 
     package static func advice(in state: TrustState) -> String {
-        state.featureLevel < ReviseClusterList.featureLevel
+        !state.supports(.clusterListRevisions)
             ? "Upgrade every member to version 0.6.0 or later." : "Check the leader's log for the reason."
     }
 }
@@ -54,7 +54,7 @@ extension TrustState {
         guard !issuedCertificates.isEmpty else { return true }
         for revocation in certificateRevocations(through: time) {
             // A leader of an earlier version skips removals, so they say nothing about other revocations.
-            if case .formerCertificate = revocation.target, featureLevel < ReviseClusterList.featureLevel { continue }
+            if case .formerCertificate = revocation.target, !supports(.clusterListRevisions) { continue }
             if let isListed: Bool = lists(revocation) { return isListed }
         }
         return true

@@ -61,10 +61,10 @@ package struct ClusterListLayout: Sendable, Equatable, Record {
 /// Changes the entries of the cluster's CRL, and publishes the result. The log has only the changed entries and the
 /// signature.
 package struct ReviseClusterList: AppliedChange {
-    static let kind: ChangeKind = ChangeKind("revise_cluster_list", event: "crl-published", since: featureLevel)
+    static let kind: ChangeKind = ChangeKind(
+        "revise_cluster_list", event: "crl-published", since: Feature.clusterListRevisions.level)
     var facts: ChangeFacts { .neutral }
 
-    package static let featureLevel: Int64 = 6
     /// The most entries that one revision adds or removes. They fit in a log entry together with two signatures.
     package static let changesMax: Int = 2_500
 
@@ -132,7 +132,7 @@ extension TrustState {
 
     /// The limit for `ClusterListRecord.usedBytes`.
     var clusterListBytesMax: Int {
-        featureLevel >= ReviseClusterList.featureLevel
+        supports(.clusterListRevisions)
             ? StateLimits.assembledClusterListBytesMax : StateLimits.clusterListBytesMax
     }
 }

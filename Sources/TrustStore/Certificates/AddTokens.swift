@@ -203,7 +203,8 @@ package struct RedeemAddToken: AppliedChange {
             isRestricted: token.isRestricted, projects: token.projects)
         try token.checkRole(adding: entry, expiresAt: expiresAt, in: step.state, at: step.now)
         let result = try entry.trust(
-            in: &step, tokenHash: token.secretHash, invitedBy: step.state.featureLevel >= 2 ? token.createdBy : nil,
+            in: &step, tokenHash: token.secretHash,
+            invitedBy: step.state.supports(.enrollmentAuthors) ? token.createdBy : nil,
             trace: token.trace, roleID: token.roleID)
         step.remove(AddTokenRecord.self, token.id)
         return result

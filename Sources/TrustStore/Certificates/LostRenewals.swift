@@ -76,7 +76,7 @@ extension TrustState {
 
     /// The serial number of the entry's next certificate. Nil while older members could renew it without one.
     package func nextSerial(of record: TrustedCertificateRecord) -> RenewalSerial? {
-        guard featureLevel >= CertificateRenewalRules.termsLevel else { return nil }
+        guard supports(.renewalTerms) else { return nil }
         let count: Int64 = record.position.epoch == epoch ? record.position.count + 1 : 1
         return RenewalSerial(
             firstFingerprint: record.firstFingerprint, position: RenewalPosition(epoch: epoch, count: count))
@@ -86,7 +86,7 @@ extension TrustState {
 extension Step {
     /// Starts a new epoch. Call it when the cluster is rebuilt.
     mutating func recordRebuild() {
-        guard state.featureLevel >= CertificateRenewalRules.termsLevel, var cluster = state.cluster else { return }
+        guard state.supports(.renewalTerms), var cluster = state.cluster else { return }
         cluster.rebuild = RebuildRecord(epoch: max(now, state.epoch + 1), authority: cluster.caCertificate)
         put(cluster)
     }

@@ -8,8 +8,6 @@ package enum CertificateRenewalRules {
     package static let overlapSeconds: Int64 = 86_400
     /// A renewal cannot be forced while the entry has this many superseded certificates that have not expired.
     package static let forcedRenewalsMax: Int = 5
-    /// The feature level that introduced `RenewalTerms`, `RenewalSerial` and renewal through roles.
-    package static let termsLevel: Int64 = 4
 
     private static let backdatedSecondsMax: Int64 = 300
 
@@ -124,7 +122,7 @@ package struct RenewCertificate: AppliedChange {
         visit("certificate", &certificate, .blob)
         visit("serial", &serial)
         visit("expires_at", &expiresAt, .time, shown: true)
-        let level: Int64 = CertificateRenewalRules.termsLevel
+        let level: Int64 = Feature.renewalTerms.level
         visit("is_forced", &terms.isForced, absent: false, since: level)
         visit("is_for_new_authority", &terms.isForNewAuthority, absent: false, since: level)
         visit("unrecorded", &terms.unrecorded, since: level)
@@ -217,7 +215,7 @@ package struct RenewCertificate: AppliedChange {
             previousCertificate: lost?.certificate ?? old.certificate,
             previousTrustedUntil: min(overlapEndsAt, presented.expiresAt), conflictAt: old.history?.conflictAt,
             earlierPrefixes: old.history?.prefixesAfterRenewal(in: step.state) ?? [])
-        guard step.state.featureLevel >= CertificateRenewalRules.termsLevel else { return history }
+        guard step.state.supports(.renewalTerms) else { return history }
 
         history.position = RenewalSerial(serial)?.position ?? old.history?.position
         history.continuedFrom = old.position.epoch < step.state.epoch ? old.position : old.history?.continuedFrom
@@ -285,7 +283,7 @@ extension TrustedCertificateRecord {
             throw .invalid("renewable", "can be true only for a certificate that the cluster CA issued")
         }
         // Its successors would count as lost renewals of the new entry.
-        guard !issued.isSuperseded || state.featureLevel < CertificateRenewalRules.termsLevel else {
+        guard !issued.isSuperseded || !state.supports(.renewalTerms) else {
             throw CommandRefusal(.certificateSuperseded, arguments: [])
         }
         let range = CertificateRenewalRules.lifetimeSecondsRange

@@ -24,10 +24,9 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     static let displacedMax: Int = 16
     package static let prefixDigitsCount: Int = 16
     static let prefixesMax: Int = 64
-    private static let prefixesLevel: Int64 = 4
 
     func prefixesAfterRenewal(in state: TrustState) -> [String] {
-        guard state.featureLevel >= Self.prefixesLevel else { return [] }
+        guard state.supports(.fingerprintPrefixes) else { return [] }
         return (earlierPrefixes + [String(previousFingerprint.prefix(Self.prefixDigitsCount))]).suffix(Self.prefixesMax)
     }
 

@@ -124,9 +124,9 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     /// The feature level that introduced the setting.
     fileprivate var featureLevel: Int64 {
         switch self {
-        case .clientAudiences: ClientAudiences.featureLevel
-        case .renewAfterExpirySeconds: CertificateRenewalRules.termsLevel
-        case .apiKeySecondsMax: StoredAPIKey.featureLevel
+        case .clientAudiences: Feature.clientAudiences.level
+        case .renewAfterExpirySeconds: Feature.renewalTerms.level
+        case .apiKeySecondsMax: Feature.apiKeys.level
         case .apiAudience, .auditTokens, .trackUse, .useReportSeconds: 3
         case .forgetAfterSeconds, .tokenAlgorithm, .issuer: 2
         default: 1

@@ -76,10 +76,10 @@ package struct RaiseFeatureLevel: AppliedChange {
         guard level > step.state.featureLevel else {
             throw .invalid("level", "must be above \(step.state.featureLevel), where the cluster is")
         }
-        if step.state.featureLevel < IssuanceTrace.featureLevel, level >= IssuanceTrace.featureLevel {
+        if !step.state.supports(.issuanceTraces), level >= Feature.issuanceTraces.level {
             step.beginTracing()
         }
-        if step.state.featureLevel < TrustChangeRecord.featureLevel, level >= TrustChangeRecord.featureLevel {
+        if !step.state.supports(.trustChangeRecords), level >= Feature.trustChangeRecords.level {
             step.beginRecordingTrustChanges()
         }
         step.putMeta { $0.featureLevel = level }

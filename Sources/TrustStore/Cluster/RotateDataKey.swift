@@ -138,7 +138,7 @@ package struct RotateDataKey: AppliedChange {
         }
         cluster.dataKeyID = id
         cluster.dataKeySince = step.now
-        if state.featureLevel >= 5 { cluster.backupNeededFrom = step.index }
+        if state.supports(.backupReminders) { cluster.backupNeededFrom = step.index }
         cluster.sealedCAKey = sealedCAKey
         if let sealedFormerCAKey { cluster.formerAuthority?.sealedKey = sealedFormerCAKey }
         cluster.sealedServerKey = sealedServerKey

@@ -22,7 +22,6 @@ package struct IssuanceTrace: Sendable, Hashable {
         }
     }
 
-    package static let featureLevel: Int64 = 3
     /// The most principals that a credential can have above it. A longer trace is an error and is never shortened.
     package static let stepsMax = 64
     /// A caller's trace can exceed `stepsMax`. It must still decode, so that the caller gets an error that explains it.

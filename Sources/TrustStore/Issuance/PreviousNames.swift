@@ -4,7 +4,7 @@ enum PreviousNames {
     static let countMax = 4
 
     static func updated(_ names: [String], renaming old: String, to new: String, in state: TrustState) -> [String] {
-        guard state.featureLevel >= IssuanceTrace.featureLevel, !old.utf8.elementsEqual(new.utf8),
+        guard state.supports(.issuanceTraces), !old.utf8.elementsEqual(new.utf8),
             !names.contains(where: { $0.utf8.elementsEqual(old.utf8) })
         else { return names }
         return names.count < countMax ? names + [old] : [names[0]] + names.dropFirst(2) + [old]

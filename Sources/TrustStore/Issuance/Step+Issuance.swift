@@ -4,8 +4,8 @@ import Raft
 extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
     package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
-        guard !trace.isEmpty, level < IssuanceTrace.featureLevel || !change.applied.recordsTrace else { return self }
-        if level >= TrustChangeRecord.featureLevel, change.applied.facts.recordedKind != nil { return self }
+        guard !trace.isEmpty, level < Feature.issuanceTraces.level || !change.applied.recordsTrace else { return self }
+        if level >= Feature.trustChangeRecords.level, change.applied.facts.recordedKind != nil { return self }
         var actor = self
         actor.trace = IssuanceTrace()
         return actor
@@ -18,7 +18,7 @@ extension Step {
 
     /// The value for `IssuedCertificateRecord.trace`, which older members do not store.
     func traceOfIssued(_ trace: IssuanceTrace) -> IssuanceTrace {
-        state.featureLevel >= TrustChangeRecord.featureLevel ? trace : IssuanceTrace()
+        state.supports(.trustChangeRecords) ? trace : IssuanceTrace()
     }
 
     /// A member can authenticate a caller just before a revocation, and its proposal can reach the log just after it.
@@ -56,7 +56,7 @@ struct TracingStartRecord: TableRow {
 extension TrustState {
     /// Credentials issued up to this second can lack a trace. Nil for a cluster that has always traced them.
     package var untracedUntil: Int64? {
-        guard featureLevel >= IssuanceTrace.featureLevel else { return .max }
+        guard supports(.issuanceTraces) else { return .max }
         return self[TracingStartRecord.self][TracingStartRecord.onlyKey]?.seconds
     }
 }

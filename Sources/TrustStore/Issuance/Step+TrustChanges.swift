@@ -4,7 +4,7 @@ import Raft
 extension Step {
     /// The records to store if the change succeeds. Call it before the change is applied.
     func trustChanges(of change: any AppliedChange) -> [TrustChangeRecord] {
-        guard state.featureLevel >= TrustChangeRecord.featureLevel else { return [] }
+        guard state.supports(.trustChangeRecords) else { return [] }
         var records: [TrustChangeRecord] = change.remnant(in: state).map { [$0] } ?? []
         if !trace.isEmpty, let kind: TrustChangeRecord.Kind = change.facts.recordedKind, !isRenewalOnly(change) {
             let id: String = change.subject(nil).id ?? ""

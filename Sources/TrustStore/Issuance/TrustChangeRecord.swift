@@ -23,7 +23,6 @@ package struct TrustChangeRecord: Sendable, Equatable {
         case gap
     }
 
-    package static let featureLevel: Int64 = 4
     /// Beyond this number, the oldest record is replaced with a gap.
     static let countMax: Int = 20_000
 
@@ -71,7 +70,7 @@ extension TrustState {
 
     /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing.
     package var trustChangesMissingUntil: Int64? {
-        guard featureLevel >= TrustChangeRecord.featureLevel else { return .max }
+        guard supports(.trustChangeRecords) else { return .max }
         return self[TrustChangeRecord.self][TrustChangeRecord().key]?.changedAt
     }
 }

@@ -2,13 +2,11 @@
 ///
 /// All members must accept the same tokens. Anything that accepts more tokens than version 0.2.0 therefore waits for this feature level.
 package enum IssuerFeatures {
-    package static let level: Int64 = 3
-
-    package static func areEnabled(in state: TrustState) -> Bool { state.featureLevel >= level }
+    package static func areEnabled(in state: TrustState) -> Bool { state.supports(.issuerExtensions) }
 
     /// Version 0.2.0 decodes no more CA certificates than a certificate chain has.
     static func level(ofAuthorities authorities: [[UInt8]]?) -> Int64 {
-        authorities?.count ?? 0 > StateLimits.chainCountMax ? level : 1
+        authorities?.count ?? 0 > StateLimits.chainCountMax ? Feature.issuerExtensions.level : 1
     }
 }
 

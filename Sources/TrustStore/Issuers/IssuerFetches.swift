@@ -58,7 +58,8 @@ package struct SetIssuerKeys: AppliedChange {
         visit("asked", &asked)
         visit("keys", &keys, .issuerKeys)
         visit(
-            "skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax, since: IssuerFeatures.level
+            "skipped_keys", &skippedKeys, absent: [], max: StateLimits.issuerSkippedKeysMax,
+            since: Feature.issuerExtensions.level
         )
     }
 

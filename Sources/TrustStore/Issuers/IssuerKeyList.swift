@@ -47,7 +47,7 @@ package struct IssuerKeyList: Sendable, Equatable {
 
     /// The list without the fields that older members cannot decode, if the cluster may still have such members.
     package func storable(atFeatureLevel level: Int64) -> IssuerKeyList {
-        guard level < IssuerFeatures.level else { return self }
+        guard level < Feature.issuerExtensions.level else { return self }
         // Keys that differ only in their thumbprints become equal, and older members reject a token with two candidates.
         var plain: [IssuerKey] = []
         for key in keys.map({ IssuerKey(keyID: $0.keyID, algorithm: $0.algorithm, publicKey: $0.publicKey) })

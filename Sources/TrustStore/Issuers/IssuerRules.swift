@@ -96,8 +96,8 @@ extension IssuerRule: Record {
         visit("match", &match, .matches, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("projects", &projects, .projects, shown: true)
-        visit("version", &version, .range(1...Self.newestVersion), absent: 1, since: IssuerFeatures.level)
-        visit("audiences", &audiences, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
+        visit("version", &version, .range(1...Self.newestVersion), absent: 1, since: Feature.issuerExtensions.level)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
     }
 }
 

@@ -48,7 +48,7 @@ package struct ImportKey: AppliedChange {
             return CommandResult(id: known.id, index: known.version)
         }
         guard
-            step.state.featureLevel < RemovedSecretRecord.featureLevel
+            !step.state.supports(.removedSecrets)
                 || step.state.broadRevocations[RevocationTarget.key(kid: id).name] == nil
         else {
             throw CommandRefusal(.secretRevoked)

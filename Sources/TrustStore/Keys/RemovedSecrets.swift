@@ -3,7 +3,6 @@ import HashTreeCollections
 /// The ID of an imported secret that was deleted. Importing it again must not revive tokens that were revoked.
 struct RemovedSecretRecord: TableRow {
     static let collection = StateCollection("removed_secrets")
-    static let featureLevel: Int64 = 4
     /// When the table is full, no import counts as the first one.
     static let countMax: Int = 10_000
 
@@ -17,7 +16,7 @@ extension Step {
     /// Whether the cluster knows that it has not trusted this secret before.
     func isFirstImport(of id: String) -> Bool {
         let removed: TreeDictionary<String, RemovedSecretRecord> = state[RemovedSecretRecord.self]
-        return state.featureLevel >= RemovedSecretRecord.featureLevel && removed[id] == nil
+        return state.supports(.removedSecrets) && removed[id] == nil
             && removed.count < RemovedSecretRecord.countMax
     }
 }

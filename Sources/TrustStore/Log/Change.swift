@@ -99,7 +99,7 @@ extension Change {
 
     /// The change as a member with this state proposes it.
     package func withSubject(in state: TrustState) -> any Change {
-        guard state.featureLevel >= 5 else { return self }
+        guard state.supports(.changeSubjects) else { return self }
         var change: any AppliedChange = applied
         change.nameSubject(in: state)
         return change

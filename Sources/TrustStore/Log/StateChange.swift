@@ -41,9 +41,6 @@ package struct StateCollection: Sendable, Hashable {
 /// The log entry that created a row. It accompanies every change in collections that can have millions of rows, so that
 /// those rows can be stored in log order.
 package struct RowOrigin: Sendable, Equatable {
-    /// Below this level, the state may be sent to a member that expects each row to be stored under its key.
-    static let featureLevel: Int64 = 2
-
     package let index: LogIndex
     /// True if this change creates the row, which means that no row has its key yet.
     package let isNew: Bool

@@ -85,7 +85,7 @@ struct Step {
     private mutating func note(
         _ collection: StateCollection, _ key: String, _ value: [UInt8]?, _ origin: RowOrigin? = nil
     ) {
-        let said = state.featureLevel >= RowOrigin.featureLevel ? origin : nil
+        let said = state.supports(.rowOrigins) ? origin : nil
         changes.append(StateChange(collection: collection, key: key, value: value, origin: said))
     }
 

@@ -253,8 +253,8 @@ package struct JoinMember: AppliedChange {
         var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
         token.admission.restrict(&record)
         // A verifier gets no secret, but it receives all records. An ephemeral one ends with its token.
-        if !record.isVerifier || state.featureLevel >= 5, !record.isEphemeral { record.trace = token.trace }
-        if !record.isVerifier, state.featureLevel >= TrustChangeRecord.featureLevel {
+        if !record.isVerifier || state.supports(.verifierTraces), !record.isEphemeral { record.trace = token.trace }
+        if !record.isVerifier, state.supports(.trustChangeRecords) {
             step.store(
                 TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))
         }

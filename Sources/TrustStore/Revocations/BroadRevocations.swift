@@ -179,9 +179,9 @@ package struct Revoke: AppliedChange {
         case .subject, .certificate, .key, .everything: break
         }
         // At higher feature levels, the leader removes expired session revocations.
-        if case .session = target, step.state.featureLevel < SignOuts.featureLevel { step.forgetEndedSessions() }
+        if case .session = target, !step.state.supports(.signOutLimits) { step.forgetEndedSessions() }
         // Remove or retire the key even if it is already revoked, so that the state always matches the revocation.
-        if case .key(let kid) = target, step.state.featureLevel >= RemovedSecretRecord.featureLevel,
+        if case .key(let kid) = target, step.state.supports(.removedSecrets),
             step.state.importedKeys[kid] != nil
         {
             _ = try RemoveImportedKey(id: kid).apply(to: &step)
@@ -274,7 +274,7 @@ extension Step {
         throws(CommandRefusal)
     {
         if state.broadRevocations[target.name] == nil {
-            let mayUseReserve = state.featureLevel >= SignOuts.featureLevel && command.actor.method != SignOuts.method
+            let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
             try checkRoom(
                 state.broadRevocations.count,
                 below: mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax,

@@ -67,7 +67,7 @@ package struct RevokeToken: AppliedChange {
         visit("expires_at", &expiresAt)
         visit("reason", &reason, .text, shown: true)
         visit("subject", &verifiedSubject, .text, shown: true, since: 3)
-        visit("origin_role_id", &originRoleID, .key, since: RoleShare.featureLevel)
+        visit("origin_role_id", &originRoleID, .key, since: Feature.roleShares.level)
     }
 
     func repetition(in state: TrustState) -> Repetition {
@@ -241,5 +241,5 @@ extension Step {
 extension TrustState {
     /// Whether a revocation lasts until the latest expiry that a caller gave or that is stored for the token. Below
     /// this feature level the first expiry is final, so it must not be a caller's guess.
-    package var correctsTokenEnds: Bool { featureLevel >= 2 }
+    package var correctsTokenEnds: Bool { supports(.correctedTokenExpiry) }
 }

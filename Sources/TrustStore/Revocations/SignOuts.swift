@@ -3,8 +3,6 @@ import Raft
 
 /// Revocations that come from back-channel logouts. They share a table with the revocations that administrators create.
 package enum SignOuts {
-    /// From this level on, part of the table is reserved for administrators, and the leader removes obsolete entries.
-    package static let featureLevel: Int64 = 3
     /// The size of the table for changes other than logouts. It is above the limit of earlier versions, so that a table that is already
     /// full has room after the upgrade.
     package static let tableSizeWithReserve = StateLimits.broadRevocationsMax + 20_000
@@ -42,7 +40,7 @@ package enum SignOuts {
 /// single revocation of the issuer that has the latest of their cutoffs. No token becomes valid again.
 package struct ForgetBroadRevocations: AppliedChange {
     static let kind = ChangeKind(
-        "forget_broad_revocations", event: "revocations-forgotten", since: SignOuts.featureLevel)
+        "forget_broad_revocations", event: "revocations-forgotten", since: Feature.signOutLimits.level)
     var facts: ChangeFacts { .removal }
 
     /// The most entries of each type that one change removes. The next change removes the rest.

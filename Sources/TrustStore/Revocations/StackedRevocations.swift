@@ -6,7 +6,6 @@ import Raft
 /// The one with the latest cutoff is stored under the subject's key, so verification needs one lookup. The others are
 /// *covered*, and have keys of their own.
 enum StackedRevocations {
-    static let featureLevel: Int64 = 4
     /// Beyond this number, an author's new revocation of a subject replaces that author's narrowest one.
     static let countPerAuthorMax: Int = 16
 
@@ -21,7 +20,7 @@ enum StackedRevocations {
     }
 
     static func applies(to target: RevocationTarget, in state: TrustState) -> Bool {
-        target.kind == .subject && state.featureLevel >= featureLevel
+        target.kind == .subject && state.supports(.stackedRevocations)
     }
 }
 

@@ -3,7 +3,7 @@ package import Raft
 
 /// Creates a role, or replaces some of its limits. A limit that is nil stays as it is.
 package struct PutRole: AppliedChange {
-    static let kind = ChangeKind("put_role", event: "role-changed", since: RoleRecord.featureLevel)
+    static let kind = ChangeKind("put_role", event: "role-changed", since: Feature.roles.level)
     var facts: ChangeFacts {
         ChangeFacts(access: newID == nil ? .edited(narrows: narrows) : .kept, trust: .recorded(.role))
     }
@@ -41,7 +41,7 @@ package struct PutRole: AppliedChange {
         visit("name", &name, .roleName, shown: true)
         visit("new_id", &newID, .key, shown: "role_id")
         visit("expected_version", &expectedVersion)
-        let allowLevel: Int64 = allow?.map(\.featureLevel).max() ?? RoleRecord.featureLevel
+        let allowLevel: Int64 = allow?.map(\.featureLevel).max() ?? Feature.roles.level
         visit("allow", &allow, shown: true, since: allowLevel)
         visit("subjects", &subjects, .rolePatterns, shown: true)
         visit("scopes", &scopes, .roleScopePatterns, shown: true)
@@ -109,7 +109,7 @@ package struct PutRole: AppliedChange {
 
 /// Removes a role and its unused enrollment tokens. Its tokens are rejected from then on, and its certificates stay.
 package struct RemoveRole: AppliedChange {
-    static let kind = ChangeKind("remove_role", event: "role-deleted", since: RoleRecord.featureLevel)
+    static let kind = ChangeKind("remove_role", event: "role-deleted", since: Feature.roles.level)
     var facts: ChangeFacts { .removal }
 
     var name: String = ""

@@ -16,7 +16,7 @@ package enum RolePermission: String, Sendable, CaseIterable {
     case introspect
 
     /// The feature level that introduced the permission. Older members cannot decode a role that has it.
-    var featureLevel: Int64 { self == .introspect ? 4 : RoleRecord.featureLevel }
+    var featureLevel: Int64 { self == .introspect ? 4 : Feature.roles.level }
 
     package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
 }

@@ -33,7 +33,7 @@ package enum RoleQuota {
 
     /// Removes the records that `check` does not count.
     static func makeRoom(for change: any Change, in step: inout Step) {
-        if change is NewAddToken, step.state.featureLevel >= RoleShare.featureLevel,
+        if change is NewAddToken, step.state.supports(.roleShares),
             step.state.addTokens.count >= Table.addTokens.commonLimit(in: step.state)
         {
             let now: Int64 = step.now
@@ -50,7 +50,7 @@ package enum RoleQuota {
         guard !state.roles.isEmpty else { return [] }
         let remedy: String =
             "Remove entries that are no longer needed. At this limit, "
-            + (state.featureLevel >= RoleShare.featureLevel
+            + (state.supports(.roleShares)
                 ? "a role can add entries only within its own share." : "only administrators can add entries.")
         return Table.allCases.map { table in
             TableUsage(
@@ -128,7 +128,7 @@ extension RoleQuota.Table {
         guard excess > 0 else { return }
         let total: Int = count(in: state) - obsoleteCount(upTo: excess, in: state, at: now) + added
         guard total > commonLimit else { return }
-        guard state.featureLevel >= RoleShare.featureLevel else {
+        guard state.supports(.roleShares) else {
             throw CommandRefusal(
                 .limitReached,
                 "roles cannot raise the number of \(rawValue) above \(commonLimit); the rest is reserved for administrators"
@@ -148,7 +148,7 @@ extension RoleQuota.Table {
     private func obsoleteCount(upTo countMax: Int, in state: TrustState, at now: Int64) -> Int {
         switch self {
         case .storedTokens: RoleQuota.obsoleteTokens(in: state, at: now, countMax: countMax).count
-        case .addTokens where state.featureLevel >= RoleShare.featureLevel:
+        case .addTokens where state.supports(.roleShares):
             state.addTokens.values.count { $0.isExpired(at: now) }
         default: 0
         }

@@ -3,7 +3,6 @@ package import Raft
 
 /// A named set of administrative permissions. A caller holds it through the scope `role:NAME`.
 package struct RoleRecord: Sendable, Equatable {
-    package static let featureLevel: Int64 = 3
     package static let countMax: Int = 1_024
     package static let nameBytesMax: Int = 64
     package static let idByteCount: Int = 16

@@ -4,7 +4,6 @@ import HashTreeCollections
 ///
 /// The third quarter of each table is divided equally among the roles that can add to it.
 package enum RoleShare {
-    package static let featureLevel: Int64 = 4
     /// An upper estimate of the size of one entry in the cluster's CRL.
     private static let listEntryBytes: Int = 48
 
@@ -58,5 +57,5 @@ package enum RoleShare {
 
 extension Step {
     /// The role to store in a record that had none before shares were introduced.
-    func shareOwner(_ id: String?) -> String? { state.featureLevel >= RoleShare.featureLevel ? id : nil }
+    func shareOwner(_ id: String?) -> String? { state.supports(.roleShares) ? id : nil }
 }

@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Stores API keys that another system issued. Applying it again changes nothing.
 package struct ImportAPIKeys: AppliedChange {
-    static let kind = ChangeKind("import_api_keys", event: "tokens-imported", since: StoredAPIKey.featureLevel)
+    static let kind = ChangeKind("import_api_keys", event: "tokens-imported", since: Feature.apiKeys.level)
     var facts: ChangeFacts { .neutral }
     var recordsTrace: Bool { true }
 
@@ -106,7 +106,7 @@ package struct ImportAPIKeys: AppliedChange {
         if state.revokedTokens.contains(stored?.id ?? key.hash.tokenID) { return .revoked }
         if let stored {
             // The outcomes are stored, and earlier versions count such a key as already stored.
-            return state.featureLevel >= 5 && state.isRevoked(apiKey: stored) ? .revoked : .alreadyStored
+            return state.supports(.revokedImportOutcomes) && state.isRevoked(apiKey: stored) ? .revoked : .alreadyStored
         }
         if key.expiresAt <= now { return .expired }
         guard !state.broadRevocations.isEmpty else { return .imported }

@@ -55,7 +55,7 @@ package struct RecordToken: AppliedChange {
         visit("certificate_fingerprint", &certificateFingerprint, .fingerprint)
         visit("origin_claims", &originClaims, max: Self.originClaimsBytesMax, since: 3)
         visit("audiences", &audiences, shown: "audience", max: StateLimits.audiencesMax, since: 3)
-        visit("api_key", &apiKey, since: StoredAPIKey.featureLevel)
+        visit("api_key", &apiKey, since: Feature.apiKeys.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -72,7 +72,7 @@ package struct RecordToken: AppliedChange {
         guard step.state.namedTokens[id] == nil else {
             throw CommandRefusal(.namedTokenExists, "a token with this id is recorded")
         }
-        let isImported = step.state.featureLevel >= 2 && step.state.importedKeys[keyID] != nil
+        let isImported = step.state.supports(.nodeTokenRecords) && step.state.importedKeys[keyID] != nil
         guard apiKey != nil || isImported || step.state.signingKeys[keyID] != nil else {
             throw CommandRefusal(.signingKeyUnknown, "the key that signed the token is not in the cluster any more")
         }
@@ -95,18 +95,19 @@ extension Step {
             let expired = state.namedTokens.records(.expiry, in: .min...now).prefix(state.tokenRemovalsMax)
             for id in expired.map(\.id).sorted() { removeToken(id) }
         }
-        let reserve: Int = isAdministrator && state.featureLevel >= 5 ? StateLimits.adminTokensReserved : 0
+        let reserve: Int =
+            isAdministrator && state.supports(.administratorTokenReserve) ? StateLimits.adminTokensReserved : 0
         try checkRoom(state.namedTokens.count, below: limit + reserve, "named tokens")
     }
 }
 
 extension TrustState {
     package var namedTokensMax: Int {
-        featureLevel >= StoredAPIKey.featureLevel ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
+        supports(.apiKeys) ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
     }
 
     /// The most obsolete tokens that are removed at once to make room. Removing a million would stall every member.
-    var tokenRemovalsMax: Int { featureLevel >= StoredAPIKey.featureLevel ? 2_000 : .max }
+    var tokenRemovalsMax: Int { supports(.apiKeys) ? 2_000 : .max }
 }
 
 /// A token that was given a name when it was issued, so that it can be listed and revoked. The token itself is not

@@ -47,8 +47,8 @@ package struct NewOAuthClient: AppliedChange {
         visit("name", &name, .text, shown: true)
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret_hash", &secretHash, .hash)
-        visit("audiences", &audiences, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
-        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
     }
 
     func checkWhole() throws(CommandRefusal) {
@@ -181,8 +181,8 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
         visit("scopes", &scopes, .scopes, shown: true)
         visit("secret", &secret)
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
-        visit("audiences", &audiences, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
-        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: ClientAudiences.featureLevel)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
     }
 
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
@@ -220,7 +220,9 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
             var previous: [OAuthClientRecord.FormerSecret] = [
                 .init(hash: record.secretHash, goodUntil: now + secret.formerSeconds, lastUsedOn: record.lastUsedOn)
             ]
-            if step.state.featureLevel >= 5 { previous += record.formerSecrets.filter { now < $0.goodUntil } }
+            if step.state.supports(.severalPreviousSecrets) {
+                previous += record.formerSecrets.filter { now < $0.goodUntil }
+            }
             record.formerSecrets = secret.formerSeconds == 0 ? [] : previous
             guard record.formerSecrets.count <= StateLimits.previousSecretsMax else {
                 throw CommandRefusal(.overlapsFull)
@@ -265,7 +267,7 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
         if client.scopes.contains("admin") {
             return TrustChangeRecord(kind: .deletedClient, id: id, name: client.name, trace: client.trace)
         }
-        guard state.featureLevel >= 5, client.scopes.contains(where: RoleScope.isRole) else { return nil }
+        guard state.supports(.deletedRoleClients), client.scopes.contains(where: RoleScope.isRole) else { return nil }
         return TrustChangeRecord(kind: .deletedRoleClient, id: id, name: client.name)
     }
 

@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Gives an API key a new secret. With an overlap, earlier overlaps continue. Without one, all earlier secrets end.
 package struct RotateAPIKey: AppliedChange {
-    static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: StoredAPIKey.featureLevel)
+    static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: Feature.apiKeys.level)
     var facts: ChangeFacts { .removal }
     var recordsTrace: Bool { true }
 
@@ -57,7 +57,7 @@ package struct RotateAPIKey: AppliedChange {
         var previous: [StoredAPIKey.PreviousSecret] = [
             .init(hash: key.hash, expiresAt: min(step.now + overlapSeconds, record.expiresAt))
         ]
-        if step.state.featureLevel >= 5 {
+        if step.state.supports(.severalPreviousSecrets) {
             previous[0].lastFour = key.lastFour
             previous += record.previousSecrets(at: step.now)
         }

@@ -20,7 +20,6 @@ package struct StoredAPIKey: Sendable, Equatable {
         }
     }
 
-    package static let featureLevel: Int64 = 4
     package static let metadataBytesMax: Int = 1_024
     /// The expiry time of a key that does not expire. Released clients require a time in `expires_at`.
     package static let neverExpiresAt: Int64 = RFC3339.secondsMax

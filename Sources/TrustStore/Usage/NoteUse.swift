@@ -2,7 +2,7 @@ import HashTreeCollections
 
 /// Records that some credentials were used on a day. Unknown credentials are skipped, and a later day is kept.
 package struct NoteUse: AppliedChange {
-    static let kind = ChangeKind("note_use", event: "credentials-used", since: UseTracking.featureLevel)
+    static let kind = ChangeKind("note_use", event: "credentials-used", since: Feature.useTracking.level)
     var facts: ChangeFacts { .neutral }
     static let refusesFirst: Bool = true
 

@@ -2,8 +2,6 @@ import HashTreeCollections
 
 /// The current period of tracking. It turns the days in the records into a `LastUse`.
 package struct UseTracking: Sendable {
-    package static let featureLevel: Int64 = 3
-
     private let start: UTCDay
 
     /// Nil if the cluster does not track use.
@@ -47,7 +45,7 @@ struct UseTrackingRecord: TableRow {
 }
 
 extension TrustState {
-    package var tracksUse: Bool { featureLevel >= UseTracking.featureLevel && cluster?.settings.trackUse == true }
+    package var tracksUse: Bool { supports(.useTracking) && cluster?.settings.trackUse == true }
 
     /// Tracking first starts together with issuance traces, when the cluster reaches feature level 3.
     fileprivate var useTrackingStartedAt: Int64 {

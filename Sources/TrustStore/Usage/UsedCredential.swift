@@ -63,7 +63,7 @@ package struct UsedCredential: Hashable, Sendable {
     /// The token's record, and the position of the replaced secret that was used, if any.
     func token(in state: borrowing TrustState) -> (record: NamedTokenRecord, secret: Int?)? {
         if let record: NamedTokenRecord = state.namedTokens[id] { return (record, nil) }
-        guard state.featureLevel >= 5, let record: NamedTokenRecord = state.namedTokens[recordID],
+        guard state.supports(.severalPreviousSecrets), let record: NamedTokenRecord = state.namedTokens[recordID],
             let key = record.apiKey
         else { return nil }
         return (

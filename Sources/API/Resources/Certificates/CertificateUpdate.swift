@@ -41,7 +41,7 @@ struct CertificateUpdate {
             isRestricted: body.isRestricted ?? (isWhole ? false : nil), projects: body.projects ?? (isWhole ? [] : nil),
             replacement: replacement)
         // An unchanged value is dropped where it would be refused. Elsewhere it is kept, because this view may be behind.
-        let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.featureLevel >= 3
+        let maySetRenewable = exchange.caller.holds(.admin) && exchange.state.supports(.certificateRenewal)
         if maySetRenewable || request.renewable != record.isRenewable { change.isRenewable = request.renewable }
         if !exchange.caller.holds(.admin) {
             try CertificateRenewal(exchange: exchange).checkSelfRenewal(

@@ -77,5 +77,5 @@ enum SettingEndpoints {
 extension TrustState {
     /// The settings to compare when the log entry is applied. Nil below feature level 2, where members cannot compare
     /// them.
-    var expectedSettings: ExpectedSettings? { featureLevel >= 2 ? cluster.map(ExpectedSettings.init) : nil }
+    var expectedSettings: ExpectedSettings? { supports(.expectedSettings) ? cluster.map(ExpectedSettings.init) : nil }
 }

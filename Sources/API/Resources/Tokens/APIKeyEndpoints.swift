@@ -56,7 +56,7 @@ enum APIKeyEndpoints {
 
     /// Below feature level 5, the log keeps only one replaced secret.
     static func requireRoom(forOverlap seconds: Int64, besides validCount: Int, in state: TrustState) throws(Problem) {
-        guard seconds > 0, validCount > 0, state.featureLevel < 5 else { return }
+        guard seconds > 0, validCount > 0, !state.supports(.severalPreviousSecrets) else { return }
         throw .conflict(
             "this rotation would end an earlier secret that is still valid; upgrade every member to 0.5.0, or rotate without an overlap"
         )

@@ -97,7 +97,7 @@ struct CredentialFilter: Sendable {
         guard let day = UTCDay(text) else {
             throw .badRequest("query parameter unused_since must be a date in the format YYYY-MM-DD")
         }
-        guard state.featureLevel >= UseTracking.featureLevel else {
+        guard state.supports(.useTracking) else {
             throw .conflict("the cluster tracks the use of credentials only after every member runs 0.3.0 or later")
         }
         guard state.tracksUse else {

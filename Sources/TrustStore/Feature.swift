@@ -1,0 +1,99 @@
+/// A behavior that older members do not support. It starts when the cluster reaches the feature's level.
+///
+/// Check a feature with `TrustState.supports`. A new field or kind of change declares its level with `since:`.
+/// Members replay old log entries under these levels, so the level of a released feature never changes.
+package enum Feature: Sendable {
+    // Level 2, version 0.2.0.
+
+    /// A client can authenticate with a certificate from a trusted CA, without an entry in the trust store.
+    case authorityClients
+    /// A change of settings can name the values that it expects to replace.
+    case expectedSettings
+    /// The certificate of an enrollment records who created its token.
+    case enrollmentAuthors
+    /// Administrator tokens in the format of Forest and Lotus are stored.
+    case nodeTokenRecords
+    /// A revocation lasts until the latest expiry that a caller gave or that is stored for the token.
+    case correctedTokenExpiry
+    /// Removed certificates and CAs leave restrictions behind, such as a revoked CA name.
+    case removalRestrictions
+    /// Rows record the change that wrote them. Older members expect each row to be stored under its key.
+    case rowOrigins
+
+    // Level 3, version 0.3.0.
+
+    /// Certificates can be marked as renewable.
+    case certificateRenewal
+    /// Credentials record the principals above them, so that a revocation can cover descendants.
+    case issuanceTraces
+    /// External issuers accept more tokens than in version 0.2.0. See `IssuerFeatures`.
+    case issuerExtensions
+    case roles
+    /// Part of the revocation table is reserved for administrators, and the leader removes obsolete sign-outs.
+    case signOutLimits
+    /// The last use of each credential is recorded.
+    case useTracking
+
+    // Level 4, version 0.4.0.
+
+    case apiKeys
+    /// OAuth clients and issuer rules can limit the audiences of their tokens.
+    case clientAudiences
+    /// A renewed certificate keeps the prefixes of its oldest fingerprints.
+    case fingerprintPrefixes
+    /// A removed imported secret is remembered, so that importing it again revives no revoked token.
+    case removedSecrets
+    /// `RenewalTerms`, `RenewalSerial` and renewal through roles.
+    case renewalTerms
+    /// Each role has its own share of every table.
+    case roleShares
+    /// A subject can have several revocations, each of which can be undone.
+    case stackedRevocations
+    /// Changes to what the cluster trusts are recorded with their author.
+    case trustChangeRecords
+
+    // Level 5, version 0.5.0.
+
+    /// Part of the token table is reserved for administrators' tokens.
+    case administratorTokenReserve
+    /// Rotating the data key records that a new backup is needed.
+    case backupReminders
+    /// Changes to a token name its subject, so that the audit log can be searched for it.
+    case changeSubjects
+    /// The deletion of an OAuth client that holds a role is recorded.
+    case deletedRoleClients
+    /// An import reports a stored key as revoked when a broader revocation covers it.
+    case revokedImportOutcomes
+    /// An API key or an OAuth client keeps several replaced secrets, each with its last use.
+    case severalPreviousSecrets
+    /// A permanent verifier records who added it.
+    case verifierTraces
+
+    // Level 6, version 0.6.0.
+
+    /// The cluster's CRL is stored in parts, and changes by differences.
+    case clusterListRevisions
+
+    package var level: Int64 {
+        switch self {
+        case .authorityClients, .expectedSettings, .enrollmentAuthors, .nodeTokenRecords, .correctedTokenExpiry,
+            .removalRestrictions, .rowOrigins:
+            2
+        case .certificateRenewal, .issuanceTraces, .issuerExtensions, .roles, .signOutLimits, .useTracking:
+            3
+        case .apiKeys, .clientAudiences, .fingerprintPrefixes, .removedSecrets, .renewalTerms, .roleShares,
+            .stackedRevocations, .trustChangeRecords:
+            4
+        case .administratorTokenReserve, .backupReminders, .changeSubjects, .deletedRoleClients,
+            .revokedImportOutcomes, .severalPreviousSecrets, .verifierTraces:
+            5
+        case .clusterListRevisions:
+            6
+        }
+    }
+}
+
+extension TrustState {
+    /// Whether the cluster has reached the level of `feature`.
+    package func supports(_ feature: Feature) -> Bool { featureLevel >= feature.level }
+}
