@@ -28,7 +28,9 @@ struct ForwardedChangeTests {
                 let revocation = RevokeToken(tokenID: "t\(number)", expiresAt: nil, reason: nil)
                 try await follower.propose(revocation, by: Actor(id: "test", method: "unix", address: nil))
                 let now = ticks.load(ordering: .relaxed)
-                (tick, done, number) = (now, now == tick ? done + 1 : 0, number + 1)
+                done = now == tick ? done + 1 : 0
+                tick = now
+                number += 1
             }
             #expect(done == wanted, "changes between two ticks")
         }

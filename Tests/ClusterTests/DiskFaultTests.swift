@@ -11,10 +11,10 @@ extension ClusterTests {
             arguments: [1, 3])
         func filledByRoot(count: Int) async throws {
             try await withSmallDisks((1...count).map { "m\($0)" }, .ext4WithReservedBlocks) { cluster, disks in
-                let (members, admin) = await (cluster.members, cluster.adminToken)
-                let (good, revoked) = try await (
-                    members[0].mint("good", by: admin), members[0].mint("revoked", by: admin)
-                )
+                let members = await cluster.members
+                let admin = await cluster.adminToken
+                let good = try await members[0].mint("good", by: admin)
+                let revoked = try await members[0].mint("revoked", by: admin)
                 _ = try await members[0].revoke(revoked, by: admin)
                 // Without this capability, root cannot use reserved blocks.
                 let unprivileged = ["--bounding-set=-sys_resource", "--inh-caps=-sys_resource", Binary.path]
@@ -45,8 +45,10 @@ extension ClusterTests {
             }, arguments: [("log.db.journal", 1), ("log.db.journal", 200), ("log.db.mark", 1), ("log.db.mark", 2)])
         func unreadableBlock(file: String, block: Int) async throws {
             try await withCluster(["m1"]) { cluster in
-                let (member, admin) = await (cluster[0], cluster.adminToken)
-                let (first, second) = try await (member.mint("first", by: admin), member.mint("second", by: admin))
+                let member = await cluster[0]
+                let admin = await cluster.adminToken
+                let first = try await member.mint("first", by: admin)
+                let second = try await member.mint("second", by: admin)
                 let index = try #require(try await member.revoke(first, by: admin))
                 try await cluster.kill(member)
                 let tracing = [

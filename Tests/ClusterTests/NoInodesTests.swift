@@ -9,8 +9,10 @@ extension ClusterTests {
         @Test("a member restarts repeatedly and verifies tokens, and accepts changes once files are removed")
         func starts() async throws {
             try await withSmallDisks(["m1"], .ext4) { cluster, disks in
-                let (member, admin) = await (cluster[0], cluster.adminToken)
-                let (good, revoked) = try await (member.mint("good", by: admin), member.mint("revoked", by: admin))
+                let member = await cluster[0]
+                let admin = await cluster.adminToken
+                let good = try await member.mint("good", by: admin)
+                let revoked = try await member.mint("revoked", by: admin)
                 _ = try await member.revoke(revoked, by: admin)
                 _ = try await cluster.end(member, by: .terminate)
                 try await disks[0].useUpInodes()

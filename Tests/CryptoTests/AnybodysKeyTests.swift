@@ -102,7 +102,9 @@ struct AnybodysKeyTests {
         for factor in 2...last {
             var carry = 0
             for place in digits.indices {
-                (carry, digits[place]) = (digits[place] * factor + carry).quotientAndRemainder(dividingBy: 256)
+                let product = digits[place] * factor + carry
+                carry = product / 256
+                digits[place] = product % 256
             }
             if carry > 0 { digits.append(carry) }
         }

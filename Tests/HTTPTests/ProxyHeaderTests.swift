@@ -23,7 +23,8 @@ struct ProxyHeaderTests {
             ? .ipv6(IPv6Host(high: number(host[..<8]), low: number(host[8...])), port: port)
             : .ipv4(IPv4Host(bits: UInt32(number(host[...]))), port: port)
         if dice.roll(2) == 0 {
-            let (family, destination) = isIPv6 ? ("TCP6", "::1") : ("TCP4", "127.0.0.1")
+            let family = isIPv6 ? "TCP6" : "TCP4"
+            let destination = isIPv6 ? "::1" : "127.0.0.1"
             return (Array("PROXY \(family) \(source.hostText ?? "") \(destination) \(port) 443\r\n".utf8), source)
         }
         var payload: [UInt8] = host + [UInt8](repeating: 1, count: host.count)

@@ -9,7 +9,8 @@ struct ForgedClientTests {
         let shop = try OpenSSLWorkshop()
         try await shop.root("root", key: OpenSSLWorkshop.ed25519)
         try await shop.issue("leaf", by: "root", extensions: OpenSSLWorkshop.client)
-        let (root, leaf) = try (shop.certificate("root"), shop.certificate("leaf"))
+        let root = try shop.certificate("root")
+        let leaf = try shop.certificate("leaf")
         let neutral: [UInt8] = [1] + [UInt8](repeating: 0, count: 31)
         let broken = try Certificate(der: root.der.replacing(root.subjectPublicKeyInfo.suffix(32), with: neutral))
         // If the public key is the neutral point, this signature is valid for every message.

@@ -97,7 +97,9 @@ struct IssuanceHistory {
         case .certificate(let certificate):
             actor.id = certificate.fingerprint
             actor.trace = traced.trace(ofCaller: certificate.fingerprint, at: now)
-        case .client(let id): (actor.id, actor.trace) = (id, traced.trace(ofCaller: id, at: now))
+        case .client(let id):
+            actor.id = id
+            actor.trace = traced.trace(ofCaller: id, at: now)
         }
         return actor
     }

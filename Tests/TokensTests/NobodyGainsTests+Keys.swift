@@ -66,7 +66,9 @@ extension NobodyGainsTests {
                 history.apply(ResumeSubject("a/1", reason: nil), by: actor)
                 suspendedBy = name == "admin" ? [] : suspendedBy.subtracting([name])
             case 5 where name != "admin" || isRevoked:
-                (edit.roleID, edit.newSubject) = pick([("", nil), ("peer", nil), (nil, "a/2")])
+                let move: (role: String?, subject: String?) = pick([("", nil), ("peer", nil), (nil, "a/2")])
+                edit.roleID = move.role
+                edit.newSubject = move.subject
             case 6:
                 history.apply(
                     pick(

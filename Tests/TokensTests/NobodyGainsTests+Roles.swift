@@ -149,7 +149,8 @@ private struct RoleSearch {
     }
 
     private mutating func issueThroughRole() {
-        let ((view, known), name) = (member(), pick(["p", "q"]))
+        let (view, known) = member()
+        let name = pick(["p", "q"])
         guard let role: Role = known[name] else { return }
         var request = MintRequest(
             subject: pick(["a/1", "a/1", "a/2", "a/1/x", "b"]),

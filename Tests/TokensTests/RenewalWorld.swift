@@ -95,7 +95,8 @@ struct RenewalWorld {
             RotateAuthority(
                 certificate: next.certificate.der, sealedKey: [8], former: authority.certificate.der,
                 overlapSeconds: 60, fingerprint: next.certificate.fingerprint))
-        (authority, formerAuthority) = (next, authority)
+        formerAuthority = authority
+        authority = next
     }
 
     mutating func restore(_ backup: RenewalWorld) {

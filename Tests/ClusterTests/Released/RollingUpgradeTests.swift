@@ -219,7 +219,8 @@ extension ClusterTests {
                 // Event streams never end, and a backup is not JSON. `InterfaceComparison` checks the OpenAPI document.
                 if ["/1.0/events", "/1.0/snapshot", "/openapi.json"].contains(path.name) { continue }
                 guard let place = try await place(path.name, on: old) else { continue }
-                let (before, now) = try await (old.callLocally("GET", place), new.callLocally("GET", place))
+                let before = try await old.callLocally("GET", place)
+                let now = try await new.callLocally("GET", place)
                 #expect(now.status == before.status, "\(place): \(now.summary), was \(before.summary)")
                 #expect(AnswerComparison.lostForm(before.json, in: now.json) == [], "\(place)")
                 asked += 1
@@ -228,12 +229,14 @@ extension ClusterTests {
             for place in ["/1.0/keys", "/1.0/certificates", "/1.0/authorities"].map({ "\($0)?recursion=1" }) + [
                 "/1.0/cluster/settings"
             ] {
-                let (before, now) = try await (old.callLocally("GET", place), new.callLocally("GET", place))
+                let before = try await old.callLocally("GET", place)
+                let now = try await new.callLocally("GET", place)
                 #expect(AnswerComparison.lost(before.metadata, in: now.metadata) == [], "\(place)")
             }
             for name in ["good", "custom", "node", "ofsubject", "revoked"] {
                 let token = cluster.token("tokens.\(name)")
-                let (before, now) = try await (old.verdict(on: token), new.verdict(on: token))
+                let before = try await old.verdict(on: token)
+                let now = try await new.verdict(on: token)
                 #expect(
                     now["valid"] == before["valid"] && now["reason"] == before["reason"],
                     "\(name): \(now.encodedString)")
@@ -303,7 +306,8 @@ extension ClusterTests {
         }
 
         private func expectAll(of load: UpgradeLoad, on members: [Member]) async throws {
-            let (named, revoked) = await (Set(load.named), Set(load.revoked))
+            let named = await Set(load.named)
+            let revoked = await Set(load.revoked)
             #expect(!named.isEmpty && !revoked.isEmpty)
             for member in members {
                 #expect(

@@ -44,7 +44,8 @@ final class SimulatedNetwork {
     func connect(_ dialer: MemberProcess, to listener: MemberProcess) -> Socket {
         let near = Socket(of: dialer, isDialed: true)
         let far = Socket(of: listener, isDialed: false)
-        (near.remote, far.remote) = (far, near)
+        near.remote = far
+        far.remote = near
         sockets += [near, far]
         send(.open, from: near)
         return near
