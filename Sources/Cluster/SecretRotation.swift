@@ -68,7 +68,7 @@ package struct SecretRotation: Sendable {
         }
         var ids: [String] = []
         for algorithm in used.isEmpty ? [.es256] : used {
-            ids.append(try await member.createSigningKey(algorithm.jws, activateIn: nil, by: actor).kid)
+            ids.append(try await member.createSigningKey(algorithm, activateIn: nil, by: actor).kid)
         }
         _ = try await member.untilEverywhere(member.view.index)
         for id in ids { try await member.propose(ActivateSigningKey(kid: id, retiringSeconds: 0), by: actor) }

@@ -22,13 +22,10 @@ struct SigningKeyFactory {
     }
 
     func encrypt(_ key: JWSSigningKey, activateIn seconds: Int64?) throws(ProposeError) -> NewSigningKey {
-        guard let recordAlgorithm = key.algorithm.signingKeyAlgorithm else {
-            throw .keyUnavailable("the cluster does not support signing with \(key.algorithm.rawValue)")
-        }
         do {
             let sealed = try shared.identity.custody.seal(key.secret(), for: .signingKey(kid: key.keyID))
             return NewSigningKey(
-                kid: key.keyID, algorithm: recordAlgorithm, publicKey: key.verificationKey.publicKey?.spki,
+                kid: key.keyID, algorithm: key.algorithm, publicKey: key.verificationKey.publicKey?.spki,
                 sealedPrivateKey: sealed, start: .pending(activateInSeconds: seconds))
         } catch {
             throw .keyUnavailable("cannot encrypt the signing key: \(error)")

@@ -66,7 +66,7 @@ struct AuthorityWorld {
 
     /// A signing key of the cluster, sealed by not sealing it.
     mutating func sign(with key: JWSSigningKey) {
-        guard let algorithm = key.algorithm.signingKeyAlgorithm else { return }
+        let algorithm = key.algorithm
         apply(NewSigningKey(
                 kid: key.keyID, algorithm: algorithm, publicKey: key.verificationKey.publicKey?.spki,
                 sealedPrivateKey: key.secret().withSpan { span in span.indices.map { span[$0] } }, start: .active))

@@ -40,9 +40,8 @@ struct LogoutToken {
             throw .unknownIssuer
         }
         self.issuer = issuer
-        guard let algorithm = token.header.algorithm, let name = SigningKeyAlgorithm(rawValue: algorithm.rawValue)
-        else { throw .malformed("its alg is not supported") }
-        let keys = issuer.keys(named: token.header.keyID, for: name)
+        guard let algorithm = token.header.algorithm else { throw .malformed("its alg is not supported") }
+        let keys = issuer.keys(named: token.header.keyID, for: algorithm)
         guard !keys.isEmpty else { throw .unknownKey(issuer) }
         let isSigned = keys.contains { key in
             guard let publicKey = try? PublicKey(spki: key.publicKey),

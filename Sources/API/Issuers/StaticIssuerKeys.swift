@@ -13,7 +13,7 @@ enum StaticIssuerKeys {
     }
 
     private static func jwk(_ key: IssuerKey) -> JSON? {
-        let algorithm: JWSAlgorithm? = key.algorithm.flatMap { JWSAlgorithm(rawValue: $0.rawValue) }
+        let algorithm: JWSAlgorithm? = key.algorithm
         guard let publicKey = try? PublicKey(spki: key.publicKey),
             var object = (try? JWK(publicKey, algorithm: algorithm ?? .rs256, keyID: key.keyID))?.json.objectValue
         else { return nil }

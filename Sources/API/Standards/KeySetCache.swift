@@ -37,7 +37,7 @@ final class KeySetCache: Sendable {
             .filter { $0.state != .retired && ($0.retireAfter.map { now < $0 } ?? true) }
             .sorted { ($0.createdAt, $0.kid) < ($1.createdAt, $1.kid) }
             .compactMap { key in
-                key.publicKey.flatMap { try? PublicKey(spki: $0) }.flatMap { try? JWK($0, algorithm: key.algorithm.jws, keyID: key.kid) }
+                key.publicKey.flatMap { try? PublicKey(spki: $0) }.flatMap { try? JWK($0, algorithm: key.algorithm, keyID: key.kid) }
             }
         let body = JWKSet(keys).json.encoded()
         return KeySet(body: body, tag: EntityTag.of(body))

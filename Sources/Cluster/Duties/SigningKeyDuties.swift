@@ -75,7 +75,7 @@ struct RotateSigningKeys: Duty {
                     metadata: ["algorithm": "\(algorithm.rawValue)"])
                 do throws(ProposeError) {
                     let key = try await SigningKeyFactory(context.shared).generate(
-                        algorithm.jws, activateIn: Self.announcementSeconds)
+                        algorithm, activateIn: Self.announcementSeconds)
                     return { _, _ in [key] }
                 } catch {
                     context.shared.logger.error("failed to rotate a signing key", metadata: ["reason": "\(error)"])

@@ -109,7 +109,7 @@ package struct IssuerKeysFetch: Sendable {
 extension IssuerKey {
     package init(_ key: PublicKeyFile.Key) {
         self.init(
-            keyID: key.keyID, algorithm: key.algorithm.flatMap { SigningKeyAlgorithm(rawValue: $0.rawValue) },
+            keyID: key.keyID, algorithm: key.algorithm,
             publicKey: key.publicKey.spki)
         thumbprints = [key.sha1Thumbprint, key.sha256Thumbprint].compactMap(\.self)
     }

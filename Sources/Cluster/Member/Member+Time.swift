@@ -23,7 +23,7 @@ extension Member {
         for algorithm in Set(state.signingKeys.values.filter { $0.state == .active }.map(\.algorithm)).sorted(by: {
             $0.rawValue < $1.rawValue
         }) {
-            let key = try await SigningKeyFactory(shared).generate(algorithm.jws, activateIn: nil)
+            let key = try await SigningKeyFactory(shared).generate(algorithm, activateIn: nil)
             let added = try await propose(key, by: actor)
             _ = try await untilEverywhere(added.index)
             keyIDs.append(key.kid)

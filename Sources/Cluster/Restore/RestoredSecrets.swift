@@ -74,7 +74,7 @@ struct RestoredSecrets {
                 state.signingKeys.values.contains { $0.algorithm == algorithm && $0.state == .active }
             }
             guard signs(model), !signs(rebuilding.state) else { continue }
-            let key: JWSSigningKey = try JWSSigningKey.generate(algorithm.jws)
+            let key: JWSSigningKey = try JWSSigningKey.generate(algorithm)
             try rebuilding.add(
                 NewSigningKey(
                     kid: key.keyID, algorithm: algorithm, publicKey: key.verificationKey.publicKey?.spki,

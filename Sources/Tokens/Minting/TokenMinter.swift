@@ -178,7 +178,7 @@ package enum TokenMinter {
         }
         let candidates = view.state.signingKeys.values
             .filter { $0.state == .active && !$0.isRetired(at: now) }
-            .filter { algorithm == nil || $0.algorithm.jws == algorithm }
+            .filter { algorithm == nil || $0.algorithm == algorithm }
             .sorted { first, second in
                 let ranks = (algorithm == nil ? rank(first) : 0, algorithm == nil ? rank(second) : 0)
                 if ranks.0 != ranks.1 { return ranks.0 < ranks.1 }

@@ -1,4 +1,5 @@
 internal import HashTreeCollections
+internal import JOSE
 internal import Notation
 internal import TrustStore
 

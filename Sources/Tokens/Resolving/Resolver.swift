@@ -1,6 +1,7 @@
 internal import Crypto
 internal import HashTreeCollections
 internal import Intake
+internal import JOSE
 package import TrustStore
 
 /// Finds what a text identifies. It understands every identifier that Credence shows for a credential.

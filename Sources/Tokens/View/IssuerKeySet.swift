@@ -55,7 +55,7 @@ struct IssuerKeyName: Sendable, Equatable {
 extension TokenView {
     /// The keys that may have signed a token, narrowed by what its header says.
     func issuerKeyCandidates(of record: IssuerRecord, for header: JOSEHeader) -> [IssuerKey] {
-        guard let algorithm = header.algorithm?.signingKeyAlgorithm else { return [] }
+        guard let algorithm = header.algorithm else { return [] }
         let found = record.keys(named: header.keyID, for: algorithm)
         guard found.count > 1, IssuerFeatures.areEnabled(in: state) else { return found }
         let identified = found.filter { key in
@@ -73,7 +73,6 @@ extension TokenView {
         of record: IssuerRecord, for jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>,
         cache: SharedSignatureCache?
     ) throws(RejectionReason) -> (IssuerKeyName, JWSVerificationKey) {
-        guard algorithm.signingKeyAlgorithm != nil else { throw .unsupportedAlgorithm }
         let found = issuerKeyCandidates(of: record, for: jws.header)
         guard let first = found.first else {
             let isForAnother =

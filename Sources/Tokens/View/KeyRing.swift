@@ -144,7 +144,7 @@ package struct KeyRing: Sendable {
 extension TokenKey {
     /// Nil when the record's parts do not belong together: such a key vouches for nothing.
     fileprivate init?(_ record: SigningKeyRecord, unseal: (SigningKeyRecord) -> SecretBytes?) {
-        let algorithm = record.algorithm.jws
+        let algorithm = record.algorithm
         let secret = unseal(record)
         let signing = secret.flatMap { try? JWSSigningKey(algorithm, secret: $0, keyID: record.kid) }
         let verification: JWSVerificationKey? =
@@ -169,29 +169,4 @@ extension SigningKeyRecord {
     fileprivate func hasSameMaterial(as other: SigningKeyRecord) -> Bool {
         algorithm == other.algorithm && publicKey == other.publicKey && sealedPrivateKey == other.sealedPrivateKey
     }
-}
-
-extension SigningKeyAlgorithm {
-    package var jws: JWSAlgorithm {
-        switch self {
-        case .es256: .es256
-        case .es384: .es384
-        case .es512: .es512
-        case .edDSA: .edDSA
-        case .rs256: .rs256
-        case .rs384: .rs384
-        case .rs512: .rs512
-        case .ps256: .ps256
-        case .ps384: .ps384
-        case .ps512: .ps512
-        case .hs256: .hs256
-        case .hs384: .hs384
-        case .hs512: .hs512
-        }
-    }
-}
-
-extension JWSAlgorithm {
-    /// Nil for an algorithm that the cluster verifies but does not sign with.
-    package var signingKeyAlgorithm: SigningKeyAlgorithm? { SigningKeyAlgorithm(rawValue: rawValue) }
 }

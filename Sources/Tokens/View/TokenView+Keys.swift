@@ -11,7 +11,7 @@ extension TokenView {
         guard let keyID, let life = signingKeyLife(named: keyID) else { throw .unknownKey }
         guard !life.isRetired(at: now) else { throw .keyRetired }
         guard let key = keys.key(named: keyID, version: life.version) else {
-            guard !keys.hasSecrets, let stored = signingKey(named: keyID)?.algorithm.jws else { throw .unknownKey }
+            guard !keys.hasSecrets, let stored = signingKey(named: keyID)?.algorithm else { throw .unknownKey }
             throw stored == algorithm ? .secretRequired : .algorithmMismatch
         }
         guard key.algorithm == algorithm else { throw .algorithmMismatch }

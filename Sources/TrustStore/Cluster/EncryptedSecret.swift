@@ -1,4 +1,5 @@
 import HashTreeCollections
+import JOSE
 
 /// A secret that the state stores in encrypted form. A copy of a data directory or a backup reveals all of them.
 package struct EncryptedSecret: Sendable, Hashable {

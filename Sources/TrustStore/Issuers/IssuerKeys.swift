@@ -1,3 +1,5 @@
+import JOSE
+
 /// A public key that verifies an issuer's signatures.
 package struct IssuerKey: Sendable, Equatable {
     /// Nil if the key has no `kid`. It can then match a token with any `kid`.

@@ -1,4 +1,5 @@
 import HashTreeCollections
+import JOSE
 
 package struct NewSigningKey: AppliedChange {
     static let kind = ChangeKind("add_signing_key", event: "key-created")

@@ -1,27 +1,6 @@
 import HashTreeCollections
+import JOSE
 package import Raft
-
-package enum SigningKeyAlgorithm: String, Sendable, Hashable, CaseIterable, FieldValue {
-    case es256 = "ES256"
-    case es384 = "ES384"
-    case es512 = "ES512"
-    case edDSA = "EdDSA"
-    case rs256 = "RS256"
-    case rs384 = "RS384"
-    case rs512 = "RS512"
-    case ps256 = "PS256"
-    case ps384 = "PS384"
-    case ps512 = "PS512"
-    case hs256 = "HS256"
-    case hs384 = "HS384"
-    case hs512 = "HS512"
-
-    /// The algorithm names as a list for messages.
-    package static var namesText: String { allCases.map(\.rawValue).joined(separator: ", ") }
-
-    /// An HMAC key has no public key to publish.
-    package var hasPublicKey: Bool { ![.hs256, .hs384, .hs512].contains(self) }
-}
 
 /// A key only moves forward through these states: published, signing, verifying only, and out of use.
 package enum SigningKeyState: String, Sendable, Hashable, CaseIterable, FieldValue {

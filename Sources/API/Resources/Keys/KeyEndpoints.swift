@@ -98,7 +98,7 @@ enum KeyEndpoints {
     private static func withPublicHalf(_ key: SigningKeyRecord) -> JSON {
         var body = describe(key)
         guard let spki = key.publicKey, let publicKey = try? PublicKey(spki: spki) else { return body.json }
-        body.jwk = try? Body(response: JWK(publicKey, algorithm: key.algorithm.jws, keyID: key.kid).json)
+        body.jwk = try? Body(response: JWK(publicKey, algorithm: key.algorithm, keyID: key.kid).json)
         body.pem = body.publicKey
         return body.json
     }
@@ -156,7 +156,7 @@ struct SigningKeyCreation {
         let requestID = try exchange.requestID
         do throws(ProposeError) {
             return try await exchange.member.createSigningKey(
-                algorithm.jws, activateIn: request.activateIn ?? announcement(of: algorithm), by: exchange.actor,
+                algorithm, activateIn: request.activateIn ?? announcement(of: algorithm), by: exchange.actor,
                 requestID: requestID)
         } catch {
             throw Problem(error)

@@ -47,11 +47,10 @@ private struct KeyImporter {
     }
 
     func importSigningKey(_ key: JWSSigningKey, activateIn: Int64?) async throws(Problem) -> Answer {
-        guard let algorithm = key.algorithm.signingKeyAlgorithm else { throw .field("algorithm", "is not a supported signing algorithm") }
         let requestID = try exchange.requestID
         do throws(ProposeError) {
             let record = try await exchange.member.importSigningKey(
-                key, activateIn: activateIn ?? SigningKeyCreation(exchange: exchange).announcement(of: algorithm), by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
+                key, activateIn: activateIn ?? SigningKeyCreation(exchange: exchange).announcement(of: key.algorithm), by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
             return .created(KeyEndpoints.json(record), location: "/1.0/keys/\(record.kid)")
         } catch {
             throw Problem(error)

@@ -31,7 +31,7 @@ struct KeyImportRequest: Sendable {
             throw .field(field.name, "is not allowed with kind \(body.kind)")
         }
         (name, activateIn) = (body.name, body.activateIn)
-        algorithm = body.algorithm.flatMap(SigningKeyAlgorithm.init)?.jws
+        algorithm = body.algorithm.flatMap(SigningKeyAlgorithm.init)
         switch body.kind {
         case "jwk": material = .jwk(.object(try Self.jwk(body)))
         case "pem":
