@@ -1,63 +1,3 @@
-import HashTreeCollections
-import Notation
-
-/// One revoked certificate in the published CRL of the cluster CA.
-package struct ClusterListEntry: Sendable, Hashable {
-    /// The content octets of the serial number's ASN.1 INTEGER.
-    package var serial: [UInt8] = []
-    /// Unix seconds.
-    package var revokedAt: Int64 = 0
-
-    init() {}
-
-    package init(serial: [UInt8], revokedAt: Int64) {
-        self.serial = serial
-        self.revokedAt = revokedAt
-    }
-}
-
-extension ClusterListEntry: TableRow {
-    static let collection: StateCollection = StateCollection("cluster_list_entries")
-    var key: String { Hex.encode(serial) }
-
-    mutating func fields(_ visit: inout some FieldVisitor) {
-        visit("serial", &serial, max: RevokedSerialsRecord.lengthMax)
-        visit("revoked_at", &revokedAt, .time)
-    }
-
-    func checkWhole() throws(CommandRefusal) {
-        guard (1...RevokedSerialsRecord.lengthMax).contains(serial.count) else {
-            throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
-        }
-    }
-}
-
-/// How a member assembles the cluster's CRL from a `ClusterListRecord` and the `ClusterListEntry` rows.
-package struct ClusterListLayout: Sendable, Equatable, Record {
-    /// The offsets in `der` and `formerDER` at which the entries belong.
-    package var offset: Int64 = 0
-    package var formerOffset: Int64?
-    /// The size and the SHA-256 hash of the assembled CRL of the current CA.
-    package var byteCount: Int64 = 0
-    package var sha256: [UInt8] = []
-
-    init() {}
-
-    package init(offset: Int64, formerOffset: Int64?, byteCount: Int64, sha256: [UInt8]) {
-        self.offset = offset
-        self.formerOffset = formerOffset
-        self.byteCount = byteCount
-        self.sha256 = sha256
-    }
-
-    mutating func fields(_ visit: inout some FieldVisitor) {
-        visit("offset", &offset, max: StateLimits.clusterListBytesMax)
-        visit("former_offset", &formerOffset, max: StateLimits.clusterListBytesMax)
-        visit("byte_count", &byteCount, .range(0...Int64(StateLimits.assembledClusterListBytesMax)))
-        visit("sha256", &sha256, .hash)
-    }
-}
-
 /// Changes the entries of the cluster's CRL, and publishes the result. The log has only the changed entries and the
 /// signature.
 package struct ReviseClusterList: AppliedChange {
@@ -119,20 +59,5 @@ package struct ReviseClusterList: AppliedChange {
         }
         guard list.count == Int64(count) else { throw .invalid("count", "must be the number of stored entries") }
         return try list.publish(in: &step)
-    }
-}
-
-extension TrustState {
-    /// The stored entries of the cluster's CRL, in no particular order.
-    package var clusterListEntries: [ClusterListEntry] { Array(self[ClusterListEntry.self].values) }
-
-    package func hasClusterListEntry(serial: [UInt8]) -> Bool {
-        self[ClusterListEntry.self].keys.contains(Hex.encode(serial))
-    }
-
-    /// The limit for `ClusterListRecord.usedBytes`.
-    var clusterListBytesMax: Int {
-        supports(.clusterListRevisions)
-            ? StateLimits.assembledClusterListBytesMax : StateLimits.clusterListBytesMax
     }
 }

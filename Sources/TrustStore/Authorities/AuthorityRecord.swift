@@ -1,0 +1,49 @@
+import HashTreeCollections
+package import Raft
+
+/// How to treat certificates whose issuer's CRL is missing or past its `nextUpdate` time.
+package enum OverduePolicy: String, Sendable, Hashable, CaseIterable, FieldValue {
+    /// Reject them until a newer CRL is stored.
+    case refuse
+    /// Check them against the last stored CRL.
+    case warn
+}
+
+/// A trusted client CA. Its validity period, constraints and key are in `certificate` and are checked on each use.
+package struct AuthorityRecord: Sendable, Equatable {
+    var authority = NewAuthority()
+    package var createdAt: Int64 = 0
+    package var createdBy = ""
+    package var trace = IssuanceTrace()
+    /// The index of the log entry that last stored the record.
+    package var version = LogIndex.zero
+
+    package var fingerprint: String { authority.fingerprint }
+    package var certificate: [UInt8] { authority.certificate }
+    package var type: TrustedCertificateType { authority.type }
+    package var isRestricted: Bool { authority.isRestricted }
+    package var projects: [String] { authority.projects }
+    package var name: String { authority.name }
+    package var summary: String { authority.summary }
+    package var overdue: OverduePolicy { authority.overdue }
+    package var listURL: String? { authority.listURL }
+    package var listRefreshSeconds: Int64? { authority.listRefreshSeconds }
+
+    package static let listRefreshSecondsDefault: Int64 = 3_600
+    /// Ten seconds to a week.
+    package static let listRefreshRange: ClosedRange<Int64> = 10...604_800
+}
+
+extension AuthorityRecord: TableRow {
+    static let collection = StateCollection("authorities")
+    static var table: WritableKeyPath<TrustState, TreeDictionary<String, AuthorityRecord>>? { \.authorities }
+    var key: String { fingerprint }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        authority.fields(&visit)
+        visit("created_at", &createdAt)
+        visit("created_by", &createdBy)
+        visit("trace", &trace, absent: IssuanceTrace())
+        visit("version", &version)
+    }
+}

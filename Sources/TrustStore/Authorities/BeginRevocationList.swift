@@ -1,0 +1,44 @@
+import HashTreeCollections
+
+/// Begins the upload of a CRL. The index of this log entry becomes the CRL's ID.
+package struct BeginRevocationList: AppliedChange {
+    static let kind = ChangeKind("begin_revocation_list", event: "crl-begun")
+    var facts: ChangeFacts { .neutral }
+
+    /// The fingerprint of the CA.
+    package var authority = ""
+    package var contents = RevocationListContents()
+
+    init() {}
+
+    package init(authority: String, contents: RevocationListContents) {
+        self.authority = authority
+        self.contents = contents
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("authority", &authority, .fingerprint, shown: true)
+        visit("contents", &contents)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("authorities", authority) }
+
+    /// A CA has at most one upload in progress. A new upload replaces an abandoned one.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard step.state.authorities[authority] != nil else { throw RemoveAuthority.noSuchAuthority }
+        try step.checkFollows(contents, of: authority)
+        step.forgetLists { $0.authority == authority && !$0.isInForce }
+        let held = step.state.revocationLists.values.reduce(0) { $0 + $1.contents.count }
+        guard held + contents.count <= Int64(StateLimits.revokedSerialsTotalMax) else {
+            throw CommandRefusal(
+                .limitReached,
+                "the lists held, and those on their way, may have \(StateLimits.revokedSerialsTotalMax) serial numbers together"
+            )
+        }
+        step.put(
+            RevocationListRecord(
+                index: step.index, authority: authority, contents: contents, changedAt: step.now, createdBy: step.author
+            ))
+        return step.done(RevocationListRecord.id(step.index))
+    }
+}

@@ -1,0 +1,76 @@
+import HashTreeCollections
+package import Raft
+
+/// Updates a trusted CA. Nil fields are left unchanged. The certificate and the type cannot be changed.
+package struct ChangeAuthority: AppliedChange, ConditionalChange {
+    static let kind = ChangeKind("change_authority", event: "authority-updated")
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .recorded(.authority)) }
+
+    package var fingerprint = ""
+    package var name: String?
+    package var summary: String?
+    package var isRestricted: Bool?
+    package var projects: [String]?
+    package var overdue: OverduePolicy?
+    /// An empty string stops CRL fetching.
+    package var listURL: String?
+    /// 0 restores the default.
+    package var listRefreshSeconds: Int64?
+    package var expectedVersion: LogIndex?
+
+    init() {}
+
+    package init(
+        fingerprint: String, name: String? = nil, summary: String? = nil, isRestricted: Bool? = nil,
+        projects: [String]? = nil,
+        overdue: OverduePolicy? = nil, listURL: String? = nil, listRefreshSeconds: Int64? = nil
+    ) {
+        self.fingerprint = fingerprint
+        self.name = name
+        self.summary = summary
+        self.isRestricted = isRestricted
+        self.projects = projects
+        self.overdue = overdue
+        self.listURL = listURL
+        self.listRefreshSeconds = listRefreshSeconds
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+        visit("name", &name, .text, shown: true)
+        visit("summary", &summary, .remark)
+        visit("is_restricted", &isRestricted, shown: "restricted")
+        visit("projects", &projects, .projects, shown: true)
+        visit("crl_overdue", &overdue, shown: true)
+        visit("crl_url", &listURL, .listURLOrNone, shown: true)
+        visit("crl_refresh_seconds", &listRefreshSeconds, .zeroOr(AuthorityRecord.listRefreshRange), shown: true)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let old = before.authorities[fingerprint], let new = after.authorities[fingerprint] else { return false }
+        return new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+            || new.overdue != old.overdue || new.listURL != old.listURL
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard let former = step.state.authorities[fingerprint] else { throw RemoveAuthority.noSuchAuthority }
+        try checkVersion(former.version)
+        var record = former
+        record.authority.name = name ?? former.name
+        record.authority.summary = summary ?? former.summary
+        record.authority.isRestricted = isRestricted ?? former.isRestricted
+        record.authority.projects = projects ?? former.projects
+        record.authority.overdue = overdue ?? former.overdue
+        if let listURL { record.authority.listURL = listURL.isEmpty ? nil : listURL }
+        if let listRefreshSeconds {
+            record.authority.listRefreshSeconds = listRefreshSeconds == 0 ? nil : listRefreshSeconds
+        }
+        guard record != former else { return step.done(fingerprint) }
+        record.version = step.index
+        step.put(record)
+        return step.done(fingerprint)
+    }
+}

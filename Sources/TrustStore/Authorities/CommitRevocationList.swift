@@ -1,0 +1,37 @@
+import HashTreeCollections
+
+/// Activates a CRL whose upload is complete.
+package struct CommitRevocationList: AppliedChange {
+    static let kind = ChangeKind("commit_revocation_list", event: "crl-updated")
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
+
+    package var id = ""
+
+    init() {}
+
+    package init(id: String) { self.id = id }
+
+    mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: "list") }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        before.authorities.keys.contains {
+            before.revocationList(ofAuthority: $0) != after.revocationList(ofAuthority: $0)
+        }
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("crls") }
+
+    /// The new CRL replaces the previous one atomically, at this log entry.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        var list = try step.pendingList(id)
+        guard (step.state.revokedSerials[id]?.count ?? 0) == list.contents.count else {
+            throw .invalid("list", "has not come whole")
+        }
+        try step.checkFollows(list.contents, of: list.authority)
+        step.forgetLists { $0.authority == list.authority && $0.isInForce }
+        list.isInForce = true
+        list.changedAt = step.now
+        step.put(list)
+        return step.done(id)
+    }
+}

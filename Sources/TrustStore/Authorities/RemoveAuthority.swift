@@ -1,0 +1,43 @@
+import HashTreeCollections
+package import Raft
+
+package struct RemoveAuthority: AppliedChange, ConditionalChange {
+    static let kind = ChangeKind("remove_authority", event: "authority-deleted")
+    var facts: ChangeFacts { .removal }
+
+    package var fingerprint = ""
+    /// The issuer name of the CA, set if the CA is revoked. No other CA accepts its clients after the removal.
+    package var name: String?
+    package var expectedVersion: LogIndex?
+
+    init() {}
+
+    package init(fingerprint: String, name: String? = nil) {
+        self.fingerprint = fingerprint
+        self.name = name
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+        visit("name", &name, .key, since: 2)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    func repetition(in state: TrustState) -> Repetition {
+        Repetition(changes: [RemoveAuthority(fingerprint: fingerprint, name: name)])
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
+
+    /// Also deletes the CA's CRLs.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard let record = step.state.authorities[fingerprint] else { throw Self.noSuchAuthority }
+        try checkVersion(record.version)
+        step.forgetLists { $0.authority == fingerprint }
+        step.remove(AuthorityRecord.self, fingerprint)
+        if let name { try step.putRevocation(of: .formerAuthority(name: name)) }
+        return step.done(fingerprint)
+    }
+
+    static let noSuchAuthority = CommandRefusal(.authorityUnknown, "Authority not found")
+}

@@ -1,0 +1,36 @@
+import HashTreeCollections
+import Notation
+package import Raft
+
+/// A stored CRL, without its serial numbers. A CRL is uploaded in many log entries. The previous CRL stays in effect
+/// until the last entry commits the new one.
+package struct RevocationListRecord: Sendable, Equatable {
+    /// The index of the log entry that began the upload. It identifies the CRL.
+    package var index = LogIndex.zero
+    /// The fingerprint of the CA that signed the CRL.
+    package var authority = ""
+    package var contents = RevocationListContents()
+    package var isInForce = false
+    /// The time of the last log entry that changed this CRL.
+    package var changedAt: Int64 = 0
+    package var createdBy = ""
+
+    package var id: String { Self.id(index) }
+
+    package static func id(_ index: LogIndex) -> String { Hex.digits(index.rawValue) }
+}
+
+extension RevocationListRecord: TableRow {
+    static let collection = StateCollection("revocation_lists")
+    static var table: WritableKeyPath<TrustState, TreeDictionary<String, RevocationListRecord>>? { \.revocationLists }
+    var key: String { id }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("index", &index)
+        visit("authority", &authority)
+        visit("contents", &contents)
+        visit("is_in_force", &isInForce)
+        visit("changed_at", &changedAt)
+        visit("created_by", &createdBy)
+    }
+}
