@@ -1,0 +1,143 @@
+import HashTreeCollections
+package import Raft
+
+/// Updates a trust store entry. Nil fields are left unchanged. The type cannot be changed.
+package struct ChangeCertificate: AppliedChange {
+    static let kind = ChangeKind("change_certificate", event: "certificate-updated")
+    var facts: ChangeFacts {
+        ChangeFacts(access: replacement == nil ? .edited(narrows: narrows) : .removed, trust: .recorded(.certificate))
+    }
+
+    /// The new certificate of the entry. The previous certificate stops being trusted at the same moment.
+    package struct Replacement: Sendable, Equatable, Record {
+        package var fingerprint = ""
+        /// DER.
+        package var certificate: [UInt8] = []
+        /// The time until which a trusted CA could accept the previous certificate. Nil if no CA could.
+        package var formerUntil: Int64?
+        /// Set if the owner renews their own certificate. An allowance from an earlier renewal takes precedence.
+        package var allowance: Renewal.Allowance?
+
+        init() {}
+
+        package init(
+            fingerprint: String, certificate: [UInt8], formerUntil: Int64? = nil, allowance: Renewal.Allowance? = nil
+        ) {
+            self.fingerprint = fingerprint
+            self.certificate = certificate
+            self.formerUntil = formerUntil
+            self.allowance = allowance
+        }
+
+        mutating func fields(_ visit: inout some FieldVisitor) {
+            visit("fingerprint", &fingerprint, .fingerprint, shown: "replaced_by")
+            visit("certificate", &certificate, .blob)
+            visit("former_until", &formerUntil, since: 2)
+            visit("allowance", &allowance, since: 2)
+        }
+    }
+
+    package var fingerprint = ""
+    /// The change is rejected if the entry has a different version. Nil skips the check.
+    package var expectedVersion: LogIndex?
+    package var name: String?
+    package var summary: String?
+    package var isRestricted: Bool?
+    package var projects: [String]?
+    package var replacement: Replacement?
+    package var isRenewable: Bool?
+
+    init() {}
+
+    package init(
+        fingerprint: String, expectedVersion: LogIndex? = nil, name: String? = nil, summary: String? = nil,
+        isRestricted: Bool? = nil, projects: [String]? = nil, replacement: Replacement? = nil
+    ) {
+        self.fingerprint = fingerprint
+        self.expectedVersion = expectedVersion
+        self.name = name
+        self.summary = summary
+        self.isRestricted = isRestricted
+        self.projects = projects
+        self.replacement = replacement
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+        visit("expected_version", &expectedVersion)
+        visit("name", &name, .text, shown: true)
+        visit("summary", &summary, .remark)
+        visit("is_restricted", &isRestricted, shown: "restricted")
+        visit("projects", &projects, .projects, shown: true)
+        visit("replacement", &replacement)
+        visit("is_renewable", &isRenewable, shown: "renewable", since: 3)
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let new = after.certificateEntry(everNamed: fingerprint),
+            let old = before.certificateEntry(everNamed: new.firstFingerprint) ?? before.certificates[fingerprint]
+        else { return false }
+        return new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+            || old.isRenewable && !new.isRenewable
+    }
+
+    func repetition(in state: TrustState) -> Repetition {
+        var edit: ChangeCertificate = self
+        edit.replacement = nil
+        return Repetition(lost: edit)
+    }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        recordsTrace && replacement?.fingerprint != fingerprint ? state.certificates[fingerprint]?.remnant : nil
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
+
+    var recordsTrace: Bool { replacement != nil && replacement?.allowance == nil }
+
+    /// An update that changes nothing keeps the version, so cached signatures and other clients' ETags stay valid.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        let former = try step.certificate(fingerprint, expecting: expectedVersion)
+        var record = former
+        record.entry.name = name ?? former.name
+        record.entry.summary = summary ?? former.summary
+        record.entry.isRestricted = isRestricted ?? former.isRestricted
+        record.entry.projects = projects ?? former.projects
+        record.previousNames = PreviousNames.updated(
+            former.previousNames, renaming: former.name, to: record.name, in: step.state)
+        if let replacement, replacement.fingerprint != former.fingerprint {
+            // Otherwise an owner could discard the fingerprints that are used to revoke the entry.
+            guard replacement.allowance == nil || (!former.isRenewable && former.history == nil) else {
+                throw .invalid(
+                    "certificate",
+                    "cannot be replaced by its holder, because the cluster CA renews it; use credence trust renew")
+            }
+            step.unlinkSupersededCertificates(of: former)
+            record.renewsForSeconds = nil
+            record.history = nil
+            record.isRenewedThroughRole = false
+            // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
+            if replacement.allowance == nil {
+                record.trace = step.trace
+                record.roleID = nil
+            }
+            try step.checkMayBeTrusted(replacement.fingerprint)
+            // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
+            if let roleID = record.roleID, replacement.formerUntil != nil {
+                try RoleQuota.Table.broadRevocations.checkRoom(of: roleID, in: step.state, at: step.now)
+            }
+            record.entry.fingerprint = replacement.fingerprint
+            record.entry.certificate = replacement.certificate
+            record.tokenHash = nil
+            record.renewal = replacement.allowance.map {
+                (former.renewal ?? Renewal(former: [], allowance: $0)).followed(by: former.fingerprint)
+            }
+            step.trustAgain(replacement.fingerprint)
+            step.remove(TrustedCertificateRecord.self, former.fingerprint)
+            try step.leave(former.fingerprint, until: replacement.formerUntil, roleID: record.roleID)
+        }
+        if let isRenewable { try record.setRenewable(isRenewable, in: step.state) }
+        if record != former { step.put(record) }
+        return step.done(record.fingerprint)
+    }
+}

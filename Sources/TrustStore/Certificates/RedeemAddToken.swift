@@ -1,0 +1,64 @@
+import HashTreeCollections
+
+/// Redeems an enrollment token. One log entry removes the token and adds the certificate, so only one of several
+/// concurrent attempts succeeds.
+package struct RedeemAddToken: AppliedChange {
+    static let kind = ChangeKind("redeem_add_token", event: "certificate-created")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .certificate) }
+
+    /// SHA-256 of the secret.
+    package var secretHash: [UInt8] = []
+    /// The fingerprint of the certificate whose key the caller has proved to possess.
+    package var fingerprint = ""
+    /// DER.
+    package var certificate: [UInt8] = []
+    /// When the certificate expires. Set for a token of a role, which limits the lifetime.
+    package var expiresAt: Int64?
+
+    init() {}
+
+    package init(secretHash: [UInt8], fingerprint: String, certificate: [UInt8]) {
+        self.secretHash = secretHash
+        self.fingerprint = fingerprint
+        self.certificate = certificate
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("secret_hash", &secretHash, .hash)
+        visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+        visit("certificate", &certificate, .blob)
+        visit("expires_at", &expiresAt, .time, since: 3)
+    }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        guard let token = state.addTokens.values.first(where: { $0.secretHash == secretHash }) else { return nil }
+        return TrustChangeRecord(kind: .enrollment, id: token.roleID ?? "", name: fingerprint, trace: token.trace)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
+
+    /// Validates the token and the certificate before changing either, so a rejected attempt does not consume the
+    /// token.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard let token = step.state.addTokens.values.first(where: { Step.isEqual($0.secretHash, secretHash) }) else {
+            // This is a retry of a successful attempt whose response was lost.
+            if let known = step.state.certificates[fingerprint], let hash = known.tokenHash,
+                Step.isEqual(hash, secretHash)
+            {
+                return CommandResult(id: known.fingerprint, index: known.version)
+            }
+            throw CommandRefusal(.addTokenUnknown, "No matching certificate add operation found")
+        }
+        guard !token.isExpired(at: step.now) else { throw CommandRefusal(.addTokenExpired, "Token has expired") }
+        let entry = NewCertificate(
+            fingerprint: fingerprint, certificate: certificate, type: .client, name: token.name,
+            isRestricted: token.isRestricted, projects: token.projects)
+        try token.checkRole(adding: entry, expiresAt: expiresAt, in: step.state, at: step.now)
+        let result = try entry.trust(
+            in: &step, tokenHash: token.secretHash,
+            invitedBy: step.state.supports(.enrollmentAuthors) ? token.createdBy : nil,
+            trace: token.trace, roleID: token.roleID)
+        step.remove(AddTokenRecord.self, token.id)
+        return result
+    }
+}

@@ -1,0 +1,41 @@
+import HashTreeCollections
+package import Raft
+
+package struct RemoveCertificate: AppliedChange {
+    static let kind = ChangeKind("remove_certificate", event: "certificate-deleted")
+    var facts: ChangeFacts { .removal }
+
+    package var fingerprint = ""
+    /// The removal is rejected if the entry has a different version. Nil skips the check.
+    package var expectedVersion: LogIndex?
+    /// The certificate's expiry, if a trusted CA could accept it until then. Nil if no CA could.
+    package var until: Int64?
+
+    init() {}
+
+    package init(fingerprint: String, expectedVersion: LogIndex?, until: Int64? = nil) {
+        self.fingerprint = fingerprint
+        self.expectedVersion = expectedVersion
+        self.until = until
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+        visit("expected_version", &expectedVersion)
+        visit("until", &until, since: 2)
+    }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
+
+    func remnant(in state: TrustState) -> TrustChangeRecord? { state.certificates[fingerprint]?.remnant }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        let record = try step.certificate(fingerprint, expecting: expectedVersion)
+        step.unlinkSupersededCertificates(of: record)
+        step.remove(TrustedCertificateRecord.self, fingerprint)
+        try step.leave(fingerprint, until: until)
+        return step.done(fingerprint)
+    }
+}

@@ -1,0 +1,41 @@
+import HashTreeCollections
+
+/// Leads from one of `RenewalHistory.fingerprints` to the entry.
+struct SupersededCertificateRecord: TableRow {
+    static let collection = StateCollection("superseded_certificates")
+
+    var fingerprint = ""
+    var currentFingerprint = ""
+
+    var key: String { fingerprint }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("fingerprint", &fingerprint)
+        visit("current_fingerprint", &currentFingerprint)
+    }
+}
+
+extension TrustState {
+    /// The stored entry whose current, previous or first certificate has this fingerprint. Use it to find the target
+    /// of an administrator's request, and never to authenticate.
+    package func certificateEntry(everNamed fingerprint: String) -> TrustedCertificateRecord? {
+        if let record = certificates[fingerprint] { return record }
+        guard fingerprint.utf8.count == Fingerprint.digitsCount else { return nil }
+        return self[SupersededCertificateRecord.self][fingerprint].flatMap { certificates[$0.currentFingerprint] }
+    }
+
+    /// The record that applies to a client with this certificate, which may be the previous one of an entry. A caller
+    /// that authenticates with it must also check `trustedUntil`.
+    package func certificateEntry(presented fingerprint: String) -> TrustedCertificateRecord? {
+        guard let record = certificateEntry(everNamed: fingerprint) else { return nil }
+        if record.history == nil || record.fingerprint == fingerprint { return record }
+        return record.history?.previousFingerprint == fingerprint ? record.previous : nil
+    }
+}
+
+extension Step {
+    /// Call this before an entry is removed or gets another certificate.
+    mutating func unlinkSupersededCertificates(of record: TrustedCertificateRecord) {
+        for fingerprint in record.history?.fingerprints ?? [] { remove(SupersededCertificateRecord.self, fingerprint) }
+    }
+}

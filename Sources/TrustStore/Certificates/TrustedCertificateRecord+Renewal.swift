@@ -1,0 +1,41 @@
+import HashTreeCollections
+
+extension TrustedCertificateRecord {
+    /// Turning renewal off also dismisses a conflict. Turning it on keeps the lifetime of the current certificate.
+    mutating func setRenewable(_ isRenewable: Bool, in state: TrustState) throws(CommandRefusal) {
+        guard isRenewable else {
+            renewsForSeconds = nil
+            isRenewedThroughRole = false
+            history?.conflictAt = nil
+            return
+        }
+        guard renewsForSeconds == nil else { return }
+        guard let issued = state.issuedCertificates[fingerprint] else {
+            throw .invalid("renewable", "can be true only for a certificate that the cluster CA issued")
+        }
+        // Its successors would count as lost renewals of the new entry.
+        guard !issued.isSuperseded || !state.supports(.renewalTerms) else {
+            throw CommandRefusal(.certificateSuperseded, arguments: [])
+        }
+        let range = CertificateRenewalRules.lifetimeSecondsRange
+        renewsForSeconds = min(max(issued.expiresAt - issued.issuedAt, range.lowerBound), range.upperBound)
+    }
+
+    package var isRenewable: Bool { renewsForSeconds != nil }
+
+    /// Identifies the entry across renewals.
+    package var firstFingerprint: String { history?.firstFingerprint ?? fingerprint }
+
+    /// For a record that stands for the previous certificate, the last second of the overlap. Nil otherwise.
+    package var trustedUntil: Int64? { successor == nil ? nil : history?.previousTrustedUntil }
+
+    /// The entry with its previous certificate in place of the current one. It is never stored.
+    package var previous: TrustedCertificateRecord? {
+        guard successor == nil, let history else { return nil }
+        var record = self
+        record.successor = fingerprint
+        record.entry.fingerprint = history.previousFingerprint
+        record.entry.certificate = history.previousCertificate
+        return record
+    }
+}
