@@ -23,11 +23,3 @@ package enum IssuerClock {
         }
     }
 }
-
-extension IssuerName {
-    /// The `NAME` of a subject `NAME:SUB`. The split is by bytes, because a combining mark after the colon would hide it from `String`.
-    package static func prefix(ofSubject subject: String) -> String? {
-        let name = subject.utf8.prefix { $0 != UInt8(ascii: ":") }
-        return name.count < subject.utf8.count ? String(decoding: name, as: UTF8.self) : nil
-    }
-}

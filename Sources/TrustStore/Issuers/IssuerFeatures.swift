@@ -9,16 +9,3 @@ package enum IssuerFeatures {
         authorities?.count ?? 0 > StateLimits.chainCountMax ? Feature.issuerExtensions.level : 1
     }
 }
-
-extension Rule<[[UInt8]]> {
-    static var issuerAuthorities: Self {
-        Self { (values, field) throws(CommandRefusal) in
-            // Version 0.2.0 can decode these, so the stored refusals must be the same as its own.
-            guard values.count > StateLimits.chainCountMax else { return try Check.chain(values, field) }
-            guard values.count <= StateLimits.issuerAuthoritiesMax else {
-                throw .invalid(field, "must contain at most \(StateLimits.issuerAuthoritiesMax) certificates")
-            }
-            for certificate in values { try Check.blob(certificate, field) }
-        }
-    }
-}

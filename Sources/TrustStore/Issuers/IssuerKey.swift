@@ -52,26 +52,3 @@ extension SigningKeyAlgorithm {
         }
     }
 }
-
-extension Rule<SigningKeyAlgorithm> {
-    /// Rejects HMAC algorithms, because anyone who can verify with a shared secret can also sign with it.
-    static var publicAlgorithm: Self {
-        Self { (value, field) throws(CommandRefusal) in
-            guard value.hasPublicKey else { throw .invalid(field, "must be one of a key pair") }
-        }
-    }
-}
-
-extension Rule<[IssuerKey]> {
-    static var issuerKeys: Self {
-        Self { (values, field) throws(CommandRefusal) in
-            guard (1...StateLimits.issuerKeysMax).contains(values.count) else {
-                throw .invalid(field, "must hold 1 to \(StateLimits.issuerKeysMax) keys")
-            }
-        }
-    }
-
-    static var issuerKeysOrNone: Self {
-        Self { (values, field) throws(CommandRefusal) in if !values.isEmpty { try issuerKeys.check(values, field) } }
-    }
-}

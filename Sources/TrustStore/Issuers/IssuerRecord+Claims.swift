@@ -23,18 +23,3 @@ extension IssuerRecord {
         return substitute == "" ? nil : substitute
     }
 }
-
-extension Rule<String> {
-    static var substituteClaim: Self {
-        Self { (value, field) throws(CommandRefusal) in
-            try claim.check(value, field)
-            guard value != "iss" else {
-                throw .invalid(field, "must not be iss, which is the same in every token of the issuer")
-            }
-        }
-    }
-
-    static var substituteClaimOrNone: Self {
-        Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try substituteClaim.check(value, field) } }
-    }
-}

@@ -1,0 +1,52 @@
+package import JOSE
+
+/// Grants scopes to those tokens of an issuer whose claims satisfy the conditions.
+package struct IssuerRule: Sendable, Equatable {
+    /// Unique among the rules of the issuer.
+    package var name = ""
+    /// All conditions must be satisfied.
+    package var match: [ClaimMatch] = []
+    package var scopes: [String] = []
+    /// Empty means unrestricted.
+    package var projects: [String] = []
+    /// How the conditions are read. A stored rule keeps its version, so that an upgrade never makes it match more
+    /// tokens.
+    ///
+    /// Version 2 also finds claim names that contain slashes, and compares `scope` and `scp` word by word.
+    package var version: Int64 = 1
+    /// Patterns for the audiences for which a token can be exchanged through this rule. Nil allows any audience.
+    package var audiences: [String]?
+
+    package static let newestVersion: Int64 = 2
+
+    package init(name: String = "", match: [ClaimMatch], scopes: [String], projects: [String] = []) {
+        self.name = name
+        self.match = match
+        self.scopes = scopes
+        self.projects = projects
+    }
+
+    package func matches(_ claims: JSONObject) -> Bool {
+        !match.isEmpty && match.allSatisfy { $0.matches(claims, version: version) }
+    }
+
+    /// The rule as it is stored when it is added to this cluster now.
+    package func asNew(in state: TrustState) -> IssuerRule {
+        var rule = self
+        rule.version = IssuerFeatures.areEnabled(in: state) ? Self.newestVersion : 1
+        return rule
+    }
+}
+
+extension IssuerRule: Record {
+    init() {}
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("name", &name, .issuerNameOrNone, shown: "rule")
+        visit("match", &match, .matches, shown: true)
+        visit("scopes", &scopes, .scopes, shown: true)
+        visit("projects", &projects, .projects, shown: true)
+        visit("version", &version, .range(1...Self.newestVersion), absent: 1, since: Feature.issuerExtensions.level)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+    }
+}

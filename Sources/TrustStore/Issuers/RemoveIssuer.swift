@@ -1,0 +1,29 @@
+package import Raft
+
+/// Removes an issuer. Its tokens, and all tokens derived from them, are then rejected.
+package struct RemoveIssuer: AppliedChange, ConditionalChange {
+    static let kind = ChangeKind("remove_issuer", event: "issuer-deleted", since: 2)
+    var facts: ChangeFacts { .removal }
+
+    package var name = ""
+    package var expectedVersion: LogIndex?
+
+    init() {}
+
+    package init(name: String) { self.name = name }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("name", &name, .issuerName, shown: "issuer")
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveIssuer(name: name)]) }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        try checkVersion(try step.issuer(name).version)
+        step.remove(IssuerRecord.self, name)
+        return step.done(name)
+    }
+}

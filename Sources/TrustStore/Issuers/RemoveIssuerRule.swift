@@ -1,0 +1,35 @@
+package struct RemoveIssuerRule: AppliedChange {
+    static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .recorded(.issuer)) }
+
+    package var issuer = ""
+    package var name = ""
+
+    init() {}
+
+    package init(_ name: String, of issuer: String) {
+        self.issuer = issuer
+        self.name = name
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("issuer", &issuer, .issuerName, shown: true)
+        visit("name", &name, .issuerName, shown: "rule")
+    }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [self]) }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        var record = try step.issuer(issuer)
+        guard record.rules.contains(where: { $0.name == name }) else {
+            throw CommandRefusal(.issuerRuleUnknown, "the issuer \"\(issuer)\" has no rule \"\(name)\"")
+        }
+        record.rules.removeAll { $0.name == name }
+        record.version = step.index
+        record.narrowedVersion = step.index
+        step.put(record)
+        return step.done(name)
+    }
+}
