@@ -1,0 +1,56 @@
+import HashTreeCollections
+
+/// Imports another application's HS256 secret.
+package struct ImportKey: AppliedChange {
+    static let kind = ChangeKind("import_key", event: "key-imported")
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: origin == .cluster ? .added : .recorded(.key)) }
+    var recordsTrace: Bool { true }
+
+    /// The proposer derives the ID so that the same secret always gets the same ID, and the ID does not reveal the
+    /// secret.
+    package var id = ""
+    package var origin = ImportedKeyOrigin.forest
+    /// Free text that describes the node that the secret came from.
+    package var name: String?
+    /// Encrypted with the cluster's data key. Opaque to this module.
+    package var sealedSecret: [UInt8] = []
+
+    init() {}
+
+    package init(id: String, origin: ImportedKeyOrigin, name: String?, sealedSecret: [UInt8]) {
+        self.id = id
+        self.origin = origin
+        self.name = name
+        self.sealedSecret = sealedSecret
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .key, shown: true)
+        visit("origin", &origin, shown: true)
+        visit("name", &name, .text, shown: true)
+        visit("sealed_secret", &sealedSecret, .blob)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("keys", id) }
+
+    /// Importing an existing secret is not an error and returns the original result. Likewise, if two members create
+    /// the cluster's own key concurrently, only one key is stored.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        if let known = step.state.importedKeys[id] ?? (origin == .cluster ? step.state.clusterImportedKey : nil) {
+            return CommandResult(id: known.id, index: known.version)
+        }
+        guard
+            !step.state.supports(.removedSecrets)
+                || step.state.broadRevocations[RevocationTarget.key(kid: id).name] == nil
+        else {
+            throw CommandRefusal(.secretRevoked)
+        }
+        try step.checkSealing(sealedSecret)
+        try step.checkRoom(step.state.importedKeys.count, below: StateLimits.importedKeysMax, "imported keys")
+        step.put(
+            ImportedKeyRecord(
+                imported: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index,
+                isFirstImport: step.isFirstImport(of: id)))
+        return step.done(id)
+    }
+}

@@ -1,0 +1,27 @@
+import HashTreeCollections
+
+package struct RemoveImportedKey: AppliedChange {
+    static let kind = ChangeKind("remove_imported_key", event: "key-deleted")
+    var facts: ChangeFacts { .removal }
+
+    package var id = ""
+
+    init() {}
+
+    package init(id: String) { self.id = id }
+
+    mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: true) }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("keys", id) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard step.state.importedKeys[id] != nil else {
+            throw CommandRefusal(.importedKeyUnknown, "no such imported key")
+        }
+        step.remove(ImportedKeyRecord.self, id)
+        if step.isFirstImport(of: id) { step.put(RemovedSecretRecord(id: id)) }
+        return step.done(id)
+    }
+}
