@@ -99,113 +99,11 @@ extension MemberRecord: TableRow {
     }
 }
 
-/// A member certificate that was renewed before it expired. Anyone with its key could still present it to a client that
-/// identifies members only by their CA. The cluster's CRL must therefore list it too when the member is removed.
-package struct FormerCertificateRecord: Sendable, Equatable, Record {
-    /// The content octets of the serial number's ASN.1 INTEGER.
-    package var serial: [UInt8] = []
-    /// Unix seconds.
-    package var expiresAt: Int64 = 0
-
-    /// The 20 octets of RFC 5280 §4.1.2.2, plus one for the sign.
-    private static let serialBytesMax = 21
-
-    init() {}
-
-    package init(serial: [UInt8], expiresAt: Int64) {
-        self.serial = serial
-        self.expiresAt = expiresAt
-    }
-
-    mutating func fields(_ visit: inout some FieldVisitor) {
-        visit("serial", &serial)
-        visit("expires_at", &expiresAt, .time)
-    }
-
-    func checkWhole() throws(CommandRefusal) {
-        guard (1...Self.serialBytesMax).contains(serial.count) else {
-            throw .invalid("former", "must have a serial number of 1 to \(Self.serialBytesMax) bytes")
-        }
-    }
-}
-
-/// A removed member. The record is kept until its certificate expires. If the member reconnects, it is informed of its
-/// removal. The cluster's CRL lists its certificate.
-package struct RemovedMemberRecord: Sendable, Equatable {
-    package var id = MemberID(high: 0, low: 0)
-    package var name = ""
-    /// SPKI.
-    package var publicKey: [UInt8] = []
-    /// DER.
-    package var certificate: [UInt8] = []
-    package var removedAt: Int64 = 0
-    /// The time after which the record may be deleted.
-    package var keepUntil: Int64 = 0
-    /// The index of the log entry that removed the member.
-    package var index = LogIndex.zero
-    package var formerCertificates: [FormerCertificateRecord] = []
-    /// True if the cluster was rebuilt without this member and without contacting it (`RebuildCluster`).
-    package var isLeftBehind = false
-    /// True until a member that was left behind is known to have stopped. It may be part of another quorum.
-    package var mayBeRunning: Bool = false
-    /// The operator has agreed to lose this member's log entries up to this index.
-    package var discardThrough: LogIndex = .zero
-    /// The record of an ephemeral verifier is kept exactly until that verifier must be stale (`ForgetVerifiers`).
-    package var isEphemeral: Bool = false
-    /// For an ephemeral verifier, the entry that added it. It has applied all earlier settings.
-    package var joinedIndex: LogIndex = .zero
-
-    init() {}
-
-    init(_ member: MemberRecord, at now: Int64, keepUntil: Int64, index: LogIndex, isLeftBehind: Bool = false) {
-        id = member.id
-        name = member.name
-        publicKey = member.publicKey
-        certificate = member.certificate
-        formerCertificates = member.formerCertificates
-        removedAt = now
-        self.keepUntil = keepUntil
-        self.index = index
-        self.isLeftBehind = isLeftBehind
-        isEphemeral = member.isEphemeral
-        if isEphemeral { joinedIndex = member.joinedIndex }
-    }
-}
-
-extension RemovedMemberRecord: TableRow {
-    static let collection = StateCollection("removed_members")
-    static var table: WritableKeyPath<TrustState, TreeDictionary<MemberID, RemovedMemberRecord>>? { \.removedMembers }
-    var key: MemberID { id }
-
-    mutating func fields(_ visit: inout some FieldVisitor) {
-        visit("id", &id)
-        visit("name", &name)
-        visit("public_key", &publicKey)
-        visit("certificate", &certificate)
-        visit("removed_at", &removedAt)
-        visit("keep_until", &keepUntil)
-        visit("index", &index)
-        visit("former_certificates", &formerCertificates, absent: [], max: StateLimits.formerCertificatesMax)
-        visit("is_left_behind", &isLeftBehind, absent: false)
-        visit("may_be_running", &mayBeRunning, absent: false)
-        visit("discard_through", &discardThrough, absent: .zero)
-        visit("joined_index", &joinedIndex, absent: .zero)
-        visit("is_ephemeral", &isEphemeral, absent: false)
-    }
-}
-
-extension Step {
-    /// Deletes the records of removed members whose certificates have expired. With `leavingRoom`, it also deletes the
-    /// oldest records if the table is full, so that removing a member is always possible.
-    mutating func forgetRemovedMembers(leavingRoom: Bool) {
-        let now = now
-        // Also sort by ID, because one entry may remove many members and the order of a hash map differs between
-        // processes.
-        let sorted = state.removedMembers.values.filter { !$0.isEphemeral }.sorted {
-            ($0.index, $0.id) < ($1.index, $1.id)
-        }
-        let kept = sorted.filter { $0.keepUntil >= now }
-        let pushedOut = leavingRoom ? kept.prefix(max(0, kept.count + 1 - StateLimits.removedMembersMax)) : []
-        for record in sorted.filter({ $0.keepUntil < now }) + pushedOut { remove(RemovedMemberRecord.self, record.id) }
+extension MemberRecord {
+    func checkIsNoVerifier() throws(CommandRefusal) {
+        guard isVerifier else { return }
+        throw CommandRefusal(
+            .memberRole,
+            "\(name) is a verifier, which has neither a vote nor an address; remove it, and add it without --verifier")
     }
 }

@@ -1,0 +1,39 @@
+package import Raft
+
+/// Completes a removal that an operator requested, after the leader has ensured that the member is not a voter.
+package struct RemoveMember: AppliedChange {
+    static let kind = ChangeKind("remove_member", event: "cluster-member-removed")
+    var facts: ChangeFacts { .removal }
+
+    package var member = MemberID(high: 0, low: 0)
+    /// The expiry of the member's certificate, in Unix seconds. The member is remembered as removed until then.
+    package var keepUntil: Int64 = 0
+
+    init() {}
+
+    package init(_ member: MemberID, keepUntil: Int64) {
+        self.member = member
+        self.keepUntil = keepUntil
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("member", &member, shown: true)
+        visit("keep_until", &keepUntil, .time)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members") }
+
+    /// The member must be leaving. A delayed proposal from a leader must not remove a member whose removal was
+    /// canceled.
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        let record = try step.member(member)
+        guard record.isLeaving else {
+            throw CommandRefusal(.memberChanged, "the member is not leaving any more")
+        }
+        try step.checkIsNotLast(record)
+        step.remove(MemberRecord.self, member)
+        step.forgetRemovedMembers(leavingRoom: true)
+        step.put(RemovedMemberRecord(record, at: step.now, keepUntil: keepUntil, index: step.index))
+        return step.done(member.description)
+    }
+}
