@@ -3,27 +3,37 @@ import Notation
 
 /// Checks each entry in the member list of a status.
 extension Diagnosis {
-    static let lagWarning: Int64 = 1_000
+    private static let lagWarningEntries: Int64 = 1_000
 
-    func member(of entry: JSON) -> [Finding] {
-        let name = entry["name"]?.stringValue ?? "?"
-        guard entry["state"] == "online" else {
-            let silence =
-                entry["last_contact_ms"]?.integerValue.map { "no contact for \($0 / 1_000) s" }
-                ?? "no contact since this member started"
-            return [
-                Finding(
-                    check: "member \(name)", outcome: isReplaceable(entry) ? .warning : .failure, detail: silence,
-                    advice:
-                        "check its process and its log (journalctl -u credence); if the machine is permanently lost, run credence cluster remove \(ShellWord.quoted(name))",
-                    alarm: "a-member-is-silent")
-            ] + certificate(entry, name)
+    func memberFindings(_ member: ListedMember) -> [Finding] {
+        let name = member.name ?? "?"
+        var findings: [Finding] = []
+        if member.isOnline {
+            findings.append(onlineMember(member, name: name))
+            findings.append(clock(of: member, name: name).explained(by: "a-clock-is-wrong"))
+        } else {
+            findings.append(offlineMember(member, name: name))
         }
-        return [progress(entry, name), clock(entry, name).explained(by: "a-clock-is-wrong")] + certificate(entry, name)
+        if let finding = certificate(of: member, name: name) { findings.append(finding) }
+        return findings
     }
 
-    private func progress(_ entry: JSON, _ name: String) -> Finding {
-        switch entry["trouble"]?.stringValue {
+    private func offlineMember(_ member: ListedMember, name: String) -> Finding {
+        let detail =
+            if let milliseconds = member.json["last_contact_ms"]?.integerValue {
+                "no contact for \(milliseconds / 1_000) s"
+            } else {
+                "no contact since this member started"
+            }
+        return Finding(
+            check: "member \(name)", outcome: member.isReplaceable ? .warning : .failure, detail: detail,
+            advice:
+                "check its process and its log (journalctl -u credence); if the machine is permanently lost, run credence cluster remove \(ShellWord.quoted(name))",
+            alarm: "a-member-is-silent")
+    }
+
+    private func onlineMember(_ member: ListedMember, name: String) -> Finding {
+        switch member.json["trouble"]?.stringValue {
         case "storage":
             return Finding(
                 check: "member \(name)", outcome: .failure, detail: "online, but cannot write to its disk",
@@ -46,13 +56,13 @@ extension Diagnosis {
                 alarm: "recovering")
         default: break
         }
-        if let lag = entry["lag"]?.integerValue, lag > Self.lagWarning {
+        if let lag = member.json["lag"]?.integerValue, lag > Self.lagWarningEntries {
             return Finding(
                 check: "member \(name)", outcome: .warning, detail: "\(lag) entries behind",
                 advice: "if the member has just started, wait; otherwise check its disk and network load",
                 alarm: "a-member-is-behind")
         }
         return Finding(
-            check: "member \(name)", outcome: .good, detail: "online, \(Self.text(entry["role"])), up to date")
+            check: "member \(name)", outcome: .good, detail: "online, \(Self.text(member.json["role"])), up to date")
     }
 }

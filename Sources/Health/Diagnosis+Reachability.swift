@@ -23,13 +23,8 @@ extension Diagnosis {
                         "check the member's address (credence cluster address) and that its port is open to this machine",
                     alarm: "members-do-not-reach-each-other")
             case .success(let status):
-                return hearing(
-                    name,
-                    silent: (status["members"]?.arrayValue ?? []).filter {
-                        $0["state"] != "online" && !isReplaceable($0)
-                    }.compactMap {
-                        $0["name"]?.stringValue
-                    })
+                let offline = ListedMember.all(in: status).filter { !$0.isOnline && !$0.isReplaceable }
+                return links(of: name, unreachable: offline.compactMap(\.name))
             }
         }
     }
@@ -37,23 +32,26 @@ extension Diagnosis {
     /// Like `reachability`, but uses what the other members reported to the member that returned `status`. Older
     /// members do not report this and are skipped.
     package func hearing(_ status: JSON) -> [Finding] {
-        let members = status["members"]?.arrayValue ?? []
+        let members = ListedMember.all(in: status)
         return members.compactMap { member in
-            guard let name = member["name"]?.stringValue, let heard = member["hears"]?.arrayValue else { return nil }
-            // Replicas communicate only with voters.
-            let neighbours = members.filter { $0["role"] == "voter" || member["role"] == "voter" && !isReplaceable($0) }
-                .compactMap {
-                    $0["name"]?.stringValue
-                }
-            return hearing(name, silent: neighbours.filter { $0 != name && !heard.contains(.string($0)) })
+            guard let name = member.name, let reachable = member.json["hears"]?.arrayValue else { return nil }
+            let expected = expectedPeers(of: member, among: members).compactMap(\.name)
+            return links(of: name, unreachable: expected.filter { $0 != name && !reachable.contains(.string($0)) })
         }
     }
 
-    private func hearing(_ name: String, silent: [String]) -> Finding {
+    /// Replicas communicate only with voters. A voter should reach every member that is not expected to come and go.
+    private func expectedPeers(of member: ListedMember, among members: [ListedMember]) -> [ListedMember] {
+        member.isVoter ? members.filter { !$0.isReplaceable } : members.filter(\.isVoter)
+    }
+
+    private func links(of name: String, unreachable: [String]) -> Finding {
         let check = "seen from \(name)"
-        guard !silent.isEmpty else { return Finding(check: check, outcome: .good, detail: "can reach all members") }
+        guard !unreachable.isEmpty else {
+            return Finding(check: check, outcome: .good, detail: "can reach all members")
+        }
         return Finding(
-            check: check, outcome: .failure, detail: "cannot reach \(silent.joined(separator: ", "))",
+            check: check, outcome: .failure, detail: "cannot reach \(unreachable.joined(separator: ", "))",
             advice: "open the port between these machines in both directions", alarm: "members-do-not-reach-each-other")
     }
 }

@@ -1,13 +1,17 @@
 import JOSE
 
 /// Turns API responses of members into findings for operators. It performs no I/O. Times are in Unix seconds.
+///
+/// The checks are in extensions, one for each subject. This file has the parts that several of them use.
 package struct Diagnosis: Sendable {
     let now: Int64
 
     package init(now: Int64) { self.now = now }
 
-    static let superseded: String = "this member has been superseded"
+    /// The beginning of the halt reason of a member whose cluster has a successor.
+    static let supersededPrefix: String = "this member has been superseded"
 
+    /// Formats a field of a response for a finding. A missing field appears as a dash.
     static func text(_ value: JSON?) -> String {
         switch value {
         case nil, .null: "-"
@@ -16,19 +20,14 @@ package struct Diagnosis: Sendable {
         }
     }
 
+    /// Whether the member that returned `status` lists a majority of the voters as online.
     static func reachesMajority(_ status: JSON) -> Bool {
-        let voters: [JSON] = (status["members"]?.arrayValue ?? []).filter { $0["role"] == "voter" }
-        return 2 * voters.count { $0["state"] == "online" } > voters.count
+        let voters = ListedMember.all(in: status).filter(\.isVoter)
+        return 2 * voters.count(where: \.isOnline) > voters.count
     }
 
-    /// Replicas that share a join token are named after their IDs, and are expected to come and go.
-    func isReplaceable(_ entry: JSON) -> Bool {
-        guard entry["role"] != "voter", let id: String = entry["id"]?.stringValue else { return false }
-        return entry["name"]?.stringValue?.hasSuffix("-" + id.prefix(8)) == true
-    }
-
-    /// Formats a duration in a readable unit.
-    static func span(_ milliseconds: Int64) -> String {
+    /// Formats a duration in a readable unit, without its sign.
+    static func durationText(milliseconds: Int64) -> String {
         let seconds = milliseconds.magnitude / 1_000
         switch seconds {
         case 0..<10: return "\(milliseconds.magnitude) ms"

@@ -36,9 +36,15 @@ package struct Finding: Equatable, Sendable {
         self.init(check: body.check, outcome: outcome, detail: body.detail, advice: body.advice, alarm: body.alarm)
     }
 
+    /// Returns a copy that links to a section of the runbook. A good finding needs no link, and all skipped checks
+    /// share one section.
     package func explained(by alarm: String) -> Finding {
         var copy = self
-        if outcome != .good { copy.alarm = outcome == .skipped ? "the-doctor-could-not-look" : alarm }
+        switch outcome {
+        case .good: break
+        case .skipped: copy.alarm = "the-doctor-could-not-look"
+        case .warning, .failure: copy.alarm = alarm
+        }
         return copy
     }
 

@@ -9,10 +9,14 @@ package struct ProcessLimits {
 
     package static var current: ProcessLimits { ProcessLimits(read: KernelFile.text) }
 
+    /// The lowest of the online CPUs, the CPU affinity and the cgroup quotas, but at least one.
     package func cpuCount(online: Int) -> Int {
-        let quotas: [Int] = values(of: "cpu", version1: ["cpu.cfs_quota_us", "cpu.cfs_period_us"]).compactMap(
-            Self.quota)
-        return max(1, ([online, affinity].compactMap(\.self) + quotas).min() ?? 1)
+        var count = online
+        if let affinityCount { count = min(count, affinityCount) }
+        for numbers in cgroupLimits(of: "cpu", version1Files: ["cpu.cfs_quota_us", "cpu.cfs_period_us"]) {
+            if let allowed = Self.cpuCount(quotaAndPeriod: numbers) { count = min(count, allowed) }
+        }
+        return max(1, count)
     }
 
     package var residentBytes: Int? { bytes("VmRSS:", in: "/proc/self/status") }
@@ -20,59 +24,88 @@ package struct ProcessLimits {
     /// The memory of the machine, unless a cgroup has a lower limit.
     package var memoryBytes: Int? {
         // In an LXC container, only the file shows the container's share.
-        let machine: Int? = bytes("MemTotal:", in: "/proc/meminfo") ?? PhysicalMemory.bytes
-        let limits: [[Int?]] = values(of: "memory", version1: ["memory.limit_in_bytes"]) + [[machine]]
-        return limits.joined().compactMap(\.self).filter { $0 > 0 }.min()
+        let machineBytes = bytes("MemTotal:", in: "/proc/meminfo") ?? PhysicalMemory.bytes
+        var limits = cgroupLimits(of: "memory", version1Files: ["memory.limit_in_bytes"]).joined().compactMap(\.self)
+        if let machineBytes { limits.append(machineBytes) }
+        return limits.filter { $0 > 0 }.min()
     }
 
-    /// The kernel reports these sizes in KiB.
+    // MARK: - Files in /proc
+
+    /// Reads a size that the kernel reports in KiB. The size is clamped, so that the conversion cannot overflow.
     private func bytes(_ label: String, in path: String) -> Int? {
-        let words: [Substring]? = lines(of: path).first { $0.hasPrefix(label) }?.split(whereSeparator: \.isWhitespace)
-        return words?.dropFirst().first.flatMap { Int($0) }.map { min(max($0, 0), .max >> 10) << 10 }
+        guard let text = value(labeled: label, in: path), let kibibytes = Int(text) else { return nil }
+        return min(max(kibibytes, 0), Int.max / 1_024) * 1_024
     }
 
-    /// Counts a list such as `0-3,8`.
-    private var affinity: Int? {
-        let line = lines(of: "/proc/self/status").first { $0.hasPrefix("Cpus_allowed_list:") }
-        guard let list = line?.split(whereSeparator: \.isWhitespace).dropFirst().first else { return nil }
+    /// The number of CPUs on which the process may run. The kernel reports them as a list such as `0-3,8`.
+    private var affinityCount: Int? {
+        guard let list = value(labeled: "Cpus_allowed_list:", in: "/proc/self/status") else { return nil }
         var count = 0
         for range in list.split(separator: ",") {
-            let bounds = range.split(separator: "-").map { UInt16($0) }
-            guard let first = bounds.first ?? nil, let last = bounds.last ?? nil, first <= last else { return nil }
+            let bounds = range.split(separator: "-")
+            guard let first = bounds.first.flatMap({ UInt16($0) }), let last = bounds.last.flatMap({ UInt16($0) }),
+                first <= last
+            else { return nil }
             count += Int(last - first) + 1
         }
         return count > 0 ? count : nil
     }
 
-    /// Each line of /proc/self/cgroup is `ID:CONTROLLERS:PATH`. Version 2 lists no controllers (cgroups(7)).
-    private func values(of controller: Substring, version1 files: [String]) -> [[Int?]] {
-        lines(of: "/proc/self/cgroup").flatMap { (line: Substring) -> [[Int?]] in
+    /// Returns the second word of the first line that starts with `label`.
+    private func value(labeled label: String, in path: String) -> Substring? {
+        guard let line = lines(of: path).first(where: { $0.hasPrefix(label) }) else { return nil }
+        return line.split(whereSeparator: \.isWhitespace).dropFirst().first
+    }
+
+    private func lines(of path: String) -> [Substring] { (read(path) ?? "").split(separator: "\n") }
+
+    // MARK: - Cgroups
+
+    /// Returns the numbers in a controller's limit files, with one list for the process's cgroup and for each ancestor.
+    private func cgroupLimits(of controller: Substring, version1Files: [String]) -> [[Int?]] {
+        var limits: [[Int?]] = []
+        for line in lines(of: "/proc/self/cgroup") {
+            // Each line is `ID:CONTROLLERS:PATH`. Version 2 lists no controllers (cgroups(7)).
             let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-            guard fields.count == 3, fields[1].isEmpty || fields[1].split(separator: ",").contains(controller) else {
-                return []
-            }
-            let (root, names): (String, [String]) =
-                fields[1].isEmpty ? ("/sys/fs/cgroup", ["\(controller).max"]) : ("/sys/fs/cgroup/\(controller)", files)
-            return directories(below: root, to: fields[2]).map { directory in
-                names.flatMap { (read("\(directory)/\($0)") ?? "").split(whereSeparator: \.isWhitespace) }.map {
-                    Int($0)
+            guard fields.count == 3 else { continue }
+            let controllers = fields[1]
+            let path = fields[2]
+            if controllers.isEmpty {
+                for directory in directories(from: "/sys/fs/cgroup", to: path) {
+                    limits.append(numbers(in: ["\(controller).max"], of: directory))
+                }
+            } else if controllers.split(separator: ",").contains(controller) {
+                for directory in directories(from: "/sys/fs/cgroup/\(controller)", to: path) {
+                    limits.append(numbers(in: version1Files, of: directory))
                 }
             }
         }
+        return limits
     }
 
-    /// Includes the root, which in a container is the container's own cgroup.
-    private func directories(below root: String, to path: Substring) -> [String] {
-        path.split(separator: "/").reduce(into: [root]) { all, name in all.append("\(all.last ?? root)/\(name)") }
+    /// Returns each directory along the path. This includes the root, which in a container is the container's own cgroup.
+    private func directories(from root: String, to path: Substring) -> [String] {
+        var directory = root
+        var directories = [root]
+        for name in path.split(separator: "/") {
+            directory += "/\(name)"
+            directories.append(directory)
+        }
+        return directories
     }
 
-    /// The numbers are a quota and a period. A fraction of a CPU is rounded up.
-    private static func quota(_ numbers: [Int?]) -> Int? {
+    /// Returns the words of the files as numbers. A word such as `max` becomes nil.
+    private func numbers(in files: [String], of directory: String) -> [Int?] {
+        let words = files.flatMap { file in (read("\(directory)/\(file)") ?? "").split(whereSeparator: \.isWhitespace) }
+        return words.map { Int($0) }
+    }
+
+    /// Returns nil if there is no quota. A fraction of a CPU is rounded up.
+    private static func cpuCount(quotaAndPeriod numbers: [Int?]) -> Int? {
         guard numbers.count == 2, let quota = numbers[0], let period = numbers[1], quota > 0, period > 0 else {
             return nil
         }
         return (quota - 1) / period + 1
     }
-
-    private func lines(of path: String) -> [Substring] { (read(path) ?? "").split(separator: "\n") }
 }

@@ -6,12 +6,9 @@ package import JOSE
 package enum ServerNames {
     /// Whether the operator supplied the server certificate. `server` is the response of `GET /1.0`.
     package static func isCustom(in server: JSON) -> Bool {
-        func certificate(_ field: String) -> Certificate? {
-            server["environment"]?[field]?.stringValue.flatMap { try? Certificate(pem: $0) }
-        }
-        guard let leaf = certificate("certificate"), let authority = certificate("certificate_authority") else {
-            return false
-        }
+        guard let leaf = certificate("certificate", in: server),
+            let authority = certificate("certificate_authority", in: server)
+        else { return false }
         return !leaf.isIssued(by: authority)
     }
 
@@ -22,15 +19,22 @@ package enum ServerNames {
     ///   - server: The response to `GET /1.0`.
     ///   - status: The response to `GET /1.0/cluster/status`.
     package static func missing(in server: JSON, of status: JSON) -> [String] {
-        guard let pem = server["environment"]?["certificate"]?.stringValue, let certificate = try? Certificate(pem: pem)
-        else { return [] }
+        guard let leaf = certificate("certificate", in: server) else { return [] }
         // An operator's certificate is for a public name. `IssuerURLFinding` checks that name.
         guard !isCustom(in: server) else { return [] }
-        return (status["members"]?.arrayValue ?? []).flatMap { member in
-            let hosts = (member["addresses"]?.arrayValue ?? []).compactMap {
-                $0.stringValue.flatMap { try? HostPort(parsing: $0) }?.host
+        var missing: [String] = []
+        for member in ListedMember.all(in: status) {
+            for address in member.json["addresses"]?.arrayValue ?? [] {
+                guard let text = address.stringValue, let host = try? HostPort(parsing: text).host else { continue }
+                if !leaf.names(host: host) { missing.append("\(host) (\(member.name ?? "?"))") }
             }
-            return hosts.filter { !certificate.names(host: $0) }.map { "\($0) (\(member["name"]?.stringValue ?? "?"))" }
         }
+        return missing
+    }
+
+    /// Reads a certificate from the `environment` of a response to `GET /1.0`. Returns nil if it is missing or invalid.
+    static func certificate(_ field: String, in server: JSON) -> Certificate? {
+        guard let pem = server["environment"]?[field]?.stringValue else { return nil }
+        return try? Certificate(pem: pem)
     }
 }

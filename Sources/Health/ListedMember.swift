@@ -1,0 +1,28 @@
+import JOSE
+
+/// One entry in the `members` list of a response to `GET /1.0/cluster/status`.
+struct ListedMember {
+    /// The number of characters of a member's ID that end a generated name.
+    private static let generatedSuffixLength: Int = 8
+
+    let json: JSON
+
+    static func all(in status: JSON) -> [ListedMember] {
+        (status["members"]?.arrayValue ?? []).map(ListedMember.init)
+    }
+
+    var name: String? { json["name"]?.stringValue }
+
+    var isVoter: Bool { json["role"] == "voter" }
+
+    var isOnline: Bool { json["state"] == "online" }
+
+    /// Whether the member reports a problem that keeps it from counting toward a quorum.
+    var cannotCommit: Bool { json["trouble"] == "storage" || json["trouble"] == "recovering" }
+
+    /// Replicas that share a join token are named after their IDs, and are expected to come and go.
+    var isReplaceable: Bool {
+        guard !isVoter, let name, let id = json["id"]?.stringValue else { return false }
+        return name.hasSuffix("-" + id.prefix(Self.generatedSuffixLength))
+    }
+}
