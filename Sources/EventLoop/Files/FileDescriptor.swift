@@ -1,10 +1,10 @@
 internal import Glibc
 
 /// An open file that closes itself.
-struct FileDescriptor: ~Copyable {
-    let number: Int32
+package struct FileDescriptor: ~Copyable, Sendable {
+    package let number: Int32
 
-    private init(owning number: Int32) {
+    package init(owning number: Int32) {
         self.number = number
     }
 

@@ -21,6 +21,21 @@ package enum FileError: Error, Equatable, Sendable {
     package var isDeviceError: Bool { if case .system(_, _, EIO) = self { true } else { false } }
     /// Another file has the name.
     package var isTaken: Bool { if case .system(_, _, EEXIST) = self { true } else { false } }
+    /// The reader of a pipe has closed it.
+    package var isBrokenPipe: Bool { if case .system(_, _, EPIPE) = self { true } else { false } }
+
+    /// The cause of a failed system call in the words of strerror(3), for a message that names the file itself.
+    package var reason: String {
+        switch self {
+        case .notFound: "No such file or directory"
+        case .permissionDenied: "Permission denied"
+        case .tooLarge: "File too large"
+        case .tooOpen: "Other users have access"
+        case .notAFile: "Is a directory"
+        case .diskFull: "No space left on device, or disk quota exceeded"
+        case .system(_, _, let code): unsafe String(cString: strerror(code))
+        }
+    }
 
     /// Of the call that has just returned `result`, which is negative for a failure.
     static func check(_ operation: String, _ path: @autoclosure () -> String, _ result: Int32, allowing: @autoclosure () -> [Int32] = []) throws(FileError) {
