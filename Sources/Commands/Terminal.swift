@@ -299,83 +299,6 @@ package enum Terminal {
         guard answer == "y" || answer == "yes" else { throw .refused("cancelled; nothing was changed") }
     }
 
-    // MARK: Files too large to be held
-
-    /// Nil when there is no such file.
-    package static func openForReading(_ path: String) -> Int32? {
-        let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-        return descriptor < 0 ? nil : descriptor
-    }
-
-    /// A new file for this user only; nil when there is one of that name, or none can be made.
-    package static func create(_ path: String) -> Int32? {
-        let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-        return descriptor < 0 ? nil : descriptor
-    }
-
-    /// Up to `countMax` bytes, none at the end; nil when they cannot be read.
-    package static func read(_ descriptor: Int32, countMax: Int) -> [UInt8]? {
-        var bytes = [UInt8](repeating: 0, count: countMax)
-        while true {
-            let count = unsafe bytes.withUnsafeMutableBytes { unsafe Glibc.read(descriptor, $0.baseAddress, $0.count) }
-            if count < 0 && isWorthRetrying(descriptor, POLLIN) { continue }
-            return count < 0 ? nil : Array(bytes.prefix(count))
-        }
-    }
-
-    /// False when not all of it was written.
-    package static func writeWhole(_ text: String, to descriptor: Int32) -> Bool { writeWhole(Array(text.utf8), to: descriptor) }
-
-    package static func writeWhole(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
-        var rest = bytes[...]
-        while !rest.isEmpty {
-            let written = unsafe rest.withUnsafeBytes { unsafe Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if written < 0 && isWorthRetrying(descriptor, POLLOUT) { continue }
-            guard written > 0 else { return false }
-            rest = rest.dropFirst(written)
-        }
-        return true
-    }
-
-    /// After a failed read or write. A pipe that the parent process made non-blocking is waited for.
-    private static func isWorthRetrying(_ descriptor: Int32, _ event: Int32) -> Bool {
-        guard errno == EAGAIN else { return errno == EINTR }
-        var wanted = pollfd(fd: descriptor, events: Int16(event), revents: 0)
-        unsafe poll(&wanted, 1, -1)
-        return true
-    }
-
-    /// What a pipe or a network share answers to an operation that it does not have.
-    private static let unsupportedCodes = [EINVAL, EOPNOTSUPP, ENOSYS]
-
-    /// False when what was written is not on the disk.
-    package static func finish(_ descriptor: Int32) -> Bool {
-        let isSynced = fsync(descriptor) == 0 || unsupportedCodes.contains(errno)
-        return close(descriptor) == 0 && isSynced
-    }
-
-    /// Gives a finished file its name, which is on the disk when this returns. False when it could not be given.
-    ///
-    /// - Parameter replacing: another file may have the name.
-    package static func name(_ path: String, as other: String, replacing: Bool) -> Bool {
-        if replacing {
-            guard unsafe rename(path, other) == 0 else { return false }
-        } else if unsafe link(path, other) == 0 {
-            // Unlike a rename, never takes the name from another file that has it by now.
-            unsafe unlink(path)
-        } else {
-            // SMB shares and mounted object stores have no hard links.
-            guard errno != EEXIST, unsafe access(other, F_OK) != 0, unsafe rename(path, other) == 0 else { return false }
-        }
-        let directory = other.lastIndex(of: "/").map { $0 == other.startIndex ? "/" : String(other[..<$0]) } ?? "."
-        let descriptor = unsafe open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        // A drop directory may be writable but not readable.
-        guard descriptor >= 0 else { return errno == EACCES }
-        return finish(descriptor)
-    }
-
-    package static func remove(_ path: String) { unsafe unlink(path) }
-
     // MARK: Files that hold secrets until they are whole
 
     private static let fleetingMax = 16
@@ -414,11 +337,4 @@ package enum Terminal {
         _ = signal(number, SIG_DFL)
         raise(number)
     }
-
-    /// A new folder for this user only. False when there is something of that name, or none can be made.
-    package static func makeFolder(_ path: String) -> Bool { unsafe mkdir(path, 0o700) == 0 }
-
-    package static func removeFolder(_ path: String) { unsafe rmdir(path) }
-
-    package static func dismiss(_ descriptor: Int32) { close(descriptor) }
 }

@@ -28,7 +28,7 @@ struct AuditCommandTests {
 
     private static func export(_ texts: [AuditItemText]) throws -> (path: String, check: AuditCheck) {
         let path = "/tmp/credence-export-\(UInt64.random(in: 0 ... .max))"
-        var writer = AuditExportFile.Writer(path: path, descriptor: try #require(Terminal.create(path)))
+        let writer = try AuditExportFile.Writer(creating: path)
         var check = AuditCheck()
         for text in texts {
             try text.take(into: &check)
@@ -107,7 +107,7 @@ struct AuditCommandTests {
     func noOverwriting() throws {
         let (path, _) = try Self.export(Self.texts(1))
         defer { TemporaryDirectory.remove(path) }
-        #expect(Terminal.create(path) == nil)
+        #expect(throws: CommandFailure.self) { try AuditExportFile.Writer(creating: path) }
     }
 
     @Test("what to keep is all, a number or days", arguments: [("all", AuditRetention.everything), ("1", .entries(1)), ("1000000000", .entries(1_000_000_000)), ("1d", .seconds(86_400)), ("36500d", .seconds(3_153_600_000))])

@@ -22,7 +22,7 @@ struct OversizedInputTests {
         let source = try BackupSpool()
         let spool = try BackupSpool()
         defer { withExtendedLifetime((source, spool)) {} }
-        try #require(Terminal.writeWhole([UInt8](repeating: 0, count: 4 << 20), to: source.descriptor))
+        try source.append([UInt8](repeating: 0, count: 4 << 20))
         try spool.fill(from: source.path)
         #expect((1...256 << 10).contains(try Data(contentsOf: URL(filePath: spool.path)).count))
     }

@@ -1,4 +1,5 @@
 package import Crypto
+import EventLoop
 import Intake
 import Notation
 
@@ -11,11 +12,10 @@ package enum FileArgument {
     package static func read(_ path: String, bytesMax: Int = bytesMax) throws(CommandFailure) -> [UInt8] {
         guard path != "-" else { return try Terminal.readInput(bytesMax: bytesMax) }
         let unreadable = CommandFailure.refused("cannot read \(path); check that the file exists and is readable")
-        guard let descriptor = Terminal.openForReading(path) else { throw unreadable }
-        defer { Terminal.dismiss(descriptor) }
+        guard let file = try? FileDescriptor.openForReading(path) else { throw unreadable }
         var bytes: [UInt8] = []
         while true {
-            guard let chunk = Terminal.read(descriptor, countMax: 1 << 16) else { throw unreadable }
+            guard let chunk = try? file.readNext(path: path) else { throw unreadable }
             if chunk.isEmpty { break }
             guard bytes.count + chunk.count <= bytesMax else {
                 throw .refused("\(path) is larger than the limit of \(bytesMax) bytes")

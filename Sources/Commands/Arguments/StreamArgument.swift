@@ -1,3 +1,4 @@
+package import EventLoop
 internal import Glibc
 
 /// A file argument that can be read or written only once, in order: `-`, an inherited descriptor or a named pipe.
@@ -29,18 +30,21 @@ package enum StreamArgument {
     package static func read(_ path: String, receive: ([UInt8]) throws(CommandFailure) -> Void) throws(CommandFailure) {
         let descriptor = isStandardInput(path) ? dup(STDIN_FILENO) : unsafe open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw .usage("cannot read \(name(ofInput: path)): \(reason)") }
-        defer { close(descriptor) }
+        let stream = FileDescriptor(owning: descriptor)
         while true {
-            guard let piece = Terminal.read(descriptor, countMax: 1 << 16) else {
-                throw .usage("cannot read \(name(ofInput: path)): \(reason)")
+            let piece: [UInt8]
+            do throws(FileError) {
+                piece = try stream.readNext(path: path)
+            } catch {
+                throw .usage("cannot read \(name(ofInput: path)): \(error.reason)")
             }
             if piece.isEmpty { return }
             try receive(piece)
         }
     }
 
-    /// The caller closes the descriptor. A named pipe waits for its reader.
-    package static func openForWriting(_ path: String) throws(CommandFailure) -> Int32 {
+    /// A named pipe waits for its reader.
+    package static func openForWriting(_ path: String) throws(CommandFailure) -> FileDescriptor {
         let descriptor =
             isStandardOutput(path) ? dup(STDOUT_FILENO) : unsafe open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
         guard descriptor >= 0 else { throw .refused("cannot write to \(name(ofOutput: path)): \(reason)") }
@@ -48,7 +52,7 @@ package enum StreamArgument {
             close(descriptor)
             throw .usage("\(name(ofOutput: path)) is a terminal; redirect the output to a file or a pipe")
         }
-        return descriptor
+        return FileDescriptor(owning: descriptor)
     }
 
     package static func name(ofInput path: String) -> String { path == "-" ? "standard input" : path }

@@ -87,7 +87,7 @@ struct CertificateRenewCommand: Verb {
         }
         result.isRenewed = result.isRenewed || isRenewed
         if result.isRenewed { try hook.run() }
-        Terminal.remove(files.nextKeyPath)
+        try? PrivateFile.discard(files.nextKeyPath)
         if let authorityFailure { throw authorityFailure }
         return result
     }

@@ -1,4 +1,5 @@
 internal import CLinux
+import EventLoop
 internal import Glibc
 
 /// The place of a file that a renewal replaces, after symbolic links are followed. The file may not exist yet.
@@ -90,10 +91,15 @@ struct FileLocation: Equatable {
         let descriptor: Int32 = open(O_RDONLY)
         if descriptor < 0, errno == ENOENT { return [] }
         guard descriptor >= 0 else { throw .system("read", path) }
-        defer { close(descriptor) }
+        let file = FileDescriptor(owning: descriptor)
         var bytes: [UInt8] = []
         while bytes.count <= FileArgument.bytesMax {
-            guard let chunk = Terminal.read(descriptor, countMax: 1 << 16) else { throw .system("read", path) }
+            let chunk: [UInt8]
+            do throws(FileError) {
+                chunk = try file.readNext(path: path)
+            } catch {
+                throw .cannot("read \(path)", because: error)
+            }
             if chunk.isEmpty { return bytes }
             bytes += chunk
         }

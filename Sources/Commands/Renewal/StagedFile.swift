@@ -1,4 +1,5 @@
 internal import CLinux
+import EventLoop
 internal import Glibc
 
 /// The new content of a credential file, written beside it. `commit` replaces the file atomically. Creating a staged
@@ -42,10 +43,10 @@ final class StagedFile {
             }
         }
         for file in files {
-            let directory: Int32 = unsafe openat(file.location.directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-            // A drop directory may be writable but not readable.
-            guard directory < 0 ? errno == EACCES : Terminal.finish(directory) else {
-                throw .system("replace", file.location.path)
+            do throws(FileError) {
+                try PrivateFile.synchronizeDirectoryIfReadable(".", relativeTo: file.location.directory)
+            } catch {
+                throw .cannot("replace \(file.location.path)", because: error)
             }
         }
     }
@@ -54,21 +55,31 @@ final class StagedFile {
         throws(CommandFailure)
     {
         temporary.remove()
-        let file: Int32 = temporary.open(O_WRONLY | O_CREAT | O_EXCL)
-        guard file >= 0 else {
+        let descriptor = temporary.open(O_WRONLY | O_CREAT | O_EXCL)
+        guard descriptor >= 0 else {
             throw .system("create", temporary.path, advice: "the command needs write access to the directory")
         }
-        var failure: CommandFailure?
         do throws(CommandFailure) {
-            guard Terminal.writeWhole(bytes, to: file) else { throw .system("write", temporary.path) }
-            try FileAccess.copy(from: model, to: file)
+            try fill(FileDescriptor(owning: descriptor), at: temporary.path, with: bytes, like: model)
         } catch {
-            failure = error
-        }
-        if !Terminal.finish(file), failure == nil { failure = .system("write", temporary.path) }
-        if let failure {
             temporary.remove()
-            throw failure
+            throw error
+        }
+    }
+
+    private static func fill(
+        _ file: consuming FileDescriptor, at path: String, with bytes: [UInt8], like model: FileLocation
+    ) throws(CommandFailure) {
+        do throws(FileError) {
+            try file.writeNext(bytes, path: path)
+        } catch {
+            throw .cannot("write \(path)", because: error)
+        }
+        try FileAccess.copy(from: model, to: file.number)
+        do throws(FileError) {
+            try file.finish(path: path)
+        } catch {
+            throw .cannot("write \(path)", because: error)
         }
     }
 

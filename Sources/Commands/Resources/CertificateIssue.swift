@@ -24,12 +24,23 @@ struct CertificateIssue {
         } catch {
             throw .refused("cannot generate a key: \(error)")
         }
-        guard let file = Terminal.create(keyPath) else {
-            throw .refused("\(keyPath) already exists or is not writable; choose a different --out")
+        try Self.save(pem, to: keyPath)
+    }
+
+    private static func save(_ pem: String, to path: String) throws(CommandFailure) {
+        let file: FileDescriptor
+        do throws(FileError) {
+            file = try FileDescriptor.createNew(path)
+        } catch {
+            guard error.isCausedByPath else { throw .cannot("create \(path)", because: error) }
+            throw .refused("\(path) already exists or is not writable; choose a different --out")
         }
-        guard Terminal.writeWhole(pem, to: file), Terminal.finish(file) else {
-            Terminal.remove(keyPath)
-            throw .refused("cannot write \(keyPath); check that the disk has free space")
+        do throws(FileError) {
+            try file.writeNext(Array(pem.utf8), path: path)
+            try file.finish(path: path)
+        } catch {
+            try? PrivateFile.discard(path)
+            throw .cannotWrite(path, because: error)
         }
     }
 

@@ -63,7 +63,7 @@ extension TrustCommand {
             do throws(CommandFailure) {
                 answer = try await issue(new.request(for: name), remote)
             } catch {
-                Terminal.remove(new.keyPath)
+                try? PrivateFile.discard(new.keyPath)
                 throw error
             }
 

@@ -28,10 +28,7 @@ extension AuditCommand {
                 throw .refused(error.description)
             }
             let remote: Remote? = fromDirectory == nil ? try connection.remote() : nil
-            guard let descriptor = Terminal.create(file) else {
-                throw .refused("cannot create \(file); the file must not exist yet, and its directory must be writable")
-            }
-            let output = Output(writer: AuditExportFile.Writer(path: file, descriptor: descriptor), backup: backup)
+            let output = Output(writer: try AuditExportFile.Writer(creating: file), backup: backup)
             do throws(CommandFailure) {
                 if let remote { _ = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write) }
                 if let fromDirectory { try Self.read(fromDirectory, into: output) }
@@ -65,7 +62,7 @@ extension AuditCommand {
 
     /// Writes the entries of an export, and checks that they continue the backup.
     private final class Output {
-        var writer: AuditExportFile.Writer
+        let writer: AuditExportFile.Writer
         private let backup: Backup?
         private var check = AuditCheck()
         private var continuesBackup: Bool = false

@@ -1,6 +1,7 @@
 import Cluster
 import Commands
 import Crypto
+import EventLoop
 import JOSE
 import Notation
 
@@ -29,10 +30,17 @@ enum AuditExportFile {
     }
 
     static func isOne(_ path: String) throws(AuditFault) -> Bool {
-        guard let descriptor = Terminal.openForReading(path) else { throw .unreadable("cannot open \(path); check that it exists and is readable") }
-        defer { Terminal.dismiss(descriptor) }
+        let file = try open(path)
         // Nil for a folder.
-        return Terminal.read(descriptor, countMax: 4).flatMap { content(of: $0[...]).first } == UInt8(ascii: "{")
+        return (try? file.readNext(countMax: 4, path: path)).flatMap { content(of: $0[...]).first } == UInt8(ascii: "{")
+    }
+
+    private static func open(_ path: String) throws(AuditFault) -> FileDescriptor {
+        do throws(FileError) {
+            return try FileDescriptor.openForReading(path)
+        } catch {
+            throw .unreadable("cannot open \(path); check that it exists and is readable")
+        }
     }
 
     // MARK: - Reading
@@ -41,12 +49,16 @@ enum AuditExportFile {
     static func check(
         _ path: String, into check: inout AuditCheck, each: (AuditItemText) throws(AuditFault) -> Void = { _ in }
     ) throws(AuditFault) {
-        guard let descriptor = Terminal.openForReading(path) else { throw .unreadable("cannot open \(path); check that it exists and is readable") }
-        defer { Terminal.dismiss(descriptor) }
+        let file = try open(path)
         var reader = Reader(check: check)
         var pending: [UInt8] = []
         while true {
-            guard let chunk = Terminal.read(descriptor, countMax: chunkBytes) else { throw .unreadable("cannot read \(path)") }
+            let chunk: [UInt8]
+            do throws(FileError) {
+                chunk = try file.readNext(countMax: chunkBytes, path: path)
+            } catch {
+                throw .unreadable("cannot read \(path): \(error.reason)")
+            }
             if chunk.isEmpty { break }
             pending += chunk
             var lines = pending.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -115,18 +127,29 @@ enum AuditExportFile {
 
     // MARK: - Writing
 
-    struct Writer {
+    final class Writer {
         let path: String
-        let descriptor: Int32
+        /// Nil once the file is closed.
+        private var file: FileDescriptor?
         private var hasBegun = false
         private var index: Int64 = -1
 
-        init(path: String, descriptor: Int32) {
+        init(path: String, file: consuming FileDescriptor) {
             self.path = path
-            self.descriptor = descriptor
+            self.file = consume file
         }
 
-        mutating func write(_ text: AuditItemText) throws(CommandFailure) {
+        convenience init(creating path: String) throws(CommandFailure) {
+            let file: FileDescriptor
+            do throws(FileError) {
+                file = try FileDescriptor.createNew(path)
+            } catch {
+                throw .cannotCreate(path, because: error, advice: "the file must not exist yet, and its directory must be writable")
+            }
+            self.init(path: path, file: file)
+        }
+
+        func write(_ text: AuditItemText) throws(CommandFailure) {
             try begin()
             // A page begins where the one before ended, unless there is a gap.
             if let base = text.base, base.index != index { try put(AuditExportFile.line("base", base.index, base.chain)) }
@@ -134,22 +157,30 @@ enum AuditExportFile {
             index = text.index
         }
 
-        mutating func finish(_ check: AuditCheck) throws(CommandFailure) {
+        func finish(_ check: AuditCheck) throws(CommandFailure) {
             try begin()
             try put(AuditExportFile.line("end", check.index, check.chain))
-            guard Terminal.finish(descriptor) else { throw .refused("cannot write \(path); check that the disk has free space") }
+            do throws(FileError) {
+                try file.take()?.finish(path: path)
+            } catch {
+                throw .cannotWrite(path, because: error)
+            }
         }
 
-        func abandon() { Terminal.dismiss(descriptor) }
+        func abandon() { file = nil }
 
-        private mutating func begin() throws(CommandFailure) {
+        private func begin() throws(CommandFailure) {
             guard !hasBegun else { return }
             hasBegun = true
             try put(firstLine)
         }
 
         private func put(_ line: String) throws(CommandFailure) {
-            guard Terminal.writeWhole(line + "\n", to: descriptor) else { throw .refused("cannot write \(path); check that the disk has free space") }
+            do throws(FileError) {
+                try file?.writeNext(Array((line + "\n").utf8), path: path)
+            } catch {
+                throw .cannotWrite(path, because: error)
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 import Cluster
 import Commands
 import Crypto
+import EventLoop
 import Notation
 import Synchronization
 
@@ -9,46 +10,58 @@ final class BackupDownload: Sendable {
     /// More than the lines in front of the state.
     static let beginningBytesMax = 128 << 10
 
-    private struct Progressing {
+    private struct Progressing: ~Copyable {
+        /// The pipe if there is a spool, and otherwise the file at `partPath`. Nil once it is closed.
+        var output: FileDescriptor?
         var byteCount: UInt64 = 0
         /// Until the whole length is known from it.
         var beginning: [UInt8] = []
         var progress: Progress?
-        var hasFailed = false
-        var isOpen = true
+        var writeError: FileError?
     }
 
     let path: String
     private let partPath: String
-    private let descriptor: Int32
-    private let state = Mutex(Progressing())
+    private let state: Mutex<Progressing>
     /// Set if the backup goes into a pipe, which receives nothing until the whole backup is verified.
-    private let stream: (spool: BackupSpool, output: Int32)?
+    private let spool: BackupSpool?
 
     init(to path: String) throws(CommandFailure) {
         if StreamArgument.isOutput(path) {
             let spool = try BackupSpool()
-            stream = (spool, try StreamArgument.openForWriting(path))
-            self.path = "a temporary copy of the backup in \(spool.directory)"
-            (partPath, descriptor) = (spool.path, spool.descriptor)
+            state = Mutex(Progressing(output: try StreamArgument.openForWriting(path)))
+            self.spool = spool
+            self.path = spool.displayName
+            partPath = spool.path
             return
         }
-        stream = nil
+        spool = nil
         self.path = path
         partPath = "\(path).part-\(Hex.encode(SecureRandom.bytes(6)))"
         // The data key may be in it in clear.
         Terminal.removeOnSignal([partPath])
-        guard let descriptor = Terminal.create(partPath) else {
-            throw .refused("cannot create \(partPath); its directory must exist and be writable")
+        state = Mutex(Progressing(output: try Self.create(partPath)))
+    }
+
+    private static func create(_ path: String) throws(CommandFailure) -> FileDescriptor {
+        do throws(FileError) {
+            return try FileDescriptor.createNew(path)
+        } catch {
+            throw .cannotCreate(path, because: error, advice: "its directory must exist and be writable")
         }
-        self.descriptor = descriptor
     }
 
     /// False when the disk did not take it.
     func receive(_ bytes: [UInt8]) -> Bool {
         state.withLock { state in
-            guard Terminal.writeWhole(bytes, to: descriptor) else {
-                state.hasFailed = true
+            do throws(FileError) {
+                if let spool {
+                    try spool.append(bytes)
+                } else {
+                    try state.output?.writeNext(bytes, path: partPath)
+                }
+            } catch {
+                state.writeError = error
                 return false
             }
             state.byteCount += UInt64(bytes.count)
@@ -64,38 +77,44 @@ final class BackupDownload: Sendable {
         }
     }
 
-    var hasFailed: Bool { state.withLock { $0.hasFailed } }
+    var writeError: FileError? { state.withLock { $0.writeError } }
 
     /// - Parameter replacing: a file that has the name already.
     func finish(replacing: Bool) throws(CommandFailure) -> Backup {
         state.withLock { $0.progress?.end() }
-        let isOnDisk = stream != nil || state.withLock { state in
-            state.isOpen = false
-            return Terminal.finish(descriptor)
+        if spool == nil {
+            do throws(FileError) {
+                try takeOutput()?.finish(path: partPath)
+            } catch {
+                throw .cannotWrite(partPath, because: error)
+            }
         }
-        guard isOnDisk else { throw .refused("cannot write \(partPath); check that the disk has free space") }
         let backup: Backup
         do throws(BackupFault) { backup = try Backup.check(partPath) } catch { throw .refused("the downloaded backup is incomplete or corrupt: \(error)") }
-        if let stream {
-            guard stream.spool.copy(to: stream.output), Terminal.finish(stream.output) else {
-                throw .refused("cannot write the whole backup to the output; its reader has exited, or its disk is full")
-            }
+        if let spool {
+            guard let output = takeOutput() else { preconditionFailure("a download is finished only once") }
+            try spool.copy(to: output)
             return backup
         }
-        guard Terminal.name(partPath, as: path, replacing: replacing) else {
-            throw .refused("cannot move the downloaded backup to \(path); if that file now exists, pass --force to replace it")
+        do throws(FileError) {
+            try PrivateFile.publish(partPath, as: path, replacing: replacing)
+        } catch {
+            let action = "move the downloaded backup to \(path)"
+            guard error.isTaken else { throw .cannot(action, because: error) }
+            throw .refused("cannot \(action); if that file now exists, pass --force to replace it")
         }
         return backup
     }
 
     /// Leaves nothing behind.
     func abandon() {
-        guard stream == nil else { return state.withLock { $0.progress?.end() } }
-        state.withLock { state in
-            state.progress?.end()
-            if state.isOpen { Terminal.dismiss(descriptor) }
-            state.isOpen = false
-        }
-        Terminal.remove(partPath)
+        state.withLock { $0.progress?.end() }
+        guard spool == nil else { return }
+        state.withLock { $0.output = nil }
+        try? PrivateFile.discard(partPath)
+    }
+
+    private func takeOutput() -> FileDescriptor? {
+        state.withLock { $0.output.take() }
     }
 }

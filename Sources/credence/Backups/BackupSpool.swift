@@ -1,34 +1,42 @@
 import Cluster
 import Commands
 import Crypto
+import EventLoop
 import Notation
 
 /// A temporary file for a backup that comes from a pipe or goes into one, so that all of it is verified before it is used.
 ///
 /// The file has no name, so it disappears however the command ends.
 final class BackupSpool: Sendable {
-    let descriptor: Int32
+    private let file: FileDescriptor
     let directory: String
 
-    var path: String { "/proc/self/fd/\(descriptor)" }
+    var path: String { "/proc/self/fd/\(file.number)" }
 
     /// A container with a read-only root file system usually still has /dev/shm.
-    init(directories: [String] = [Terminal.environment("TMPDIR") ?? "/tmp", "/dev/shm"]) throws(CommandFailure) {
+    convenience init(directories: [String] = [Terminal.environment("TMPDIR") ?? "/tmp", "/dev/shm"])
+        throws(CommandFailure)
+    {
         for directory in directories {
             let name = "\(directory)/credence-\(Hex.encode(SecureRandom.bytes(8)))"
-            guard let descriptor = Terminal.create(name) else { continue }
-            Terminal.remove(name)
-            self.descriptor = descriptor
-            self.directory = directory
+            guard let file = try? FileDescriptor.createNew(name) else { continue }
+            try? PrivateFile.discard(name)
+            self.init(file: file, directory: directory)
             return
         }
         throw .refused("cannot create a temporary file for the backup; set TMPDIR to a writable directory")
     }
 
-    deinit { Terminal.dismiss(descriptor) }
+    private init(file: consuming FileDescriptor, directory: String) {
+        self.file = file
+        self.directory = directory
+    }
 
-    var fullMessage: String {
-        "cannot write a temporary copy of the backup in \(directory); set TMPDIR to a directory with more space"
+    /// What error messages call the file.
+    var displayName: String { "a temporary copy of the backup in \(directory)" }
+
+    func append(_ bytes: [UInt8]) throws(FileError) {
+        try file.writeNext(bytes, path: path)
     }
 
     /// Calls `work` with the path of a regular file that contains the backup in `file`.
@@ -57,7 +65,12 @@ final class BackupSpool: Sendable {
         var isTooLong: Bool { copied > (announced ?? 0) + UInt64(BackupDownload.beginningBytesMax) }
         do throws(CommandFailure) {
             try StreamArgument.read(file) { (piece) throws(CommandFailure) in
-                guard Terminal.writeWhole(piece, to: descriptor) else { throw .refused(fullMessage) }
+                do throws(FileError) {
+                    try append(piece)
+                } catch {
+                    guard error.isDiskFull else { throw .cannotWrite(displayName, because: error) }
+                    throw .refused("cannot write \(displayName); set TMPDIR to a directory with more space")
+                }
                 copied += UInt64(piece.count)
                 if announced == nil {
                     beginning += piece
@@ -72,14 +85,21 @@ final class BackupSpool: Sendable {
         }
     }
 
-    /// - Returns: false if not everything was written.
-    func copy(to output: Int32) -> Bool {
-        guard let input = Terminal.openForReading(path) else { return false }
-        defer { Terminal.dismiss(input) }
-        while let piece = Terminal.read(input, countMax: 1 << 16) {
-            if piece.isEmpty { return true }
-            guard Terminal.writeWhole(piece, to: output) else { return false }
+    /// Writes the whole backup to `output`, and closes it.
+    func copy(to output: consuming FileDescriptor) throws(CommandFailure) {
+        let outputName = "the output"
+        do throws(FileError) {
+            let input = try FileDescriptor.openForReading(path)
+            while true {
+                let piece = try input.readNext(path: path)
+                if piece.isEmpty { break }
+                try output.writeNext(piece, path: outputName)
+            }
+            try output.finish(path: outputName)
+        } catch {
+            let name = "the whole backup to \(outputName)"
+            if error.isBrokenPipe { throw .refused("cannot write \(name); its reader has exited") }
+            throw .cannotWrite(name, because: error)
         }
-        return false
     }
 }

@@ -37,7 +37,7 @@ extension Remote {
                 guard case .unreachable = error else { break }
             }
         }
-        guard !download.hasFailed else { throw .refused("cannot write \(download.path); check that the disk has free space") }
+        if let error = download.writeError { throw .cannotWrite(download.path, because: error) }
         if case .connectionLost = failure { throw .unreachable("\(name) closed the connection before the download was complete; nothing was saved, so try again") }
         throw .unreachable(describe(failure, Self.downloadSilenceMax))
     }

@@ -1,5 +1,6 @@
 import Commands
 import Crypto
+import EventLoop
 import Notation
 
 /// A file that a command makes, works on with SQLite and removes again, also when a signal ends it: what is in it may be all that a
@@ -13,10 +14,14 @@ enum Scratch {
         let path = "\(folder)/state.db"
         let files = ["", "-journal", "-wal", "-shm"].map { path + $0 }
         Terminal.removeOnSignal(files + [folder])
-        guard Terminal.makeFolder(folder) else { throw .refused("cannot create \(folder); set TMPDIR to an existing, writable directory") }
+        do throws(FileError) {
+            try PrivateFile.createNewDirectory(folder)
+        } catch {
+            throw .refused("cannot create \(folder); set TMPDIR to an existing, writable directory")
+        }
         defer {
-            for file in files { Terminal.remove(file) }
-            Terminal.removeFolder(folder)
+            for file in files { try? PrivateFile.discard(file) }
+            try? PrivateFile.removeDirectory(folder)
         }
         do throws(Failure) { return .success(try work(path)) } catch { return .failure(error) }
     }

@@ -54,7 +54,9 @@ struct DevelopmentServer {
         let logger: Logger = settings.logger(
             SharedLogLevel(settings.logLevel), to: try ErrorLines.start(settings.logFormat))
         let options: ServerOptions = try settings.serverOptions(withJoin: nil, saveToken: nil)
-        guard Terminal.makeFolder(settings.data) else {
+        do throws(FileError) {
+            try PrivateFile.createNewDirectory(settings.data)
+        } catch {
             throw .refused("cannot create \(settings.data); set TMPDIR to a writable directory")
         }
         defer { removeData() }
@@ -118,7 +120,7 @@ struct DevelopmentServer {
     private func removeData() {
         try? Wiping(dataDirectory: settings.data).run { _ in true }
         try? PrivateFile.removeFiles(in: settings.data) { $0 != "." && $0 != ".." }
-        Terminal.removeFolder(settings.data)
+        try? PrivateFile.removeDirectory(settings.data)
         if PrivateFile.exists(settings.data) { Terminal.error("cannot delete \(settings.data); delete it yourself") }
     }
 
