@@ -4,7 +4,6 @@ import Crypto
 import EventLoop
 import HTTP
 import HTTPTypes
-import Intake
 import JOSE
 import SignIn
 
@@ -116,53 +115,6 @@ struct LoginCommand: Verb {
             ? ". The sign-in expires in \((login.endsAt - WallClock.nowSeconds()) / 60) minutes"
             : ". The sign-in is renewed automatically for as long as \(Table.printable(login.provider.name)) allows"
         Terminal.error("you are signed in as \(Table.printable(login.user)) (scopes: \(scopes))\(end)")
-    }
-}
-
-struct LogoutCommand: Verb {
-    static let configuration = CommandConfiguration(
-        commandName: "logout",
-        abstract: "Sign out: delete the local sign-in and revoke it at the cluster and the identity provider.")
-
-    @OptionGroup var connection: ConnectionOptions
-
-    func perform() async throws(CommandFailure) {
-        let (remote, place) = try connection.anonymous()
-        let store = LoginStore()
-        let login = try await store.locked { () async throws(CommandFailure) -> SignedIn? in
-            guard let login = try store.login(at: place) else { return nil }
-            try store.remove(login)
-            return login
-        }
-        guard let login else { throw .refused("you are not signed in to \(remote.name)") }
-        // The sign-in is already deleted locally. Tokens that cannot be revoked remotely expire on their own.
-        var left: [String] = []
-        do throws(CommandFailure) { try await remote.revoke(login.token) } catch { left.append(error.message) }
-        do throws(CommandFailure) { try await Self.endRenewal(of: login) } catch { left.append(error.message) }
-        Terminal.error("\(Table.printable(login.user)) is signed out")
-        for reason in left {
-            Terminal.error("the sign-in was deleted locally but could not be revoked remotely: \(reason)")
-        }
-    }
-
-    private static func endRenewal(of login: SignedIn) async throws(CommandFailure) {
-        guard let token = login.refreshToken else { return }
-        try await ProviderSession.with(login.provider, secret: login.secret) { (client) async throws(SignInError) in
-            try await client.revoke(refreshToken: token, at: try await client.document())
-        }
-    }
-}
-
-/// The OAuth client secret for a provider. It is never passed on the command line, where all local users could see it.
-enum ClientSecret {
-    static let variable = "CREDENCE_CLIENT_SECRET"
-    private static let bytesMax = 4_096
-
-    static func find(file: String?) throws(CommandFailure) -> String? {
-        guard let file else { return Terminal.environment(variable) }
-        let secret = PlainText.trimmed(PlainText.of(try FileArgument.read(file, bytesMax: bytesMax)))
-        guard !secret.isEmpty else { throw .usage("\(file) is empty") }
-        return secret
     }
 }
 

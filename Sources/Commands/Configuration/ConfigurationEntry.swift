@@ -1,0 +1,57 @@
+import Crypto
+import JOSE
+
+/// One resource, as the file describes it or as the cluster has it.
+struct ConfigurationEntry: Sendable {
+    let kind: ResourceKind
+    /// Every field of the kind, in canonical form.
+    var values: JSONObject
+    /// The key of the resource in the API: a name, a fingerprint or a client ID. It is empty for a client without an ID in the file.
+    let id: String
+    /// The first and the last second in which the certificate is valid, if the entry has one.
+    let validity: (from: Int64, until: Int64)?
+    /// The line in the file, or 0 for an entry from the cluster.
+    var line: Int = 0
+    var fieldLines: [String: Int] = [:]
+    /// Why `export` omits this entry of the cluster and `apply` leaves it alone.
+    var unmanagedReason: UnmanagedReason?
+    /// The certificates that the holder of this entry of the cluster had before its current one.
+    var formerFingerprints: [String] = []
+    /// The rules of this issuer of the cluster, before they were put in canonical form.
+    var storedRules: [JSON] = []
+
+    init(_ kind: ResourceKind, _ object: JSON) {
+        self.kind = kind
+        var values: JSONObject = kind.fields.canonical(object)
+        // The cluster always accepts the client ID of an issuer as an audience.
+        if kind == .issuers, let clientID = values["client_id"], clientID != "" {
+            values["audiences"] = .array((values["audiences"]?.arrayValue ?? []) + [clientID])
+            values = kind.fields.canonical(.object(values))
+        }
+        self.values = values
+        let certificate: Certificate? = values["certificate"]?.stringValue.flatMap { try? Certificate(pem: $0) }
+        validity = certificate.map { ($0.notBeforeAt, $0.notAfterAt) }
+        id = certificate?.fingerprint ?? values[kind == .clients ? "client_id" : "name"]?.stringValue ?? ""
+    }
+
+    var name: String { text("name") }
+    var rules: [JSON] { values["rules"]?.arrayValue ?? [] }
+
+    /// The entry in a message, such as `client "portal"`.
+    var label: String { "\(kind.noun) \"\(Table.printable(name))\"" }
+
+    func text(_ field: String) -> String { values[field]?.stringValue ?? "" }
+    func texts(_ field: String) -> [String] { values[field]?.texts ?? [] }
+    func line(of field: String) -> Int { fieldLines[field] ?? line }
+}
+
+/// The raw value is the predicate of a sentence about the entry.
+enum UnmanagedReason: String, Sendable {
+    case ofMember = "belongs to a member"
+    case revoked = "is revoked"
+    case renewable = "renews itself"
+    case ofRole = "was issued through a role"
+    case ofRemovedRole = "was issued through a role that has been removed"
+    case expired = "has expired"
+    case ofLaterVersion = "needs a newer version of the credence command"
+}

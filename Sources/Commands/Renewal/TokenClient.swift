@@ -1,0 +1,26 @@
+import JOSE
+
+/// An OAuth client's credentials. A client with a certificate has its fingerprint as its ID, and no secret.
+struct TokenClient: Equatable {
+    let id: String
+    let secret: String?
+}
+
+extension TokenClient {
+    /// Reads the table or JSON output of `credence client create`, or a bare secret.
+    init(secretFile text: String, id givenID: String?) throws(CommandFailure) {
+        let json = try? JSON(parsing: text)
+        let words = text.split(whereSeparator: \.isWhitespace)
+        func value(_ name: String) -> String? {
+            json?[name]?.stringValue
+                ?? words.first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+        }
+        guard let secret = value("client_secret") ?? (words.count == 1 ? String(words[0]) : nil), !secret.isEmpty else {
+            throw .usage("--secret-file must contain the output of `credence client create`, or only the client secret")
+        }
+        guard let id = givenID ?? value("client_id") else {
+            throw .usage("--secret-file does not contain a client ID; pass --client-id")
+        }
+        self.init(id: id, secret: secret)
+    }
+}
