@@ -44,9 +44,3 @@ struct DutyRunner {
         fetches.clearListSchedule()
     }
 }
-
-/// What an job may use while it runs outside the cluster loop.
-struct JobContext: Sendable {
-    let shared: SharedMemberState
-    let fetches: Fetches
-}

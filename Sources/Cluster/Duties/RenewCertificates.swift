@@ -116,27 +116,3 @@ struct RenewCertificates: Duty {
             metadata: ["expires_at": "\(server.notAfterAt)"])
     }
 }
-
-/// Removes the previous CA when its overlap period ends.
-struct EndOverlap: Duty {
-    mutating func perform(_ round: inout Round) {
-        guard let former = round.state.cluster?.formerAuthority, former.overlapEndsAt <= round.logTime,
-            round.proposals.begin("end of the CA's overlap", now: round.now)
-        else { return }
-        do throws(CryptoError) {
-            guard
-                let end = try AuthorityRotation(
-                    state: round.state, custody: round.identity.custody, time: round.logTime
-                ).end()
-            else { return }
-            if !end.chain.isEmpty {
-                round.logger.warning(
-                    "now serving a certificate from the new cluster CA; clients that pinned the previous one must trust the new one"
-                )
-            }
-            round.propose(end)
-        } catch {
-            round.logger.error("failed to renew certificates", metadata: ["reason": "\(error)"])
-        }
-    }
-}

@@ -54,16 +54,3 @@ extension Member {
         return grant
     }
 }
-
-/// The cluster stores only a hash of a client secret, which can verify the secret but cannot be used to log in. The
-/// secret has 256 random bits, so a plain hash is enough to protect it.
-enum ClientSecret {
-    private static let bytes = 32
-
-    static func make() -> String { Hex.encode(SecureRandom.bytes(bytes)) }
-
-    static let isGone = CommandRefusal(
-        .requestReused,
-        "a secret was already generated for this Idempotency-Key, or has been rotated since, and cannot be shown again; retry with a new Idempotency-Key"
-    )
-}

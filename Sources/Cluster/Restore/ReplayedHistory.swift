@@ -1,4 +1,3 @@
-import JOSE
 import Raft
 import TrustStore
 
@@ -7,22 +6,6 @@ package enum ReplayLimit: Sendable, Equatable {
     case index(UInt64)
     /// Unix seconds. That second is included.
     case time(Int64)
-}
-
-/// A change from the log, for an operator to review.
-package struct LoggedChange: Sendable, Equatable {
-    package let index: UInt64
-    /// Unix seconds.
-    package let time: Int64
-    package let actor: String
-    package let summary: String
-
-    init(_ command: Command, at index: LogIndex) {
-        self.index = index.rawValue
-        time = command.stampedAtMilliseconds / 1_000
-        actor = command.actor.id
-        summary = "\(command.kind.name) \(JSON.object(command.change.summary).encodedString)"
-    }
 }
 
 /// The result of applying later entries to a known state, up to a limit.

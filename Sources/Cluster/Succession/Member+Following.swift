@@ -4,20 +4,6 @@ import Intake
 import Raft
 import TrustStore
 
-/// What a successor tells a previous verifier that may join it.
-struct FollowOffer: Equatable, Sendable {
-    /// How long after a rebuild its previous verifiers can join without an operator.
-    static let seconds: Int64 = 30 * 86_400
-
-    /// The last entry that both logs can have.
-    let commonIndex: LogIndex
-    /// Nil if the successor's audit log starts later.
-    let commonChain: [UInt8]?
-    /// See `RemovedMemberRecord.discardThrough`.
-    let discardThrough: LogIndex
-    var joinToken: String?
-}
-
 /// Lets a verifier follow the successor of its cluster. It joins as a new member, because the two logs may conflict.
 extension Member {
     private static let entriesPerRead: Int = 1_000

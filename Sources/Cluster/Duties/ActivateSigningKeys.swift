@@ -1,0 +1,41 @@
+import EventLoop
+import HashTreeCollections
+import Raft
+import TrustStore
+
+/// Activates a key once every member can verify with it. Each member must either have reported applying the key, or be
+/// stale by now and reject all tokens.
+struct ActivateSigningKeys: Duty {
+    /// When this leader first saw each pending key in its state, on its own clock.
+    private var seenAt: [String: MonotonicInstant] = [:]
+
+    mutating func perform(_ round: inout Round) {
+        let pending = round.state.signingKeys.values.filter { $0.state == .pending }
+        seenAt = seenAt.filter { seen in pending.contains { $0.kid == seen.key } }
+        for key in pending {
+            let since = seenAt[key.kid] ?? round.now
+            seenAt[key.kid] = since
+            guard round.logTime >= key.activateAfter ?? 0, round.isAppliedEverywhere(key.version) || round.isOld(since)
+            else { continue }
+            round.propose(
+                ActivateSigningKey(kid: key.kid, retiringSeconds: round.state.settings.tokenSecondsMax),
+                once: "activate \(key.kid)")
+        }
+    }
+}
+
+extension Round {
+    fileprivate func isAppliedEverywhere(_ index: LogIndex) -> Bool {
+        state.members.keys.allSatisfy { $0 == identity.id || applied[$0] ?? .zero >= index }
+    }
+
+    /// Returns true if every member that lacks the key must be stale. Such a member last confirmed its state before
+    /// this leader saw the key. One extra second covers the errors of both clocks. A member that has not reported
+    /// applying the current staleness bound may still use an older one, so the maximum is assumed in that case.
+    fileprivate func isOld(_ seenAt: MonotonicInstant) -> Bool {
+        let isBoundKnown = isAppliedEverywhere(state.cluster?.freshnessSince ?? .zero)
+        let bound =
+            isBoundKnown ? state.settings.maxStalenessMilliseconds : ClusterSettings.maxStalenessRange.upperBound
+        return now - seenAt > .milliseconds(bound) + .seconds(1)
+    }
+}
