@@ -13,8 +13,7 @@ package enum FinalRejection {
         expecting expectation: Expectation
     ) -> Bool {
         switch reason {
-        // An edit can extend an API key.
-        case .expired: verified?.isAPIKey != true
+        case .expired: verified?.isExpiryFinal ?? true
         // The revocation of a token, an issuer, a session or an ancestor cannot be undone.
         case .unsupportedAlgorithm, .tokenRevoked, .certificateBindingMismatch: true
         // The cluster may have imported its first API keys, which have no format of their own.

@@ -12,11 +12,9 @@ protocol CheckListener {
 /// For a verdict: the first fault decides.
 struct FirstFault: CheckListener {
     private(set) var reason: RejectionReason?
-    /// Set to ask whether the token would be valid after its subject is resumed.
-    var ignoresSuspension: Bool = false
 
     mutating func hear(_ check: Explanation.Check, _ fault: TokenFault?) -> Bool {
-        guard let fault, !ignoresSuspension || fault != .subjectSuspended else { return true }
+        guard let fault else { return true }
         reason = fault.reason
         return false
     }

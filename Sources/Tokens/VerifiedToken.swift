@@ -78,6 +78,9 @@ package final class VerifiedToken: Sendable {
 
     package var isAPIKey: Bool { apiKey != nil }
 
+    /// An edit can extend an API key, even after it has expired.
+    package var isExpiryFinal: Bool { !isAPIKey }
+
     /// Those that it speaks for or comes from, and the one that it is bound to.
     var allCertificates: [String] { certificates + [boundThumbprint].compactMap(\.self) }
 
@@ -130,28 +133,38 @@ package final class VerifiedToken: Sendable {
         apiKey = nil
     }
 
-    /// An API key counts as a token of the cluster whose claims are in its record.
-    init(apiKey record: borrowing NamedTokenRecord, previous: StoredAPIKey.PreviousSecret? = nil, issuer: String?) {
-        method = .cluster
-        keyID = ""
+    /// A token whose claims are in its record. That is an API key, or a stored token without a client or a parent.
+    ///
+    /// - Parameter previous: the presented secret of an API key, if a rotation has replaced it.
+    init(
+        stored record: borrowing NamedTokenRecord, method: VerificationMethod = .cluster,
+        previous: StoredAPIKey.PreviousSecret? = nil, issuer: String?
+    ) {
+        self.method = method
+        keyID = record.keyID
         keyVersion = .zero
         self.issuer = issuer
         subject = record.subject
         scopes = ScopeSet(record.scopes)
         audiences = record.audiences
         let end: Int64? = record.neverExpires ? nil : record.expiresAt
-        issuedAt = record.issuedAt
+        // A token in the format of Forest and Lotus has no `iat`.
+        issuedAt = method == .imported ? nil : record.issuedAt
         notBeforeAt = nil
         expiresAt = previous?.expiresAt ?? end
-        apiKey = PresentedAPIKey(
-            expiresAt: record.expiresAt, isDisabled: record.apiKey?.disabled != nil, metadata: record.apiKey?.metadata,
-            previousSecret: previous?.hash)
+        if let key: StoredAPIKey = record.apiKey {
+            apiKey = PresentedAPIKey(
+                expiresAt: record.expiresAt, isDisabled: key.disabled != nil, metadata: key.metadata,
+                previousSecret: previous?.hash)
+        } else {
+            apiKey = nil
+        }
         revocationKey = RevocationKey(record.id)
         trace = record.trace
         roles = record.roleID.map(TokenRoles.init(issuedThrough:))
         signedClaims = nil
         cachedRevocationName = nil
-        binding = .none
+        binding = record.certificateFingerprint.map(Binding.certificate) ?? .none
         lineage = TokenLineage()
         foreign = nil
         client = nil

@@ -149,7 +149,8 @@ struct TeamTests {
                 #expect(try await served.send("POST", preview, body, token: served.adminToken).status == 400)
             }
             #expect(counts(try await served.operate("PATCH", "/1.0/roles/shop", narrowing)) == [2, 1])
-            #expect(counts(try await served.operate("DELETE", "/1.0/roles/shop")) == [1, 1])
+            // Widening the role would have brought back those that exceed it.
+            #expect(counts(try await served.operate("DELETE", "/1.0/roles/shop")) == [3, 2])
         }
     }
 }

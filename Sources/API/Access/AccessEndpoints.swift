@@ -33,11 +33,11 @@ enum AccessEndpoints {
                 of: .holder(request.of), extent: extent, since: request.since ?? 0, reason: request.reason), exchange)
         let before: [AccessItem] = run.before.graph.items
         let after: MemberView = exchange.member.view
-        let remaining: [AccessItem] = run.after.graph.items.filter { $0.standing == .works }
+        let remaining: [AccessItem] = run.after.graph.items.filter { !$0.standing.hasEnded }
         // Tokens that were revoked by subject or by trace had no change of their own.
         let listed = Set((remaining + run.revoked).map(\.id))
         let revoked: [AccessItem] =
-            run.revoked + before.filter { $0.standing == .works && $0.kind == .token && !listed.contains($0.id) }
+            run.revoked + before.filter { !$0.standing.hasEnded && $0.kind == .token && !listed.contains($0.id) }
 
         var result = Body<AccessRevocationResultFields>()
         result.effect = await RevocationEffect.report(

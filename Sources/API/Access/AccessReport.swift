@@ -9,13 +9,16 @@ import TrustStore
 enum AccessReport {
     static let itemsMax = 1_000
 
-    /// If not all items fit, working ones come first. Among those, tokens come last, because there can be very many.
+    /// Items that have ended come last. If not all of the others fit, their tokens follow the other kinds, because there
+    /// can be very many.
     static func list(_ items: [AccessItem], in state: TrustState) -> [Body<AccessItemFields>] {
-        var working = items.filter { $0.standing == .works }
-        if working.count > itemsMax {
-            working = working.filter { $0.kind != .token } + working.filter { $0.kind == .token }
+        var remaining: [AccessItem] = items.filter { !$0.standing.hasEnded }
+        if remaining.count > itemsMax {
+            let tokens: [AccessItem] = remaining.filter { $0.kind == .token }
+            remaining = remaining.filter { $0.kind != .token } + tokens.filter { $0.standing == .works }
+            remaining += tokens.filter { $0.standing != .works }
         }
-        let ordered = working + items.filter { $0.standing != .works }
+        let ordered: [AccessItem] = remaining + items.filter(\.standing.hasEnded)
         return ordered.prefix(itemsMax).map { describe($0, in: state) }
     }
 
@@ -26,7 +29,8 @@ enum AccessReport {
             $0.name = item.name
             $0.subject = item.subject
             $0.scopes = item.scopes
-            $0.state = item.standing.rawValue
+            $0.state = item.standing == .works ? "works" : TokenStatus(item.standing).rawValue
+            $0.blockedBy = item.standing.obstacle?.rawValue
             $0.own = !item.isMade
             $0.createdAt = item.createdAt
             $0.createdBy = item.createdBy

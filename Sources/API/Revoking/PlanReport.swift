@@ -27,7 +27,7 @@ enum PlanReport {
             $0.name = match.name
             $0.subject = match.subject
             $0.matchedBy = match.way.rawValue
-            $0.works = match.works
+            $0.works = match.standing.isCurrent
             $0.command =
                 Remedy.revoke(match.id, kind: match.kind, options: match.way == .format ? ["--unseen"] : []).command
         }

@@ -80,13 +80,14 @@ enum RevokeEndpoint {
                 $0.kind == kind ?? $0.kind
             }
         }
+        func usableSecretsCount(_ resolver: Resolver) -> Int { secrets(resolver).count { !$0.standing.hasEnded } }
         let matches: [Match] =
             request.text.map {
                 resolver.resolve(
                     $0, kind: kind, acceptsUnseen: request.unseen, withDescendants: request.withDescendants)
             } ?? secrets(resolver)
         if roles != nil, !matches.isEmpty,
-            secrets(Resolver(in: view, at: now)).count(where: \.works) > secrets(resolver).count(where: \.works)
+            usableSecretsCount(Resolver(in: view, at: now)) > usableSecretsCount(resolver)
         {
             throw Problem(
                 roleRefusal:

@@ -110,7 +110,7 @@ struct TypedRevocation: Sendable {
         match = .known(.token, id: list.ids[0])
         guard roles == nil, warnings.isEmpty, view.state.mayHaveTokens(withNameOrSubject: texts[0]),
             let other = view.state.tokens(withNameOrID: texts[0]).first(where: {
-                !list.ids.contains($0.id) && StatusList.isGood($0, in: view, at: now)
+                !list.ids.contains($0.id) && !view.standing(of: $0, at: now).hasEnded
             })
         else { return }
         warnings = [

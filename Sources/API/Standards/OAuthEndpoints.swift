@@ -49,7 +49,8 @@ enum OAuthEndpoints {
         let known: VerifiedToken?
         switch verdict {
         case .accepted(let token): known = token
-        case .rejected(.expired, _), .rejected(.tokenRevoked, _): known = nil
+        case .rejected(.expired, let token?): known = token.isExpiryFinal ? nil : token
+        case .rejected(.tokenRevoked, _): known = nil
         case .rejected(_, let token): known = token
         }
         // Of tokens that their holder signs for himself he could make, and revoke, as many as fill the table for good.

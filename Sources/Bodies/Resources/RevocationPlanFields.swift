@@ -72,7 +72,9 @@ package struct CredentialMatchFields: Fields {
     package let name = Field("name", .string)
     package let subject = NullableField("subject", .string)
     package let matchedBy = Field("matched_by", .values(Match.Way.self))
-    package let works = Field("works", .boolean, "False if the credential was already revoked or expired.")
+    package let works = Field(
+        "works", .boolean,
+        "False if the credential was already revoked or expired. It is true for one that is disabled or suspended.")
     package let command = Field("command", .string, "The command that revokes exactly this match.")
 
     package init() {}

@@ -4,6 +4,8 @@ import TrustStore
 
 package struct TokenFields: Fields {
     package static let summary: String = "The record of a stored token. It does not contain the JWT or the API key."
+    static let blockedBySummary: String =
+        "Present if the credential is rejected now, but can work again. It is the reason, such as role_changed."
 
     package let id = Field("id", .string)
     package let name = Field("name", .string)
@@ -19,6 +21,7 @@ package struct TokenFields: Fields {
     package let revoked = Field("revoked", .boolean, absent: false)
     package let status = OptionalField(
         "status", .values(TokenStatus.self), "Members accept the token only while it is active.")
+    package let blockedBy = OptionalField("blocked_by", .string, TokenFields.blockedBySummary)
     package let role = NullableField(
         "role", .string, "The role through which the token was issued, while that role exists.")
     package let audience = NullableField(

@@ -10,6 +10,7 @@ import { h, link } from './dom.js';
 import { lastUse, unusedField, unusedQuery } from './last-use.js';
 import { pager, searchForm, searchPages, table } from './listing.js';
 import { may } from './permissions.js';
+import { describeReason } from './reasons.js';
 import { address, canOpen } from './routes.js';
 import { hasScope } from './session.js';
 import { principal, sentence } from './text.js';
@@ -18,7 +19,8 @@ import { badge, detailsHeader, expiry, facts, itemLink, notice, pageHeader, pane
 /** @param {import('./router.js').View} view */
 export default view => (view.id ? details(view) : all(view));
 
-const canWork = token => !['revoked', 'expired'].includes(token.status);
+const hasEnded = token => token.status !== 'active' && !token.blocked_by;
+const canRotate = token => token.api_key && !['revoked', 'expired'].includes(token.status);
 const creator = token => principal(token.created_by, token.created_by_name);
 const keyHint = token => h('code', `${token.prefix ? `${token.prefix}_` : ''}…${token.last_four ?? ''}`);
 
@@ -59,7 +61,7 @@ async function all(view) {
         Status: status,
         Expires: token => expiry(keyExpiry(token.expires_at)),
         'Last used': lastUse,
-        Actions: token => canWork(token) && changeButtonIf(may('revoke', token.subject), 'Revoke', () => revokeToken(token), 'small'),
+        Actions: token => !hasEnded(token) && changeButtonIf(may('revoke', token.subject), 'Revoke', () => revokeToken(token), 'small'),
       }, isPartial ? 'No tokens match so far. Go to the next page to search older ones.' : view.query.size ? 'No tokens match your search.' : 'No tokens are stored.'),
       pager(view, 'after', next)),
   ];
@@ -78,13 +80,14 @@ async function details(view) {
       changeButtonIf(may('revoke', token.subject), suspension ? 'Resume subject' : 'Suspend subject', () => toggleSuspension(token.subject, Boolean(suspension))),
       mayEdit && changeButtonIf(true, 'Edit', () => editAPIKey(token)),
       mayEdit && changeButtonIf(true, token.disabled ? 'Enable' : 'Disable', () => toggleAPIKey(token)),
-      canWork(token) && token.api_key && changeButtonIf(may('tokens', token.subject), 'Rotate', () => rotateAPIKey(token)),
-      canWork(token) && changeButtonIf(may('revoke', token.subject), token.api_key ? 'Revoke key' : 'Revoke token', () => revokeToken(token), 'danger')),
+      canRotate(token) && changeButtonIf(may('tokens', token.subject), 'Rotate', () => rotateAPIKey(token)),
+      !hasEnded(token) && changeButtonIf(may('revoke', token.subject), token.api_key ? 'Revoke key' : 'Revoke token', () => revokeToken(token), 'danger')),
     failure && notice('warn', 'This key is rejected', h('p', sentence(failure.detail.replace(/\d+ \((\d{4}-\S+Z)\)/g, '$1')))),
     panel(null, null, facts({
       ID: h('code', token.id),
       'API key': token.api_key && keyHint(token),
       Subject: token.subject,
+      'Blocked by': token.blocked_by && describeReason(token.blocked_by),
       History: may('audit') && link(`${address('audit')}?subject=${encodeURIComponent(token.subject)}`, 'Audit log of this subject'),
       Scopes: tags(token.scopes),
       Audience: token.audience?.length ? tags(token.audience) : null,

@@ -33,9 +33,9 @@ enum APIKeyLookup {
 
     private init(_ record: NamedTokenRecord, presented hash: APIKeyHash, in view: TokenView, at now: Int64) {
         if record.apiKey?.hash == hash {
-            self = .found(VerifiedToken(apiKey: record, issuer: view.issuer), record)
+            self = .found(VerifiedToken(stored: record, issuer: view.issuer), record)
         } else if let previous = record.previousSecrets(at: now).first(where: { $0.hash == hash }) {
-            self = .found(VerifiedToken(apiKey: record, previous: previous, issuer: view.issuer), record)
+            self = .found(VerifiedToken(stored: record, previous: previous, issuer: view.issuer), record)
         } else {
             self = .replaced(record)
         }

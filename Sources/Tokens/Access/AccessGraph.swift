@@ -5,6 +5,13 @@ internal import TrustStore
 
 /// A holder's stored credentials, and the stored credentials that descend from them at any depth.
 package struct AccessGraph: Sendable {
+    /// API keys that agree in these facts are counted together.
+    private struct KeyClass: Hashable {
+        let isMade: Bool
+        let standing: CredentialStanding
+        let isVisible: Bool
+    }
+
     /// The holder's own items first, then the descendants, each oldest first.
     package private(set) var items: [AccessItem] = []
     /// The holder as typed, and each stored spelling of it that is the same text in another Unicode normalization.
@@ -17,7 +24,7 @@ package struct AccessGraph: Sendable {
     /// The caller's roles, or nil for an administrator.
     private let roles: [RoleRecord]?
     /// For each class of API keys, how many are listed, and the position of the last one.
-    private var listedKeys: [[Bool]: (count: Int, last: Int)] = [:]
+    private var listedKeys: [KeyClass: (count: Int, last: Int)] = [:]
 
     /// Further keys are only counted. They cannot issue anything, and a revocation reaches them by subject or by trace.
     static let listedKeysMax: Int = 1_000
@@ -82,7 +89,8 @@ package struct AccessGraph: Sendable {
 
     private mutating func foldLastKey(in state: TrustState) {
         guard let key: AccessItem = items.last else { return }
-        let kind: [Bool] = [key.isMade, key.standing == .works, Resolver.isVisible(key, to: roles, in: state)]
+        let kind = KeyClass(
+            isMade: key.isMade, standing: key.standing, isVisible: Resolver.isVisible(key, to: roles, in: state))
         let listed: (count: Int, last: Int) = listedKeys[kind] ?? (0, 0)
         if listed.count < Self.listedKeysMax {
             listedKeys[kind] = (listed.count + 1, items.count - 1)

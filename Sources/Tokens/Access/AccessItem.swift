@@ -15,8 +15,6 @@ package struct AccessItem: Sendable, Equatable {
         package var isShared: Bool { [.authority, .issuer, .importedKey, .member, .role].contains(self) }
     }
 
-    package enum Standing: String, Sendable { case works, revoked, expired }
-
     package let kind: Kind
     /// The fingerprint, `jti` or ID that is used to revoke the item.
     package let id: String
@@ -24,7 +22,7 @@ package struct AccessItem: Sendable, Equatable {
     /// The subject of a token.
     package var subject: String?
     package var scopes: [String]?
-    package internal(set) var standing: Standing
+    package internal(set) var standing: CredentialStanding
     package let createdAt: Int64
     package let createdBy: String
     let trace: IssuanceTrace

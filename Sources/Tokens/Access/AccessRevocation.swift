@@ -49,22 +49,22 @@ package struct AccessRevocation: Sendable {
     /// - Parameter plan: the plan for the same view, if the caller has it.
     package mutating func nextRound(in view: TokenView, at now: Int64, plan: RevocationPlan? = nil) -> [Action] {
         let graph: AccessGraph = plan?.graph ?? graph(in: view, at: now)
-        let working = graph.items.filter {
-            $0.standing == .works && includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
+        let remaining = graph.items.filter {
+            !$0.standing.hasEnded && includes($0) && Resolver.isVisible($0, to: roles, in: view.state)
         }
-        guard isFirstRound || !working.isEmpty else { return [] }
+        guard isFirstRound || !remaining.isEmpty else { return [] }
         let byTrace = extent != .own && view.state.supports(.issuanceTraces)
         let traceActions = byTrace ? revocations(ofDescendants: graph.sources) : []
 
         // In the first round, tokens are revoked by subject or by trace where possible, and not one by one.
-        let tokens = working.filter { item in
+        let tokens = remaining.filter { item in
             item.kind == .token && (!isFirstRound || item.isMade && (!byTrace || item.trace.isEmpty))
         }
         // Removals come last, so that an interrupted run can still find the descendants of what it removes.
-        let certificates = working.filter { $0.kind == .certificate }
+        let certificates = remaining.filter { $0.kind == .certificate }
         let later =
             revocations(ofTokens: tokens) + certificates.filter(\.isMade).map(revocation(ofCertificate:))
-            + working.reversed().compactMap(removal)
+            + remaining.reversed().compactMap(removal)
 
         var actions = certificates.filter { !$0.isMade }.map(revocation(ofCertificate:))
         if isFirstRound, extent != .descendants { actions += revocations(ofHolderIn: graph, view) }
@@ -93,7 +93,7 @@ package struct AccessRevocation: Sendable {
         case .certificate, .addToken, .joinToken: break
         }
         if let fingerprint = graph.fingerprint,
-            !graph.items.contains(where: { $0.id == fingerprint && $0.standing == .works })
+            !graph.items.contains(where: { $0.id == fingerprint && !$0.standing.hasEnded })
         {
             targets.append(.certificate(fingerprint: fingerprint))
         }

@@ -62,7 +62,7 @@ struct CertificateItems: Sendable {
         else { return remnant }
         // Its entry may still exist under a newer fingerprint.
         if record.isSuperseded, record.expiresAt < now { return remnant }
-        var standing: AccessItem.Standing = now <= record.expiresAt ? .works : .expired
+        var standing: CredentialStanding = now <= record.expiresAt ? .works : .expired
         if view.revocation(ofCertificate: fingerprint) != nil { standing = .revoked }
         return AccessItem(
             kind: .certificate, id: fingerprint, name: record.subject, scopes: remnant?.scopes, standing: standing,

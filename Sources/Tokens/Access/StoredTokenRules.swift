@@ -3,8 +3,9 @@ internal import JOSE
 internal import Raft
 internal import TrustStore
 
-/// Applies the rules of verification to the record of a token that a client obtained or that came from an exchange.
-/// Such a token depends on its client and its parents, so lists must not judge it by its id and subject alone.
+/// Rebuilds a token from its record, so that `TokenRules` can judge it as it judges the token itself.
+///
+/// A record has no `nbf`, so a token that is not valid yet counts as working.
 enum StoredTokenRules {
     /// The record has these claims in fields of its own, or the rules do not read them.
     private static let omittedClaims = [
@@ -19,24 +20,35 @@ enum StoredTokenRules {
         return JSON.object(kept).encoded()
     }
 
-    /// True if members reject the token because of its client or its parents. An unreadable record counts as rejected.
-    static func isOriginRejected(_ record: NamedTokenRecord, in view: TokenView, at now: Int64) -> Bool {
-        guard let stored = record.originClaims else { return false }
-        guard var object = (try? JSON(parsing: stored))?.objectValue else { return true }
-        object["iss"] = view.state.cluster.map { .string($0.issuer) }
+    /// Nil if the key that signed the token is retired or removed, or if the record is unreadable.
+    static func token(of record: NamedTokenRecord, in view: TokenView, at now: Int64) -> VerifiedToken? {
+        if record.apiKey != nil { return VerifiedToken(stored: record, issuer: view.issuer) }
+        if view.state.importedKeys[record.keyID] != nil {
+            return VerifiedToken(stored: record, method: .imported, issuer: nil)
+        }
+        guard let key: SigningKeyRecord = view.state.signingKeys[record.keyID], !key.isRetired(at: now) else {
+            return nil
+        }
+        guard let originClaims: [UInt8] = record.originClaims else {
+            return VerifiedToken(stored: record, issuer: view.issuer)
+        }
+        return token(of: record, originClaims: originClaims, issuer: view.issuer)
+    }
+
+    /// A token that a client obtained, or that came from an exchange, also depends on its client and its parents.
+    private static func token(of record: NamedTokenRecord, originClaims: [UInt8], issuer: String?) -> VerifiedToken? {
+        guard var object: JSONObject = (try? JSON(parsing: originClaims))?.objectValue else { return nil }
+        object["iss"] = issuer.map(JSON.string)
         object["sub"] = .string(record.subject)
         object["iat"] = .integer(record.issuedAt)
         object["exp"] = .integer(record.expiresAt)
         object["scope"] = .string(ScopeSet(record.scopes).text)
-        guard let claims = try? JWTClaims(parsing: JSON.object(object).encoded()) else { return true }
+        if let audiences: [String] = record.audiences, !audiences.isEmpty { object["aud"] = .strings(audiences) }
+        if !record.trace.isEmpty { object[Principal.traceClaim] = record.trace.json }
+        guard let claims = try? JWTClaims(parsing: JSON.object(object).encoded()) else { return nil }
         var faults: [TokenFault] = []
         let token = VerifiedToken(
             claims, by: .cluster(keyID: record.keyID, version: .zero), id: record.id, faults: &faults)
-        var expectation = Expectation()
-        expectation.isBindingAsked = false
-        var first = FirstFault()
-        first.ignoresSuspension = true
-        TokenRules.judge(token, in: view, at: max(now, record.issuedAt), expecting: expectation, telling: &first)
-        return !faults.isEmpty || first.reason != nil
+        return faults.isEmpty ? token : nil
     }
 }

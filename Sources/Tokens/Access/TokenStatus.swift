@@ -1,18 +1,22 @@
 package import TrustStore
 
-/// Whether members accept a stored token, or else the most lasting reason why they do not.
+/// The word that lists show for a `CredentialStanding`.
 package enum TokenStatus: String, Sendable, CaseIterable {
-    case active, expired, revoked, disabled, suspended
+    case active, expired, revoked, disabled
+    /// The subject is suspended, or something else that can pass blocks the credential, such as a narrowed role.
+    case suspended
+
+    package init(_ standing: CredentialStanding) {
+        switch standing {
+        case .works: self = .active
+        case .revoked: self = .revoked
+        case .expired, .blocked(.expired), .blocked(.certificateExpired): self = .expired
+        case .blocked(.keyDisabled): self = .disabled
+        case .blocked: self = .suspended
+        }
+    }
 
     package init(of record: NamedTokenRecord, in view: TokenView, at now: Int64) {
-        if record.expiresAt <= now {
-            self = .expired
-        } else if !StatusList.isGood(record, in: view, at: now) {
-            self = .revoked
-        } else if record.apiKey?.disabled != nil {
-            self = .disabled
-        } else {
-            self = view.state.suspension(of: record.subject) == nil ? .active : .suspended
-        }
+        self.init(view.standing(of: record, at: now))
     }
 }

@@ -12,7 +12,7 @@ extension TokenView {
         let addTokens = state.addTokens.values.map { record in
             AccessItem(
                 kind: .addToken, id: record.id, name: record.name,
-                standing: record.isExpired(at: now) ? .expired : .works, createdAt: record.createdAt,
+                standing: standing(of: record, at: now), createdAt: record.createdAt,
                 createdBy: record.createdBy, trace: record.trace, expiresAt: record.expiresAt)
         }
         let joinTokens = state.joinTokens.values.map { record in
@@ -72,8 +72,7 @@ extension TokenView {
             item.standing = standing(of: record, at: now)
             item.expiresAt = keys.trustedKey(for: record)?.open()?.validity.upperBound
         } else if item.kind == .token, let record = state.namedTokens[item.id] {
-            let isExpired: Bool = TokenRules.isExpired(record.expiresAt, at: now)
-            item.standing = isExpired ? .expired : StatusList.isGood(record, in: self, at: now) ? .works : .revoked
+            item.standing = standing(of: record, at: now)
         }
         return item
     }
@@ -84,14 +83,6 @@ extension TokenView {
             items[record.id] = AccessItem(deleted: record.kind == .deletedToken ? .token : .oauthClient, record)
         }
         return Array(items.values)
-    }
-
-    /// A certificate that is not valid yet counts as working, because it must be revoked before its time comes.
-    /// So does an expired one that is renewable, because a setting or a lost renewal can bring it back.
-    func standing(of record: TrustedCertificateRecord, at now: Int64) -> AccessItem.Standing {
-        if isRevoked(record) { return .revoked }
-        guard !record.isRenewable, let validity = keys.trustedKey(for: record)?.open()?.validity else { return .works }
-        return now <= validity.upperBound ? .works : .expired
     }
 }
 

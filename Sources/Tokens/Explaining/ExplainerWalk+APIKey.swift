@@ -52,7 +52,7 @@ extension TokenExplainer {
             walk.pass(
                 .key, "the ID of the key \(ExplainerWalk.shown(record.name))",
                 hint: "no secret was checked, and the caller may be sending another one")
-            walk.applyRules(to: VerifiedToken(apiKey: record, issuer: view.issuer), fault: nil)
+            walk.applyRules(to: VerifiedToken(stored: record, issuer: view.issuer), fault: nil)
             return walk.explanation
         }
         guard let record: RevocationRecord = view.state.revokedTokens[id] else { return nil }

@@ -2,7 +2,7 @@ internal import Crypto
 internal import HashTreeCollections
 internal import JOSE
 internal import Notation
-package import TrustStore
+internal import TrustStore
 
 /// What a verifier elsewhere asks instead of us: one bit for each named token, in a list that the cluster signs (IETF Token
 /// Status List, draft-ietf-oauth-status-list).
@@ -54,34 +54,10 @@ package enum StatusList {
         let range = (number * entriesCount)..<((number + 1) * entriesCount)
         let assignedCount = min(max(view.state.statusIndexesUsed - range.lowerBound, 0), entriesCount)
         for place in Int(assignedCount)..<Int(entriesCount) { bits[place / 8] &= ~(1 << UInt8(place % 8)) }
-        for record in view.state.signedTokens(withStatusIndexIn: range) where TokenStatus(of: record, in: view, at: now) == .active {
+        for record in view.state.signedTokens(withStatusIndexIn: range) where view.standing(of: record, at: now) == .works {
             let place = Int(record.statusIndex - range.lowerBound)
             bits[place / 8] &= ~(1 << UInt8(place % 8))
         }
         return bits
-    }
-
-    /// Whether a stored token is neither revoked nor expired. It can be suspended or disabled, and then work again.
-    package static func isGood(_ record: NamedTokenRecord, in view: TokenView, at now: Int64) -> Bool {
-        let state = view.state
-        // Those say neither when they were issued nor where their place is.
-        let isImported = state.importedKeys[record.keyID] != nil
-        guard !TokenRules.isExpired(record.expiresAt, at: now), !state.revokedTokens.contains(record.id),
-            record.apiKey != nil || isImported || state.signingKeys[record.keyID].map({ !$0.isRetired(at: now) }) ?? false
-        else { return false }
-        guard state.revocation(covering: record.trace) == nil, !StoredTokenRules.isOriginRejected(record, in: view, at: now) else { return false }
-        guard !view.isRejectedByRole(record) else { return false }
-        // The subject of a token that was minted by hand may be a certificate, too.
-        let certificates = [record.subject, record.certificateFingerprint].compactMap(\.self)
-        guard certificates.allSatisfy({ view.listRefusal(ofCertificate: $0, at: now) == nil && view.revocation(ofCertificate: $0) == nil })
-        else { return false }
-        guard !state.broadRevocations.isEmpty else { return true }
-        let names = [RevocationTarget.name(ofSubject: record.subject), RevocationTarget.nameOfEverything]
-        return !names.contains { name in
-            let isOfAll = name == RevocationTarget.nameOfEverything
-            guard let revocation = isOfAll ? state.revocationOfEverything(forAPIKey: record.apiKey != nil) : state.broadRevocations[name] else { return false }
-            if isImported, isOfAll, TokenRules.isYounger(importedKey: record.keyID, than: revocation, in: view) { return false }
-            return TokenRules.isIssued(isImported ? nil : record.issuedAt, upTo: revocation, at: now)
-        }
     }
 }

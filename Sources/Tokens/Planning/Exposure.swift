@@ -54,7 +54,7 @@ struct Exposure {
 
     private var openTokens: [PlanEntry] {
         view.accessItems(at: now).filter { item in
-            guard item.kind == .addToken || item.kind == .joinToken, item.standing == .works else { return false }
+            guard item.kind == .addToken || item.kind == .joinToken, !item.standing.hasEnded else { return false }
             // The cluster does not store the secret of such a token.
             guard view.state.joinTokens[item.id]?.admission.isEphemeral != true else { return false }
             return isAdministrator || view.state.addTokens[item.id]?.roleID.map(roleIDs.contains) == true

@@ -36,9 +36,9 @@ package struct PlanEntry: Sendable, Equatable {
                 item.isVerifier ? ("Verifier", .remove(.member, item.name)) : ("Member", .removeKeyHolder(item.name))
             }
         let subject: String = item.subject.map { " of \($0)" } ?? ""
-        self.init(
-            kind: item.kind.rawValue, id: item.id, summary: "\(label) \"\(item.name)\"\(subject)\(note)", remedy: remedy
-        )
+        var summary: String = "\(label) \"\(item.name)\"\(subject)"
+        if case .blocked = item.standing { summary += " (\(TokenStatus(item.standing).rawValue), not permanently)" }
+        self.init(kind: item.kind.rawValue, id: item.id, summary: summary + note, remedy: remedy)
         count = item.count
     }
 }

@@ -3,7 +3,8 @@ internal import JOSE
 internal import Notation
 internal import TrustStore
 
-/// What a revocation stops, and what it leaves working.
+/// What a revocation stops, and what it leaves working. A blocked credential is in both lists like one that works,
+/// because it can work again.
 package struct RevocationPlan: Sendable {
     package private(set) var stops: [PlanEntry] = []
     package private(set) var stillWorks: [PlanEntry] = []
@@ -17,8 +18,8 @@ package struct RevocationPlan: Sendable {
         let holder: Match = revocation.holder
         graph = revocation.graph(in: view, at: now)
         func isVisible(_ item: AccessItem) -> Bool { Resolver.isVisible(item, to: revocation.roles, in: view.state) }
-        let working: [AccessItem] = graph.items.filter { $0.standing == .works && isVisible($0) }
-        let included: [AccessItem] = working.filter(revocation.includes)
+        let remaining: [AccessItem] = graph.items.filter { !$0.standing.hasEnded && isVisible($0) }
+        let included: [AccessItem] = remaining.filter(revocation.includes)
         isEnforced = included.isEmpty && Self.isRevoked(holder, in: view, at: now)
         let stopping: [AccessItem] =
             isApplied ? [] : included + Self.dependents(of: included, holder, in: view, at: now).filter(isVisible)
@@ -30,7 +31,7 @@ package struct RevocationPlan: Sendable {
             stillWorks = Self.limits(of: revocation, in: view, at: now)
             stillWorks += Exposure(of: revocation, graph: graph, in: view, at: now).entries
         }
-        if graph.items.contains(where: { $0.standing == .works && !isVisible($0) }) {
+        if graph.items.contains(where: { !$0.standing.hasEnded && !isVisible($0) }) {
             stillWorks.append(
                 PlanEntry(
                     kind: "outside_role",
@@ -41,7 +42,7 @@ package struct RevocationPlan: Sendable {
         let others = OtherIdentities(of: revocation, in: view, at: now)
         stillWorks += others.entries
         // Tokens come last, because there can be very many.
-        stillWorks += (working.filter { $0.kind != .token } + working.filter { $0.kind == .token }).map {
+        stillWorks += (remaining.filter { $0.kind != .token } + remaining.filter { $0.kind == .token }).map {
             PlanEntry($0)
         }
         let stopped = Set(stopping.map { [$0.kind.rawValue, $0.id] })
@@ -57,14 +58,19 @@ package struct RevocationPlan: Sendable {
         let state: TrustState = view.state
         return switch holder.kind {
         case .owner, .client: state.broadRevocations[RevocationTarget.name(ofSubject: holder.id)] != nil
-        case .token:
-            state.revokedTokens.contains(holder.id)
-                || TokenRules.isExpired(holder.token?.expiresAt ?? state.namedTokens[holder.id]?.expiresAt, at: now)
+        case .token: state.revokedTokens.contains(holder.id) || hasExpired(token: holder, in: view, at: now)
         case .certificate: view.revocation(ofCertificate: holder.id) != nil
         case .key: state.importedKeys[holder.id] == nil && state.signingKeys[holder.id]?.isRetired(at: now) != false
         case .issuer: state.broadRevocations[RevocationTarget.name(ofIssuer: holder.id)] != nil
         case .addToken, .joinToken: true
         }
+    }
+
+    /// False for an API key, whose expiry is not final.
+    private static func hasExpired(token holder: Match, in view: TokenView, at now: Int64) -> Bool {
+        if let token: VerifiedToken = holder.token { return view.standing(of: token, at: now) == .expired }
+        guard let record: NamedTokenRecord = view.state.namedTokens[holder.id] else { return false }
+        return view.standing(of: record, at: now) == .expired
     }
 
     /// Stored tokens that are valid only as long as one of these certificates or clients is.
@@ -79,7 +85,7 @@ package struct RevocationPlan: Sendable {
             + clients.flatMap { view.state.tokens(ofSubject: $0).filter { $0.originClaims != nil } }
         var seen: Set<String> = []
         return tokens.filter { seen.insert($0.id).inserted }.map { view.judged(view.item(of: $0), at: now) }.filter {
-            $0.standing == .works
+            !$0.standing.hasEnded
         }.sorted { $0.id < $1.id }
     }
 
@@ -170,7 +176,7 @@ package struct RevocationPlan: Sendable {
             return ["The cluster has no record of this credential, so it cannot detect a typing error."]
         }
         guard holder.kind == .owner else {
-            return holder.works ? [] : ["This credential was already revoked or expired."]
+            return holder.standing.hasEnded ? ["This credential was already revoked or expired."] : []
         }
         if let key = state.importedKeys.values.first(where: { VerifiedToken.importedSubject(keyID: $0.id) == holder.id }
         ) {

@@ -24,7 +24,7 @@ package struct TrustChangeReview {
     package var everything: [PlanEntry] {
         let created: [PlanEntry] = (certificates.all + items)
             .filter { ![.token, .addToken, .joinToken].contains($0.kind) && !$0.isDeleted }
-            .filter { $0.createdAt >= since && view.judged($0, at: now).standing == .works }
+            .filter { $0.createdAt >= since && !view.judged($0, at: now).standing.hasEnded }
             .sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
             .map { PlanEntry($0, note: ", added at \(RFC3339.text($0.createdAt))") }
         let changes: [TrustChangeRecord] = view.state.trustChanges.filter {
@@ -40,7 +40,7 @@ package struct TrustChangeReview {
         var othersCount: Int = 0
         for record in view.state.tokensByCreation(newestFirst: true) where record.apiKey != nil {
             guard record.createdAt >= since || record.trace.steps.contains(where: { $0.seconds >= since }),
-                StatusList.isGood(record, in: view, at: now)
+                !view.standing(of: record, at: now).hasEnded
             else { continue }
             if entries.count < Self.listedKeysMax {
                 entries.append(
@@ -85,7 +85,7 @@ package struct TrustChangeReview {
             let found: AccessItem? =
                 change.kind == .certificate ? certificates.items([id]).first { !$0.isDeleted } : resources[[kind, id]]
             guard let item: AccessItem = found else { return entry(withoutItem: change) }
-            guard view.judged(item, at: now).standing == .works else { return nil }
+            guard !view.judged(item, at: now).standing.hasEnded else { return nil }
             return PlanEntry(item, note: ", added or changed at \(RFC3339.text(change.changedAt))")
         }
     }

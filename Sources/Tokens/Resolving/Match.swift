@@ -33,8 +33,8 @@ package struct Match: Sendable {
     package let id: String
     package let name: String
     package let way: Way
-    /// False only if the cluster knows that the credential is revoked or expired.
-    package internal(set) var works: Bool = true
+    /// A credential of which the cluster has no record counts as working.
+    package internal(set) var standing: CredentialStanding = .works
     /// The subject of a token, if it is known.
     package internal(set) var subject: String?
     /// True if the text has all of its matches as its meaning, and not just one of them.

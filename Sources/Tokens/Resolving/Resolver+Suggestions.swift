@@ -57,7 +57,7 @@ extension Resolver {
     package func warnings(forSubject text: String) -> [String] {
         let found: [Match] = matches(of: text)
         guard !found.contains(where: { $0.kind == .owner && $0.way == .name }) else { return [] }
-        var warnings: [String] = found.filter { $0.works && $0.kind != .certificate && $0.kind != .client }
+        var warnings: [String] = found.filter { !$0.standing.hasEnded && $0.kind != .certificate && $0.kind != .client }
             .prefix(Self.suggestionsMax).map {
                 "This text also identifies a credential that was not revoked. To revoke it, run `\(Remedy.revoke($0.id, kind: $0.kind).command)`."
             }

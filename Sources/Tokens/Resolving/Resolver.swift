@@ -62,7 +62,7 @@ package struct Resolver: Sendable {
         }
         // An owner can have unnamed tokens, so it counts even if none of its stored credentials works.
         let preferred: [Match] = Self.preferred(found) {
-            $0.works || $0.kind == .owner || withDescendants && canIssue($0)
+            $0.standing.isCurrent || $0.kind == .owner || withDescendants && canIssue($0)
         }
         let owners: [String] = preferred.filter { $0.kind == .owner && isEquivalent(owner: $0.id, toTokensNamed: text) }
             .map(\.id)
@@ -73,16 +73,16 @@ package struct Resolver: Sendable {
     /// owner has only one token, or no other stored credentials than those tokens.
     private func isEquivalent(owner: String, toTokensNamed name: String) -> Bool {
         let tokens: AnySequence<NamedTokenRecord> = view.state.tokens(ofSubject: owner)
-        guard Self.working(tokens, view, now).count > 1 else { return true }
-        let hasOtherToken: Bool = tokens.contains { $0.name != name && StatusList.isGood($0, in: view, at: now) }
-        return !hasOtherToken && !hasWorkingItem(owner: owner)
+        guard Self.current(tokens, view, now).count > 1 else { return true }
+        let hasOtherToken: Bool = tokens.contains { $0.name != name && view.standing(of: $0, at: now).isCurrent }
+        return !hasOtherToken && !hasItem(owner: owner)
     }
 
-    /// Whether the owner has a working certificate, client or enrollment token.
-    private func hasWorkingItem(owner: String) -> Bool {
+    /// Whether the owner has a certificate, a client or an enrollment token that has not ended.
+    private func hasItem(owner: String) -> Bool {
         let identifier = Identifier(owner)
         return candidates(for: identifier).contains {
-            identifier.isOwner(of: $0, in: view.state) && view.judged($0, at: now).standing == .works
+            identifier.isOwner(of: $0, in: view.state) && !view.judged($0, at: now).standing.hasEnded
         }
     }
 
@@ -97,10 +97,10 @@ package struct Resolver: Sendable {
     }
 
     /// A million keys can have the same name, so the result is limited.
-    private static func working(_ tokens: some Sequence<NamedTokenRecord>, _ view: TokenView, _ now: Int64)
+    private static func current(_ tokens: some Sequence<NamedTokenRecord>, _ view: TokenView, _ now: Int64)
         -> [NamedTokenRecord]
     {
-        Array(tokens.lazy.filter { StatusList.isGood($0, in: view, at: now) }.prefix(namesakesMax))
+        Array(tokens.lazy.filter { view.standing(of: $0, at: now).isCurrent }.prefix(namesakesMax))
     }
 
     /// The stored tokens that a text identifies. This uses indexes, and needs no scan.
@@ -112,7 +112,7 @@ package struct Resolver: Sendable {
         }
         return withoutActuallyEscaping(isVisible) { isVisible in
             let named = view.state.tokens(withNameOrID: text).lazy.filter(isVisible)
-            let active: [NamedTokenRecord] = working(named, view, now)
+            let active: [NamedTokenRecord] = current(named, view, now)
             return active.isEmpty ? Array(named.prefix(namesakesMax)) : active
         }
     }
@@ -180,7 +180,7 @@ package struct Resolver: Sendable {
             guard isVisible(token.subject) else { return nil }
             return Match(
                 kind: .token, id: token.tokenID, name: view.state.namedTokens[token.tokenID]?.name ?? "", way: .secret,
-                works: ![.tokenRevoked, .subjectRevoked, .expired].contains(verdict.reason), subject: token.subject,
+                standing: view.standing(of: token, at: now), subject: token.subject,
                 token: token)
         case .rejected(_, nil): return nil
         }
@@ -225,7 +225,7 @@ package struct Resolver: Sendable {
             found.append(
                 Match(
                     kind: .key, id: key.kid, name: key.algorithm.rawValue, way: isThumbprint ? .id : .name,
-                    works: !key.isRetired(at: now)))
+                    standing: key.isRetired(at: now) ? .revoked : .works))
         }
         for key in view.state.importedKeys.values where key.id == identifier.id || key.name == identifier.text {
             found.append(
@@ -241,23 +241,26 @@ package struct Resolver: Sendable {
     private func owner(_ name: String, way: Match.Way) -> Match? {
         guard isVisible(name) else { return nil }
         let identifier = Identifier(name)
-        let own: [AccessItem] =
-            candidates(for: identifier).filter { identifier.isOwner(of: $0, in: view.state) }
-            + (view.state.tokens(ofSubject: name).prefix(1)
-            + Self.working(view.state.tokens(ofSubject: name), view, now).prefix(1)).map(view.item)
-        let works: Bool =
-            own.contains { view.judged($0, at: now).standing == .works }
+        let tokens: AnySequence<NamedTokenRecord> = view.state.tokens(ofSubject: name)
+        // One token shows that the owner exists. If any token has not ended, it is one of those.
+        let token: NamedTokenRecord? =
+            tokens.first { !view.standing(of: $0, at: now).hasEnded } ?? tokens.first { _ in true }
+        var own: [AccessItem] = candidates(for: identifier).filter { identifier.isOwner(of: $0, in: view.state) }
+        if let token { own.append(view.item(of: token)) }
+        let hasAccess: Bool =
+            own.contains { !view.judged($0, at: now).standing.hasEnded }
             || view.state.importedKeys.keys.contains { VerifiedToken.importedSubject(keyID: $0) == name }
             || own.isEmpty && identifier.fingerprint == nil && isTraced(name)
-        return own.isEmpty && !works ? nil : Match(kind: .owner, id: name, name: name, way: way, works: works)
+        guard hasAccess || !own.isEmpty else { return nil }
+        return Match(kind: .owner, id: name, name: name, way: way, standing: hasAccess ? .works : .revoked)
     }
 
-    /// Whether the cluster knows this owner, and the owner has a working credential or was never revoked.
+    /// Whether the cluster knows this owner, and the owner was never revoked or has a credential that has not ended.
     func hasAccess(owner name: String) -> Bool {
         guard owner(name, way: .name) != nil else { return false }
         return view.state.broadRevocations[RevocationTarget.name(ofSubject: name)] == nil
-            || !Self.working(view.state.tokens(ofSubject: name), view, now).isEmpty
-            || hasWorkingItem(owner: name)
+            || view.state.tokens(ofSubject: name).contains { !view.standing(of: $0, at: now).hasEnded }
+            || hasItem(owner: name)
     }
 
     /// A client that was removed. A fingerprint is not matched in this way, because its entry may have been renewed since.
@@ -307,6 +310,6 @@ extension Match {
     fileprivate init?(_ item: AccessItem, way: Way) {
         guard let kind = Kind(item.kind) else { return nil }
         self.init(
-            kind: kind, id: item.id, name: item.name, way: way, works: item.standing == .works, subject: item.subject)
+            kind: kind, id: item.id, name: item.name, way: way, standing: item.standing, subject: item.subject)
     }
 }

@@ -5,7 +5,7 @@ package import TrustStore
 package struct TokenList: Sendable {
     /// The IDs to revoke. They begin with one for each entry, in the same order.
     package private(set) var ids: [String] = []
-    /// The positions of the entries that identify several working tokens, or an owner. Those tokens stay valid.
+    /// The positions of the entries that identify several tokens that have not ended, or an owner. Those tokens stay valid.
     package private(set) var ambiguous: [Int] = []
 
     /// - Parameter roles: the caller's roles, or nil for an administrator.
@@ -32,7 +32,7 @@ package struct TokenList: Sendable {
             }
             let others = [AnySequence(found), view.state.tokens(ofSubject: text)].joined()
             if others.contains(where: {
-                $0.id != ids[position] && isVisible($0) && StatusList.isGood($0, in: view, at: now)
+                $0.id != ids[position] && isVisible($0) && !view.standing(of: $0, at: now).hasEnded
             }) {
                 ambiguous.append(position)
             }

@@ -1,7 +1,9 @@
 internal import HashTreeCollections
 package import TrustStore
 
-/// Counts the stored credentials that stop working when a role is changed or removed.
+/// Counts the stored credentials that a change of a role blocks, or that its removal ends.
+///
+/// A removal also counts those that exceed the role already, because widening the role would have brought them back.
 package struct RoleEffect: Sendable, Equatable {
     package let tokenCount: Int
     package let enrollmentTokenCount: Int
@@ -10,33 +12,31 @@ package struct RoleEffect: Sendable, Equatable {
 
     /// - Parameters:
     ///   - changed: the role after the change, or nil if it is removed.
-    ///   - before: the view in which a credential must still work to be counted.
+    ///   - before: the view in which a credential must not have ended to be counted.
     ///   - tokens: the stored tokens of the role.
     package init(
         ofRole id: String, becoming changed: RoleRecord?, from before: TokenView,
         tokens: some Sequence<NamedTokenRecord>,
         at now: Int64
     ) {
-        tokenCount = tokens.count { !Self.allows(changed, $0) && StatusList.isGood($0, in: before, at: now) }
+        func isAffected(_ fits: (RoleRecord) -> Bool) -> Bool {
+            guard let changed else { return true }
+            guard let current: RoleRecord = before.state.roles[id] else { return false }
+            return fits(current) && !fits(changed)
+        }
+        tokenCount = tokens.count { record in
+            guard let token: VerifiedToken = StoredTokenRules.token(of: record, in: before, at: now) else {
+                return false
+            }
+            return isAffected { $0.allows(token) } && !before.standing(of: token, at: now).hasEnded
+        }
         enrollmentTokenCount = before.state.addTokens.values.count { token in
-            token.roleID == id && !token.isExpired(at: now) && Self.allows(before.state.roles[id], token)
-                && !Self.allows(changed, token)
+            guard token.roleID == id, !before.standing(of: token, at: now).hasEnded else { return false }
+            return isAffected { $0.allows(token) }
         }
         renewalCount = before.state.certificates.values.count { record in
-            record.roleID == id && record.isRenewedThroughRole && !before.isRevoked(record)
-                && CertificateRenewalRules.lifetime(of: record, in: before.state) != nil
-                && CertificateRenewalRules.lifetime(of: record, through: changed) == nil
+            guard record.roleID == id, record.isRenewedThroughRole, !before.isRevoked(record) else { return false }
+            return isAffected { CertificateRenewalRules.lifetime(of: record, through: $0) != nil }
         }
-    }
-
-    private static func allows(_ role: RoleRecord?, _ token: NamedTokenRecord) -> Bool {
-        (try? role?.checkToken(
-            subject: token.subject, scopes: token.scopes, audiences: token.audiences ?? [],
-            seconds: token.expiresAt - token.issuedAt)) != nil
-    }
-
-    private static func allows(_ role: RoleRecord?, _ token: AddTokenRecord) -> Bool {
-        (try? role?.checkCertificate(name: token.name, isRestricted: token.isRestricted, projects: token.projects))
-            != nil
     }
 }

@@ -18,7 +18,7 @@ package enum RoleWarnings {
             found.insert("the administrator's certificate \(QuotedText.quoted(entry.name))")
         }
         for token in state.administratorTokens
-        where matches(token.subject) && StatusList.isGood(token, in: view, at: now) {
+        where matches(token.subject) && !view.standing(of: token, at: now).hasEnded {
             found.insert("the admin tokens of \(QuotedText.quoted(token.subject))")
         }
         for client in state.oauthClients.values where isAdmin(client.scopes) && matches(client.id) {

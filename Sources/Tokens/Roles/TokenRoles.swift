@@ -62,20 +62,27 @@ extension TokenView {
         }
     }
 
-    /// The lifetime of an exchanged token counts from the time at which the first token was issued.
     func refusal(of token: VerifiedToken, byRole id: String) -> CommandRefusal? {
-        let start: Int64 = max(0, min(token.issuedAt ?? 0, token.lineage.issuedAt ?? .max))
-        return refusal(
+        refusal(
             byRole: id, subject: token.subject, scopes: token.scopes.names, audiences: token.audiences ?? [],
-            seconds: max(token.apiKey?.expiresAt ?? token.expiresAt ?? .max, start) - start)
+            seconds: token.lifetimeSeconds)
+    }
+}
+
+extension RoleRecord {
+    /// Whether a token that was issued through this role is within its limits.
+    func allows(_ token: VerifiedToken) -> Bool {
+        let checked: Void? = try? checkToken(
+            subject: token.subject, scopes: token.scopes.names, audiences: token.audiences ?? [],
+            seconds: token.lifetimeSeconds)
+        return checked != nil
     }
 
-    /// True for a stored token that no longer fits the role through which it was issued.
-    func isRejectedByRole(_ record: NamedTokenRecord) -> Bool {
-        guard let id: String = record.roleID else { return false }
-        return refusal(
-            byRole: id, subject: record.subject, scopes: record.scopes, audiences: record.audiences ?? [],
-            seconds: record.expiresAt - record.issuedAt) != nil
+    /// Whether an enrollment token that was issued through this role is within its limits.
+    func allows(_ token: AddTokenRecord) -> Bool {
+        let checked: Void? = try? checkCertificate(
+            name: token.name, isRestricted: token.isRestricted, projects: token.projects)
+        return checked != nil
     }
 }
 
@@ -83,6 +90,13 @@ extension VerifiedToken {
     /// The IDs of the only roles that this token can hold. Nil for a token of an external issuer, whose scopes come from the
     /// issuer's current rules. A rule that names a role is always newer than the role.
     var holdableRoleIDs: [String]? { method == .issuer ? nil : roles?.held ?? [] }
+
+    /// The lifetime that a role limits. For an exchanged token, it counts from the issue time of the first token.
+    fileprivate var lifetimeSeconds: Int64 {
+        let start: Int64 = max(0, min(issuedAt ?? 0, lineage.issuedAt ?? .max))
+        let end: Int64 = apiKey?.expiresAt ?? expiresAt ?? .max
+        return max(end, start) - start
+    }
 }
 
 extension MintRequest {

@@ -227,7 +227,7 @@ final class ExpiryCache: Sendable {
     /// The index is already in list order.
     private static func tokens(_ view: TokenView, at now: Int64) -> [ExpiringItem] {
         view.state.tokensByExpiry(after: now).compactMap { record in
-            guard StatusList.isGood(record, in: view, at: now) else { return nil }
+            guard view.standing(of: record, at: now).isCurrent else { return nil }
             return ExpiringItem(
                 kind: .token, id: record.id, name: record.name, may: record.scopes.joined(separator: " "),
                 endsAt: record.expiresAt)

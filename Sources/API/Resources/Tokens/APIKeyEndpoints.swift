@@ -130,7 +130,7 @@ enum APIKeyEndpoints {
         let view: TokenView = try await received.latestView()
         let record: NamedTokenRecord = try key(received, in: view)
         let now: Int64 = received.member.time.roughSeconds
-        guard StatusList.isGood(record, in: view, at: now) else { throw Problem(CommandRefusal(.apiKeyEnded)) }
+        guard view.standing(of: record, at: now).isCurrent else { throw Problem(CommandRefusal(.apiKeyEnded)) }
         try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
         let secret: APIKeySecret = try secret(prefix: body.prefix ?? record.apiKey?.prefix)
         let change: RotateAPIKey = secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds)

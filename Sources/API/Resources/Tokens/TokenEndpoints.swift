@@ -96,12 +96,14 @@ enum TokenEndpoints {
             $0.createdByName = view.state.certificates[token.createdBy]?.name
             $0.expiresAt = token.expiresAt
             $0.role = token.roleID.flatMap { view.state.roles[$0]?.name }
-            let status = TokenStatus(of: token, in: view, at: now)
+            let standing = view.standing(of: token, at: now)
+            let status = TokenStatus(standing)
             $0.revoked = status == .revoked
             $0.use = Body(UseTracking(view.state)?.lastUse(of: token))
             $0.audience = token.audiences
             if let key: StoredAPIKey = token.apiKey { $0.key = APIKeyEndpoints.describe(key, of: token, at: now) }
             $0.status = status.rawValue
+            $0.blockedBy = standing.obstacle?.rawValue
         }
     }
 

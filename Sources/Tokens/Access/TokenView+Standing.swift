@@ -1,0 +1,84 @@
+internal import HashTreeCollections
+package import TrustStore
+
+/// Derives the standing of each kind of credential from the rules that verification uses.
+extension TokenView {
+    package func standing(of record: NamedTokenRecord, at now: Int64) -> CredentialStanding {
+        if let token: VerifiedToken = StoredTokenRules.token(of: record, in: self, at: now) {
+            return standing(of: token, at: now)
+        }
+        return TokenRules.isExpired(record.expiresAt, at: now) ? .expired : .revoked
+    }
+
+    /// The most lasting fault decides, although verification reports the first one.
+    func standing(of token: VerifiedToken, at now: Int64) -> CredentialStanding {
+        let faults: [TokenFault] = faults(of: token, at: now)
+        guard let first: TokenFault = faults.first else { return .works }
+        if token.isExpiryFinal, faults.contains(.expired) { return .expired }
+        if faults.contains(where: { ends(token, $0) }) { return .revoked }
+        return .blocked(first.reason)
+    }
+
+    /// What each check finds, for a caller that has the certificate of a bound token and requires no scope or audience.
+    func faults(of token: VerifiedToken, at now: Int64) -> [TokenFault] {
+        var expectation = Expectation()
+        expectation.isBindingAsked = false
+        var listener = AllFaults()
+        TokenRules.judge(token, in: self, at: now, expecting: expectation, telling: &listener)
+        return listener.faults
+    }
+
+    /// Whether the fault comes from a revocation or a removal. There is no default, so a new fault must choose.
+    private func ends(_ token: VerifiedToken, _ fault: TokenFault) -> Bool {
+        switch fault {
+        case .missing, .scopesDiffer, .idNotRevocable, .unreadableLine, .unreadableParentTime, .unreadableTrace,
+            .unreadableClientCertificate, .logoutToken, .subjectNotRevocable, .outlivesSession:
+            return true
+        case .ofAnotherIssuer, .parentKeyGone, .parentClientGone, .parentSignerRefused:
+            return true
+        case .tokenRevoked, .certificateRevoked, .subjectRevoked, .issuerRevoked, .sessionEnded, .everythingRevoked,
+            .ancestorRevoked:
+            return true
+        case .clientRefused(_, let reason), .refusedByList(_, let reason):
+            // A client's limits can be widened, and an overdue CRL can be refreshed.
+            let canPass: Bool = [.insufficientScope, .audienceMismatch, .crlOverdue].contains(reason)
+            return !canPass
+        case .roleChanged:
+            // A role that is created again has another ID.
+            guard let roleID: String = token.roles?.issuedThrough else { return false }
+            return state.roles[roleID] == nil
+        case .expired, .certificateNotValid, .early, .datedAhead, .subjectSuspended, .keyDisabled:
+            return false
+        case .bindingNotMet, .audienceNotMeant, .scopeNotPermitted, .makerRestricted, .noRuleMet:
+            return false
+        }
+    }
+
+    /// An expired certificate that is renewable has not ended, because a setting or a lost renewal can bring it back.
+    func standing(of record: TrustedCertificateRecord, at now: Int64) -> CredentialStanding {
+        if isRevoked(record) { return .revoked }
+        if let validity: ClosedRange<Int64> = keys.trustedKey(for: record)?.open()?.validity {
+            if now < validity.lowerBound { return .blocked(.notYetValid) }
+            if now > validity.upperBound { return record.isRenewable ? .blocked(.certificateExpired) : .expired }
+        }
+        guard let reason: RejectionReason = listRefusal(ofEntry: record, at: now) else { return .works }
+        return .blocked(reason)
+    }
+
+    func standing(of token: AddTokenRecord, at now: Int64) -> CredentialStanding {
+        if token.isExpired(at: now) { return .expired }
+        guard let roleID: String = token.roleID else { return .works }
+        guard let role: RoleRecord = state.roles[roleID] else { return .revoked }
+        return role.allows(token) ? .works : .blocked(.roleChanged)
+    }
+}
+
+/// Collects the fault of every check.
+private struct AllFaults: CheckListener {
+    private(set) var faults: [TokenFault] = []
+
+    mutating func hear(_ check: Explanation.Check, _ fault: TokenFault?) -> Bool {
+        if let fault { faults.append(fault) }
+        return true
+    }
+}
