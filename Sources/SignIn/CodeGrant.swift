@@ -22,9 +22,11 @@ package struct CodeGrant: Equatable, Sendable {
     }
 
     package static func begin(redirect: String) -> CodeGrant {
-        func secret() -> String { Base64URL.encode(SecureRandom.bytes(32)) }
-        return CodeGrant(state: secret(), nonce: secret(), verifier: secret(), redirect: redirect)
+        CodeGrant(state: randomSecret(), nonce: randomSecret(), verifier: randomSecret(), redirect: redirect)
     }
+
+    /// Returns 256 random bits, as RFC 7636 §7.1 recommends for a verifier.
+    static func randomSecret() -> String { Base64URL.encode(SecureRandom.bytes(32)) }
 
     /// The PKCE parameters of an authorization request (RFC 7636 §4.3).
     static func challenge(for verifier: String) -> [(name: String, value: String)] {
@@ -34,22 +36,26 @@ package struct CodeGrant: Equatable, Sendable {
     /// The authorization URL that the browser opens.
     package func location(at document: ProviderDocument, for provider: SignInProvider) throws(SignInError) -> String {
         guard let endpoint = try document.url(of: .authorization) else { throw .notOffered(.browser) }
-        let items: [(name: String, value: String)] =
-            [
-                ("response_type", "code"), ("client_id", provider.clientID), ("redirect_uri", redirect),
-                ("scope", document.scope(for: provider)),
-                ("state", state), ("nonce", nonce),
-            ] + Self.challenge(for: verifier)
-        return "\(endpoint)\(endpoint.target.contains("?") ? "&" : "?")\(PercentEncoding.form(items))"
+        var parameters: [(name: String, value: String)] = [
+            ("response_type", "code"),
+            ("client_id", provider.clientID),
+            ("redirect_uri", redirect),
+            ("scope", document.scope(for: provider)),
+            ("state", state),
+            ("nonce", nonce),
+        ]
+        parameters += Self.challenge(for: verifier)
+        let separator = endpoint.target.contains("?") ? "&" : "?"
+        return "\(endpoint)\(separator)\(PercentEncoding.form(parameters))"
     }
 
     /// Returns the code from an authorization response to this sign-in.
-    package func code(in answer: QueryItems, from provider: SignInProvider) throws(SignInError) -> String {
+    package func code(in response: QueryItems, from provider: SignInProvider) throws(SignInError) -> String {
         // Check `state` first, even for an error response, because another site may have sent the browser here.
-        guard answer.values("state") == [state] else { throw .notAsked }
-        guard answer["iss"].map({ $0.hasSameBytes(as: provider.issuer) }) ?? true else { throw .notAsked }
-        if let code = answer["error"] { throw .refused(code: code, words: answer["error_description"]) }
-        guard let code = answer["code"], !code.isEmpty else { throw .unusableAnswer(lacking: "code") }
+        guard response.values("state") == [state] else { throw .notAsked }
+        if let issuer = response["iss"], !issuer.hasSameBytes(as: provider.issuer) { throw .notAsked }
+        if let code = response["error"] { throw .refused(code: code, words: response["error_description"]) }
+        guard let code = response["code"], !code.isEmpty else { throw .unusableAnswer(lacking: "code") }
         return code
     }
 

@@ -20,27 +20,29 @@ package struct DeviceGrant: Equatable, Sendable {
     private static let intervalSecondsDefault: Int64 = 5
     private static let intervalSecondsMax: Int64 = 60
 
-    package init(_ answer: JSON, verifier: String? = nil) throws(SignInError) {
+    package init(_ response: JSON, verifier: String? = nil) throws(SignInError) {
         /// Entra's v1 endpoint writes numbers as strings.
         func number(_ name: String) -> Int64? {
-            answer[name]?.integerValue ?? answer[name]?.stringValue.flatMap { Int64($0) }
+            response[name]?.integerValue ?? response[name]?.stringValue.flatMap { Int64($0) }
         }
         func text(_ name: String) throws(SignInError) -> String {
-            guard let text = answer[name]?.stringValue, !text.isEmpty else { throw .unusableAnswer(lacking: name) }
+            guard let text = response[name]?.stringValue, !text.isEmpty else { throw .unusableAnswer(lacking: name) }
             return text
         }
         self.verifier = verifier
         deviceCode = try text("device_code")
         userCode = try text("user_code")
         // Some providers use `verification_url`, Google's name from before the standard.
-        verification = try answer["verification_uri"] == nil ? text("verification_url") : text("verification_uri")
-        verificationComplete = answer["verification_uri_complete"]?.stringValue
-        expiresInSeconds = min(
-            max(number("expires_in") ?? Self.expiresInSecondsMax, 1), Self.expiresInSecondsMax)
-        intervalSeconds = min(
-            max(number("interval") ?? Self.intervalSecondsDefault, 1), Self.intervalSecondsMax)
+        let verificationField = response["verification_uri"] == nil ? "verification_url" : "verification_uri"
+        verification = try text(verificationField)
+        verificationComplete = response["verification_uri_complete"]?.stringValue
+        let lifetime = number("expires_in") ?? Self.expiresInSecondsMax
+        expiresInSeconds = min(max(lifetime, 1), Self.expiresInSecondsMax)
+        let interval = number("interval") ?? Self.intervalSecondsDefault
+        intervalSeconds = min(max(interval, 1), Self.intervalSecondsMax)
     }
 
+    /// The form with which the device polls the token endpoint.
     package var form: [(name: String, value: String)] {
         var form: [(name: String, value: String)] = [
             ("grant_type", "urn:ietf:params:oauth:grant-type:device_code"), ("device_code", deviceCode),

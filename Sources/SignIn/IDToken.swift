@@ -3,9 +3,11 @@ import Notation
 
 /// Reads an ID token, in which a provider describes the user who signed in.
 package enum IDToken {
+    /// Returns the payload without verifying the signature, or nil if the text is not a JWS with a JSON payload.
     package static func claims(_ text: String) -> JSON? {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
-        return parts.count == 3 ? Base64URL.decode(String(parts[1])).flatMap { try? JSON(parsing: $0) } : nil
+        guard parts.count == 3, let payload = Base64URL.decode(String(parts[1])) else { return nil }
+        return try? JSON(parsing: payload)
     }
 
     /// A readable name for the user. The subject is often only a number.
@@ -14,12 +16,15 @@ package enum IDToken {
     }
 
     package static func person(_ text: String) -> String? {
-        if case .object(let claims)? = claims(text) { person(claims) } else { nil }
+        guard case .object(let claims)? = claims(text) else { return nil }
+        return person(claims)
     }
 
     /// Checks that the token has this provider as its issuer and this client as an audience.
     package static func check(_ text: String, from provider: SignInProvider) throws(SignInError) {
-        guard text.utf8.count(where: { $0 == UInt8(ascii: ".") }) != 4 else { throw .encryptedToken }
+        // A JWE has five parts (RFC 7516 §7.1).
+        let isEncrypted = text.utf8.count(where: { $0 == UInt8(ascii: ".") }) == 4
+        guard !isEncrypted else { throw .encryptedToken }
         guard let claims = claims(text) else { throw .unusableAnswer(lacking: "id_token") }
         guard claims["iss"]?.stringValue?.hasSameBytes(as: provider.issuer) == true else {
             throw .wrongToken(claim: "iss")

@@ -47,10 +47,13 @@ package struct ProviderClient: Sendable {
         return try TrustAnchors(anchors: anchors)
     }
 
+    /// Fetches the discovery document.
     package func document() async throws(SignInError) -> ProviderDocument {
         let location = try ProviderDocument.location(for: provider)
         let bytes: [UInt8]
-        do throws(WebClientError) { bytes = try await web.getFollowingRedirects(location) } catch {
+        do throws(WebClientError) {
+            bytes = try await web.getFollowingRedirects(location)
+        } catch {
             throw .server(error)
         }
         return try ProviderDocument(bytes, of: provider.issuer, isSecure: location.isSecure)
@@ -60,9 +63,9 @@ package struct ProviderClient: Sendable {
     package func tokens(by form: [(name: String, value: String)], at document: ProviderDocument)
         async throws(SignInError) -> ProviderTokens
     {
-        let answer = try await ask(document.token, form, document)
+        let response = try await call(document.token, form, document)
         return ProviderTokens(
-            idToken: answer["id_token"]?.stringValue, refreshToken: answer["refresh_token"]?.stringValue)
+            idToken: response["id_token"]?.stringValue, refreshToken: response["refresh_token"]?.stringValue)
     }
 
     package func tokens(refreshing token: String, at document: ProviderDocument) async throws(SignInError)
@@ -71,30 +74,33 @@ package struct ProviderClient: Sendable {
         try await tokens(by: [("grant_type", "refresh_token"), ("refresh_token", token)], at: document)
     }
 
+    /// Starts a device sign-in (RFC 8628 §3.1).
     package func device(at document: ProviderDocument) async throws(SignInError) -> DeviceGrant {
         guard let endpoint = try document.url(of: .deviceAuthorization) else { throw .notOffered(.device) }
         // Keycloak requires PKCE here too if the client is set to require it.
-        let verifier = document.supportsPKCE ? Base64URL.encode(SecureRandom.bytes(32)) : nil
+        let verifier = document.supportsPKCE ? CodeGrant.randomSecret() : nil
         var form: [(name: String, value: String)] = [("scope", document.scope(for: provider))]
         if let verifier { form += CodeGrant.challenge(for: verifier) }
-        let response = try await ask(endpoint, form, document, retryingAfter: ["invalid_client", "invalid_request"])
+        let response = try await call(endpoint, form, document, retryingAfter: ["invalid_client", "invalid_request"])
         return try DeviceGrant(response, verifier: verifier)
     }
 
     /// Revokes a refresh token (RFC 7009). The provider reports no error for a token that it no longer knows.
     package func revoke(refreshToken: String, at document: ProviderDocument) async throws(SignInError) {
         guard let endpoint = try document.url(of: .revocation) else { return }
-        _ = try await ask(endpoint, [("token", refreshToken), ("token_type_hint", "refresh_token")], document)
+        _ = try await call(endpoint, [("token", refreshToken), ("token_type_hint", "refresh_token")], document)
     }
 
     /// Metadata lists the authentication methods of the provider, but a client or an endpoint may accept only one of them.
     /// After one of the given errors, the request is therefore repeated with the secret in the form.
-    private func ask(
+    private func call(
         _ url: WebURL, _ form: [(name: String, value: String)], _ document: ProviderDocument,
         retryingAfter codes: Set<String> = ["invalid_client"]
     ) async throws(SignInError) -> JSON {
         let usesBasic = secret != nil && document.takesBasic
-        do throws(SignInError) { return try await post(form, to: url, usingBasic: usesBasic) } catch {
+        do throws(SignInError) {
+            return try await post(form, to: url, usingBasic: usesBasic)
+        } catch {
             guard usesBasic, document.takesSecretInForm, case .refused(let code, _) = error, codes.contains(code)
             else { throw error }
         }
@@ -108,28 +114,34 @@ package struct ProviderClient: Sendable {
         var fields = HTTPFields()
         if let secret, usingBasic {
             // RFC 6749 §2.3.1: the ID and the secret are each encoded before they are joined.
-            fields[.authorization] =
-                "Basic "
-                + Base64.encode(
-                    Array("\(PercentEncoding.encode(provider.clientID)):\(PercentEncoding.encode(secret))".utf8))
+            let credentials = "\(PercentEncoding.encode(provider.clientID)):\(PercentEncoding.encode(secret))"
+            fields[.authorization] = "Basic " + Base64.encode(Array(credentials.utf8))
         } else {
             form.append(("client_id", provider.clientID))
             if let secret { form.append(("client_secret", secret)) }
         }
         let response: ClientResponse
-        do throws(WebClientError) { response = try await web.post(form, to: url, fields: fields) } catch {
+        do throws(WebClientError) {
+            response = try await web.post(form, to: url, fields: fields)
+        } catch {
             throw .server(error)
         }
-        let answer = (try? JSON(parsing: response.body)) ?? .null
-        let code = answer["error"]?.stringValue.flatMap { $0.isEmpty ? nil : $0 }
+        return try Self.body(of: response)
+    }
+
+    /// Returns the body of a successful response, which is null if it is not JSON. Throws for any other response.
+    private static func body(of response: ClientResponse) throws(SignInError) -> JSON {
+        let body = (try? JSON(parsing: response.body)) ?? .null
+        let errorCode = body["error"]?.stringValue ?? ""
         // Rate limiters and gateways use error codes of their own.
-        if [429, 502, 503, 504].contains(response.status.code), code != "slow_down" {
-            throw .busy(
-                status: response.status.code, retryAfterSeconds: response.fields[.retryAfter].flatMap { Int64($0) })
+        let isBusy = [429, 502, 503, 504].contains(response.status.code)
+        if isBusy, errorCode != "slow_down" {
+            let retryAfterSeconds = response.fields[.retryAfter].flatMap { Int64($0) }
+            throw .busy(status: response.status.code, retryAfterSeconds: retryAfterSeconds)
         }
         // Some providers send errors (RFC 6749 §5.2) with status 200.
-        if let code { throw .refused(code: code, words: answer["error_description"]?.stringValue) }
+        guard errorCode.isEmpty else { throw .refused(code: errorCode, words: body["error_description"]?.stringValue) }
         guard response.status == .ok else { throw .server(.status(response.status.code)) }
-        return answer
+        return body
     }
 }

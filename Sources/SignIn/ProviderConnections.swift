@@ -19,6 +19,7 @@ package final class ProviderConnections: Sendable {
         package let document: ProviderDocument
     }
 
+    /// The client of one provider, and its latest discovery fetch.
     private struct Entry {
         let provider: SignInProvider
         let client: Task<Result<ProviderClient, SignInError>, Never>
@@ -26,6 +27,12 @@ package final class ProviderConnections: Sendable {
         var fetch: Task<Result<Discovered, SignInError>, Never>?
         /// Nil while the fetch is running.
         var fetchExpiresAt: MonotonicInstant?
+
+        /// Returns the latest fetch if it is still running or its result has not expired.
+        func reusableFetch(now: MonotonicInstant) -> Task<Result<Discovered, SignInError>, Never>? {
+            if let fetchExpiresAt, fetchExpiresAt <= now { return nil }
+            return fetch
+        }
     }
 
     /// By provider name. Expired entries are removed on each use.
@@ -43,12 +50,15 @@ package final class ProviderConnections: Sendable {
         let now = MonotonicInstant.now()
         let fetch = entries.withLock { entries in
             entries = entries.filter { now - $0.value.createdAt < Self.clientLifetime }
-            var entry =
-                entries[provider.name].flatMap { $0.provider == provider ? $0 : nil }
-                ?? Entry(
-                    provider: provider, client: Task { Self.client(for: provider, on: loop, time: time) },
-                    createdAt: now)
-            if let fetch = entry.fetch, entry.fetchExpiresAt.map({ now < $0 }) ?? true { return fetch }
+            var entry: Entry
+            // An entry is replaced when the provider's settings have changed.
+            if let cached = entries[provider.name], cached.provider == provider {
+                entry = cached
+            } else {
+                let client = Task { Self.client(for: provider, on: loop, time: time) }
+                entry = Entry(provider: provider, client: client, createdAt: now)
+            }
+            if let fetch = entry.reusableFetch(now: now) { return fetch }
             let client = entry.client
             let fetch = Task { await self.fetchDocument(of: provider.name, by: client) }
             entry.fetch = fetch
@@ -69,14 +79,20 @@ package final class ProviderConnections: Sendable {
     }
 
     package func endCall(to name: String) {
-        callCounts.withLock { counts in counts[name] = counts[name].flatMap { $0 > 1 ? $0 - 1 : nil } }
+        callCounts.withLock { counts in
+            let remaining = counts[name, default: 0] - 1
+            counts[name] = remaining > 0 ? remaining : nil
+        }
     }
 
     private static func client(for provider: SignInProvider, on loop: EventLoop, time: @escaping @Sendable () -> Int64)
         -> Result<ProviderClient, SignInError>
     {
-        do throws(SignInError) { return .success(try ProviderClient(provider, secret: nil, on: loop, now: time)) } catch
-        { return .failure(error) }
+        do throws(SignInError) {
+            return .success(try ProviderClient(provider, secret: nil, on: loop, now: time))
+        } catch {
+            return .failure(error)
+        }
     }
 
     private func fetchDocument(of name: String, by task: Task<Result<ProviderClient, SignInError>, Never>) async
@@ -94,6 +110,7 @@ package final class ProviderConnections: Sendable {
             lifetime = Self.failureLifetime
         }
         entries.withLock { entries in
+            // The entry may have been replaced during the fetch.
             if entries[name]?.client == task { entries[name]?.fetchExpiresAt = MonotonicInstant.now() + lifetime }
         }
         return result

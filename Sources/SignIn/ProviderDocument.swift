@@ -16,7 +16,7 @@ package struct ProviderDocument: Equatable, Sendable {
     /// Whether the document was fetched over TLS. Its endpoints must then use TLS too.
     private let isSecure: Bool
     /// Nil if the provider does not list its scopes. Some providers reject scopes that they do not know.
-    private let scopes: Set<String>?
+    private let supportedScopes: Set<String>?
     /// Whether a client may send its secret in the `Authorization` header, which is the default method.
     package let takesBasic: Bool
     /// Whether a client may send its secret in the form.
@@ -52,7 +52,7 @@ package struct ProviderDocument: Equatable, Sendable {
             let values = Set(document[name]?.arrayValue?.compactMap(\.stringValue) ?? [])
             return values.isEmpty ? nil : values
         }
-        scopes = list("scopes_supported")
+        supportedScopes = list("scopes_supported")
         let methods = list("token_endpoint_auth_methods_supported") ?? ["client_secret_basic"]
         takesBasic = methods.contains("client_secret_basic")
         takesSecretInForm = methods.contains("client_secret_post")
@@ -67,8 +67,8 @@ package struct ProviderDocument: Equatable, Sendable {
 
     /// The `scope` parameter of a sign-in. It always has `openid`, without which there is no ID token.
     package func scope(for provider: SignInProvider) -> String {
-        provider.scopes.filter { provider.hasExactScopes || $0 == "openid" || scopes?.contains($0) ?? true }
-            .joined(separator: " ")
+        guard !provider.hasExactScopes, let supportedScopes else { return provider.scopes.joined(separator: " ") }
+        return provider.scopes.filter { $0 == "openid" || supportedScopes.contains($0) }.joined(separator: " ")
     }
 
     private static func url(_ text: String, _ name: String, requiringTLS: Bool) throws(SignInError) -> WebURL {

@@ -76,6 +76,7 @@ extension SignInError: CustomStringConvertible {
     }
 
     private static func parenthesized(_ words: String?) -> String {
-        words.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
+        guard let words, !words.isEmpty else { return "" }
+        return " (\(words))"
     }
 }
