@@ -1,9 +1,8 @@
-import HashTreeCollections
 import Instants
 package import Raft
 import TrustStore
 
-/// Routes the handshakes and frames of peers, and the changes of the membership.
+/// Routes the handshakes and frames of peers.
 extension MemberCore {
     // MARK: - Handshake
 
@@ -107,91 +106,4 @@ extension MemberCore {
         case .goodbye, .hello: break
         }
     }
-
-    // MARK: - Reports
-
-    private func received(_ report: PeerReport, from peer: MemberID) {
-        let received = ReceivedReport(report: report, at: context.now, wallClock: context.clocks.wallMilliseconds)
-        // The first report reveals the peer's version. The peer may be waiting for the cluster's time, which this
-        // member can send only now.
-        if reports.received(received, from: peer) { sendReport(to: [peer]) }
-        timekeeper.received(received, from: peer, context, &effects)
-        integrity.received(lineageCounter: report.lineageCounter, from: peer, context, &effects)
-        let isLast = propagation.reported(
-            report.appliedIndex, by: peer, at: context.now, time: clusterTime(at: context.now))
-        // Each update iterates over all members, so the reports of hundreds of replicas share one.
-        if isLast || !context.isSparse || context.isVoter(peer) { updatePropagation() }
-        if let difference = integrity.compare(with: report, of: peer, context) { quarantine(difference) }
-    }
-
-    /// Only voters receive the reports of all members, so only they may relay them.
-    private func received(_ relayed: [RelayedReport], from peer: MemberID) {
-        guard context.isVoter(peer) else { return }
-        // A voter decides who is online from direct reports only.
-        resume(afterRelay: reports.received(context.isReplica ? relayed : [], context))
-        propagation.received(relayed)
-        updatePropagation()
-    }
-
-    func relayReports(to replica: MemberID) {
-        let withTrouble: Bool = reports.table.understandsTrouble(replica, now: context.now)
-        let all =
-            reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)
-            + propagation.reportsOfRemovedMembers(now: context.now)
-        effects.send(.relayed(all), to: replica)
-    }
-
-    func sendDueReports() { sendReport(to: reports.takeDuePeers(context, &effects)) }
-
-    func sendReport(to peers: [MemberID]) {
-        guard !peers.isEmpty, context.lifecycle.isRunning else { return }
-        var report = PeerReport(
-            appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,
-            isLeader: context.raft.isLeader,
-            ageMilliseconds: reads.freshness(context).ageMilliseconds.map { UInt64(clamping: $0) },
-            wallClockMilliseconds: context.clocks.wallMilliseconds, version: context.setup.version,
-            featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineageCounter: integrity.ownLineage.counter,
-            digest: context.lifecycle.isQuarantined ? nil : machine.applied.digest,
-            clusterTimeMilliseconds: clusterTime(at: context.now))
-        guard let trouble = MemberTrouble(context, isRecovering: raft.isRecovering) else {
-            return reports.send(report, to: peers, &effects)
-        }
-        for peer in peers {
-            report.trouble = reports.table.understandsTrouble(peer, now: context.now) ? trouble : nil
-            reports.send(report, to: [peer], &effects)
-        }
-    }
-
-    // MARK: - Membership
-
-    /// The members that a joining member receives as its bootstrap peers. It starts as a replica.
-    package var peersForJoiner: Set<MemberID> {
-        Set(context.state.members.keys.filter { !context.isSparse || context.isVoter($0) })
-    }
-
-    func membershipChanged() {
-        propagation.membershipChanged(reports.table, context)
-        peersChanged()
-        saveRemovals()
-        // Raft leaves the voters out of the learners.
-        step(.setLearners(context.state.members.keys.sorted()))
-    }
-
-    func saveRemovals() { integrity.remember(propagation.removalsToSave(context), &effects) }
-
-    func peersChanged() {
-        let peers = discovery.updatePeers(context)
-        context.introducedPeers = discovery.introduced
-        ticks.followRole(time: clusterTime(at: context.now), context, &effects)
-        monitor.membershipChanged(context)
-        integrity.membershipChanged(context)
-        reports.retain(peers.allowed)
-        propagation.retain(peers.allowed, context)
-        backfill.retain(peers.allowed)
-        timekeeper.retain(peers.allowed)
-        effects.append(.setPeers(peers))
-    }
-
-    /// Voters are preferred, so that they never wait behind hundreds of replicas, which usually dial in anyway.
-    func dial() { effects.append(.dial(preferred: context.isSparse ? context.otherVoters : nil)) }
 }

@@ -73,38 +73,7 @@ package struct StateMachine {
     }
 }
 
-/// The last applied entry, with the voters and the digest at that entry.
-package struct AppliedPosition: Equatable, Sendable {
-    package var position: LogPosition
-    package var digest: AppliedDigest
-    package var configuration: Configuration
-
-    package init(position: LogPosition, digest: AppliedDigest, configuration: Configuration) {
-        self.position = position
-        self.digest = digest
-        self.configuration = configuration
-    }
-
-    package var index: LogIndex { position.index }
-}
-
 /// A pure function that extends the hashes over the log and its changes. The core only compares the results.
 package protocol DigestFunction: Sendable {
     func digest(after previous: AppliedDigest, entry: Entry, changes: [StateChange]) -> AppliedDigest
-}
-
-/// A new state, from which the driver builds the next view.
-package struct StateUpdate: Sendable {
-    package enum Source: Sendable {
-        /// Entries were applied. The driver must store `changes`.
-        case entries(changes: [StateChange], collections: Set<StateCollection>)
-        /// A snapshot was installed, so any part of the state may differ. It is already on disk.
-        case snapshot
-    }
-
-    package let state: TrustState
-    package let applied: AppliedPosition
-    package let source: Source
-    /// True until this member has been up to date for the first time since it started.
-    package let isCatchingUp: Bool
 }

@@ -1,0 +1,58 @@
+import Instants
+import Raft
+import TrustStore
+
+/// Routes the status reports of the members.
+extension MemberCore {
+    func received(_ report: PeerReport, from peer: MemberID) {
+        let received = ReceivedReport(report: report, at: context.now, wallClock: context.clocks.wallMilliseconds)
+        // The first report reveals the peer's version. The peer may be waiting for the cluster's time, which this
+        // member can send only now.
+        if reports.received(received, from: peer) { sendReport(to: [peer]) }
+        timekeeper.received(received, from: peer, context, &effects)
+        integrity.received(lineageCounter: report.lineageCounter, from: peer, context, &effects)
+        let isLast = propagation.reported(
+            report.appliedIndex, by: peer, at: context.now, time: clusterTime(at: context.now))
+        // Each update iterates over all members, so the reports of hundreds of replicas share one.
+        if isLast || !context.isSparse || context.isVoter(peer) { updatePropagation() }
+        if let difference = integrity.compare(with: report, of: peer, context) { quarantine(difference) }
+    }
+
+    /// Only voters receive the reports of all members, so only they may relay them.
+    func received(_ relayed: [RelayedReport], from peer: MemberID) {
+        guard context.isVoter(peer) else { return }
+        // A voter decides who is online from direct reports only.
+        resume(afterRelay: reports.received(context.isReplica ? relayed : [], context))
+        propagation.received(relayed)
+        updatePropagation()
+    }
+
+    func relayReports(to replica: MemberID) {
+        let withTrouble: Bool = reports.table.understandsTrouble(replica, now: context.now)
+        let all =
+            reports.table.reportsToRelay(now: context.now, withTrouble: withTrouble)
+            + propagation.reportsOfRemovedMembers(now: context.now)
+        effects.send(.relayed(all), to: replica)
+    }
+
+    func sendDueReports() { sendReport(to: reports.takeDuePeers(context, &effects)) }
+
+    func sendReport(to peers: [MemberID]) {
+        guard !peers.isEmpty, context.lifecycle.isRunning else { return }
+        var report = PeerReport(
+            appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,
+            isLeader: context.raft.isLeader,
+            ageMilliseconds: reads.freshness(context).ageMilliseconds.map { UInt64(clamping: $0) },
+            wallClockMilliseconds: context.clocks.wallMilliseconds, version: context.setup.version,
+            featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineageCounter: integrity.ownLineage.counter,
+            digest: context.lifecycle.isQuarantined ? nil : machine.applied.digest,
+            clusterTimeMilliseconds: clusterTime(at: context.now))
+        guard let trouble = MemberTrouble(context, isRecovering: raft.isRecovering) else {
+            return reports.send(report, to: peers, &effects)
+        }
+        for peer in peers {
+            report.trouble = reports.table.understandsTrouble(peer, now: context.now) ? trouble : nil
+            reports.send(report, to: [peer], &effects)
+        }
+    }
+}
