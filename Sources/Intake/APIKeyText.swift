@@ -8,9 +8,15 @@ package enum APIKeyText {
     /// 43 base62 characters hold 256 bits.
     package static let randomCount: Int = 43
     private static let checksumCount: Int = 6
+    /// The number of characters after the underscore that ends the prefix.
     private static let tailCount: Int = randomCount + checksumCount
     private static let digits = [UInt8]("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
     private static let underscore = UInt8(ascii: "_")
+    /// The largest multiple of 62 in a byte. Random bytes from this value on are discarded, because they would make
+    /// some characters more likely than others.
+    private static let unbiasedByteLimit: UInt8 = 248
+    /// The CRC-32 polynomial, with its bits reversed.
+    private static let crcPolynomial: UInt32 = 0xEDB8_8320
 
     package static let prefixRule: String =
         "must begin with a letter, end with a letter or digit, and have at most \(prefixBytesMax) letters, digits and underscores"
@@ -21,11 +27,11 @@ package enum APIKeyText {
     package static func make(prefix: String, randomBytes: (Int) -> [UInt8]) -> String {
         var random: [UInt8] = []
         while random.count < randomCount {
-            // Bytes from 248 on are discarded, because they would make some characters more likely than others.
-            random += randomBytes(64).filter { $0 < 248 }.map { digits[Int($0) % digits.count] }
+            let unbiased: [UInt8] = randomBytes(64).filter { $0 < unbiasedByteLimit }
+            random += unbiased.map { digits[Int($0) % digits.count] }
         }
-        let start: [UInt8] = Array(prefix.utf8) + [underscore] + random.prefix(randomCount)
-        return String(decoding: start + checksum(of: start[...]), as: UTF8.self)
+        let body: [UInt8] = Array(prefix.utf8) + [underscore] + random.prefix(randomCount)
+        return String(decoding: body + checksum(of: body[...]), as: UTF8.self)
     }
 
     /// Whether the text has the form of a key, whatever its checksum is.
@@ -34,6 +40,7 @@ package enum APIKeyText {
         return isValid(prefix: text.dropLast(tailCount + 1)) && text.suffix(tailCount).allSatisfy(isBase62)
     }
 
+    /// Whether the text has the form of a key and a correct checksum.
     package static func isWellFormed(_ text: ArraySlice<UInt8>) -> Bool {
         hasShape(text) && text.suffix(checksumCount).elementsEqual(checksum(of: text.dropLast(checksumCount)))
     }
@@ -41,34 +48,46 @@ package enum APIKeyText {
     /// The words of a text that have the form of a key. A mistyped key counts, because it is almost the whole secret.
     package static func all(in text: String) -> [String] {
         guard text.utf8.count > tailCount + 1 else { return [] }
-        return Array(text.utf8).split { !isBase62($0) && $0 != underscore }.filter(hasShape).map {
-            String(decoding: $0, as: UTF8.self)
-        }
+        let words: [ArraySlice<UInt8>] = Array(text.utf8).split { !isKeyCharacter($0) }
+        return words.filter(hasShape).map { String(decoding: $0, as: UTF8.self) }
     }
 
     private static func isValid(prefix: ArraySlice<UInt8>) -> Bool {
-        guard let first: UInt8 = prefix.first, prefix.count <= prefixBytesMax, prefix.last != underscore else {
-            return false
-        }
-        return first > UInt8(ascii: "9") && isBase62(first) && prefix.allSatisfy { isBase62($0) || $0 == underscore }
+        guard let first: UInt8 = prefix.first, prefix.count <= prefixBytesMax else { return false }
+        return isLetter(first) && prefix.last != underscore && prefix.allSatisfy(isKeyCharacter)
     }
+
+    private static func isKeyCharacter(_ byte: UInt8) -> Bool { isBase62(byte) || byte == underscore }
 
     private static func isBase62(_ byte: UInt8) -> Bool {
-        (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20)
+        (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || isLetter(byte)
     }
 
+    private static func isLetter(_ byte: UInt8) -> Bool {
+        let lowercased: UInt8 = byte | 0x20
+        return (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(lowercased)
+    }
+
+    /// The CRC-32 in base62, with the most significant digit first.
     private static func checksum(of bytes: ArraySlice<UInt8>) -> [UInt8] {
-        var remainder: UInt32 = .max
-        for byte in bytes {
-            remainder ^= UInt32(byte)
-            for _ in 0..<8 { remainder = remainder >> 1 ^ (remainder & 1) &* 0xEDB8_8320 }
-        }
-        var rest = Int(~remainder)
+        var rest = Int(crc32(of: bytes))
         var text = [UInt8](repeating: 0, count: checksumCount)
         for position in text.indices.reversed() {
             text[position] = digits[rest % digits.count]
             rest /= digits.count
         }
         return text
+    }
+
+    private static func crc32(of bytes: ArraySlice<UInt8>) -> UInt32 {
+        var remainder: UInt32 = .max
+        for byte in bytes {
+            remainder ^= UInt32(byte)
+            for _ in 0..<8 {
+                let lowestBit: UInt32 = remainder & 1
+                remainder = (remainder >> 1) ^ (lowestBit &* crcPolynomial)
+            }
+        }
+        return ~remainder
     }
 }

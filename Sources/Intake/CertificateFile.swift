@@ -24,8 +24,8 @@ package struct CertificateFile: Sendable {
     /// The certificates in file order, without duplicates.
     package let certificates: [Certificate]
     package let holdsPrivateKey: Bool
-    /// The public keys of those private keys in the file that can be read.
-    private let keys: [[UInt8]]
+    /// The SubjectPublicKeyInfo of each private key in the file that can be read.
+    private let publicKeys: [[UInt8]]
 
     /// Parses a file that the local user provided.
     ///
@@ -34,64 +34,72 @@ package struct CertificateFile: Sendable {
         switch EncodedFile(bytes) {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable
         case .blocks(let blocks)?: self.init(try Parts(blocks, readsKeys: true))
-        case .der(let der)?: self.init(try Parts(der, passphrase))
+        case .der(let der)?: self.init(try Parts(der: der, passphrase: passphrase))
         }
     }
 
     /// Parses untrusted input. It reads no keys and decrypts nothing, because the sender controls how long that would
     /// take.
     package init(sent text: String) throws(Flaw) {
-        switch EncodedFile(Array(text.utf8)) {
-        case nil: throw EncodedFile.isBroken(Array(text.utf8)) ? .broken : .unreadable
+        let bytes = Array(text.utf8)
+        switch EncodedFile(bytes) {
+        case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable
         case .blocks(let blocks)?: self.init(try Parts(blocks, readsKeys: false))
         case .der(let der)?:
-            guard !PKCS12.isLikely(der) else { throw .holdsOther("a private key", hasPrivateKey: true) }
-            self.init(try Parts(der, nil))
+            guard !PKCS12.isLikely(der) else { throw .holdsOnlyPrivateKey }
+            self.init(try Parts(der: der, passphrase: nil))
         }
         // The count is limited because finding the issuers compares all pairs.
         guard certificates.count <= Self.sentCountMax else { throw .tooMany }
     }
 
-    package static let sentCountMax = 8
+    /// The maximum number of certificates in untrusted input.
+    package static let sentCountMax: Int = 8
 
     private init(_ parts: Parts) {
         var seen: Set<String> = []
         certificates = parts.certificates.filter { seen.insert($0.fingerprint).inserted }
         holdsPrivateKey = parts.holdsPrivateKey
-        keys = parts.keys
+        publicKeys = parts.publicKeys
     }
 
     /// Returns the client certificate: the one that matches the key in the file, or else the one that issued none of
     /// the others.
     package func client() throws(Flaw) -> Certificate {
-        let owned = certificates.filter { keys.contains($0.subjectPublicKeyInfo) }
-        if owned.count == 1 { return owned[0] }
-        let ends = certificates.filter { certificate in
-            !certificates.contains { $0 != certificate && $0.isIssued(by: certificate) }
-        }
-        let clients = ends.filter { !$0.isAuthority }
-        let found = clients.isEmpty ? ends : clients
-        guard found.count == 1 else { throw .severalClients(found.map(Self.name)) }
-        return found[0]
+        let matchingKey = certificates.filter { publicKeys.contains($0.subjectPublicKeyInfo) }
+        if matchingKey.count == 1 { return matchingKey[0] }
+        let leaves = certificates.filter { !hasIssuedAnother($0) }
+        let clients = leaves.filter { !$0.isAuthority }
+        let candidates = clients.isEmpty ? leaves : clients
+        guard candidates.count == 1 else { throw .severalClients(candidates.map(Self.name)) }
+        return candidates[0]
+    }
+
+    private func hasIssuedAnother(_ issuer: Certificate) -> Bool {
+        certificates.contains { $0 != issuer && $0.isIssued(by: issuer) }
     }
 
     /// Returns the leaf certificate followed by its issuers, as far as the file contains them.
     ///
     /// - Parameter key: The leaf's public key, if known.
     package func chain(of key: PublicKey? = nil) throws(Flaw) -> [Certificate] {
-        var chain: [Certificate] = []
-        if let key {
-            guard let owned = certificates.first(where: { $0.subjectPublicKeyInfo == key.spki }) else {
-                throw .foreignKey
-            }
-            chain = [owned]
-        } else {
-            chain = [try client()]
+        var chain: [Certificate] = [try leaf(of: key)]
+        while let issuer = nextIssuer(of: chain) {
+            chain.append(issuer)
         }
-        while let last = chain.last,
-            let issuer = certificates.first(where: { !chain.contains($0) && last.isIssued(by: $0) })
-        { chain.append(issuer) }
         return chain
+    }
+
+    private func leaf(of key: PublicKey?) throws(Flaw) -> Certificate {
+        guard let key else { return try client() }
+        guard let leaf = certificates.first(where: { $0.subjectPublicKeyInfo == key.spki }) else { throw .foreignKey }
+        return leaf
+    }
+
+    /// Returns the issuer of the chain's last certificate, unless the chain already contains it.
+    private func nextIssuer(of chain: [Certificate]) -> Certificate? {
+        guard let last = chain.last else { return nil }
+        return certificates.first { !chain.contains($0) && last.isIssued(by: $0) }
     }
 
     /// Returns the only CA certificate, or the leaf certificate if the file has no CA.
@@ -102,6 +110,7 @@ package struct CertificateFile: Sendable {
         return try client()
     }
 
+    /// Names a certificate in an error message. The common name is used only if it is short, printable ASCII.
     private static func name(_ certificate: Certificate) -> String {
         let name = certificate.subjectCommonName ?? ""
         let isPlain = !name.isEmpty && name.utf8.count <= 64 && name.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
@@ -110,9 +119,10 @@ package struct CertificateFile: Sendable {
 }
 
 extension CertificateFile {
+    /// The contents of a file, before duplicates are removed. It has at least one certificate.
     private struct Parts {
         var certificates: [Certificate] = []
-        var keys: [[UInt8]] = []
+        var publicKeys: [[UInt8]] = []
         var holdsPrivateKey = false
 
         init(_ blocks: [PEM.Block], readsKeys: Bool) throws(Flaw) {
@@ -124,7 +134,7 @@ extension CertificateFile {
                     case "PKCS7", "CMS": certificates += try PKCS7.certificates(in: block.bytes) ?? []
                     case _ where block.label.hasSuffix("PRIVATE KEY"):
                         holdsPrivateKey = true
-                        if readsKeys, let key = try? PrivateKey(block) { keys.append(key.publicKey.spki) }
+                        if readsKeys, let key = try? PrivateKey(block) { publicKeys.append(key.publicKey.spki) }
                     default: continue
                     }
                 }
@@ -136,39 +146,41 @@ extension CertificateFile {
             }
         }
 
-        init(_ der: [UInt8], _ passphrase: SecretBytes?) throws(Flaw) {
+        init(der: [UInt8], passphrase: SecretBytes?) throws(Flaw) {
             if let certificate = try? Certificate(der: der) {
                 certificates = [certificate]
             } else if PKCS12.isLikely(der) {
-                try open(der, passphrase)
+                try readPKCS12(der, passphrase: passphrase)
             } else if let certificate = try? Certificate(trusted: der) {
                 certificates = [certificate]
             } else if let found = try? PKCS7.certificates(in: der), !found.isEmpty {
                 certificates = found
             } else if PrivateKey.block(ofDER: der) != nil {
-                throw .holdsOther("a private key", hasPrivateKey: true)
+                throw .holdsOnlyPrivateKey
             } else {
                 throw .unreadable
             }
         }
 
-        private mutating func open(_ der: [UInt8], _ passphrase: SecretBytes?) throws(Flaw) {
+        private mutating func readPKCS12(_ der: [UInt8], passphrase: SecretBytes?) throws(Flaw) {
             do throws(CryptoError) {
                 let file = try PKCS12(der, passphrase: passphrase ?? SecretBytes([]))
                 certificates = file.certificates
                 holdsPrivateKey = file.key != nil
-                keys = file.key.map { [$0.publicKey.spki] } ?? []
+                if let key = file.key { publicKeys = [key.publicKey.spki] }
             } catch .authenticationFailed {
                 throw passphrase == nil ? .passphraseWanted : .wrongPassphrase
             } catch {
                 throw .damaged(error)
             }
-            guard !certificates.isEmpty else { throw .holdsOther("a private key", hasPrivateKey: true) }
+            guard !certificates.isEmpty else { throw .holdsOnlyPrivateKey }
         }
     }
 }
 
 extension CertificateFile.Flaw: CustomStringConvertible {
+    fileprivate static var holdsOnlyPrivateKey: Self { .holdsOther("a private key", hasPrivateKey: true) }
+
     package var description: String {
         switch self {
         case .broken: EncodedFile.brokenText

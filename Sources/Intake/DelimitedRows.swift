@@ -12,10 +12,15 @@ package struct DelimitedRows: Sendable {
     package static let rowBytesMax: Int = 64 << 10
 
     private static let quote = UInt8(ascii: "\"")
+    private static let space = UInt8(ascii: " ")
+    private static let carriageReturn = UInt8(ascii: "\r")
+    private static let lineFeed = UInt8(ascii: "\n")
     private static let separators = [UInt8](",;\t|".utf8)
 
     private var bytes: [UInt8]
+    /// Whether `bytes` reaches the end of the file.
     private var isComplete: Bool
+    /// Nil until a row or a `sep=` line has determined it.
     package private(set) var separator: UInt8?
     private var position: Int = 0
     private var nextLine: Int = 1
@@ -28,7 +33,7 @@ package struct DelimitedRows: Sendable {
     package init(_ bytes: [UInt8], isComplete: Bool = true) {
         self.bytes = bytes
         self.isComplete = isComplete
-        // Excel reads and writes this hint.
+        // Excel reads and writes a first line such as `sep=;`, which names the separator.
         if bytes.starts(with: "sep=".utf8), bytes.count > 5, Self.isLineEnd(bytes[5]) {
             separator = bytes[4]
             position = 5
@@ -43,7 +48,10 @@ package struct DelimitedRows: Sendable {
     }
 
     /// Until the file is complete, a row is read only if the longest possible one would end within the buffer.
-    private var hasRow: Bool { position < bytes.count - (isComplete ? 0 : Self.rowBytesMax + 4) }
+    private var hasRow: Bool {
+        let reservedBytes: Int = isComplete ? 0 : Self.rowBytesMax + 4
+        return position < bytes.count - reservedBytes
+    }
 
     /// The next line that is not blank, without dividing it into cells.
     package mutating func nextWholeLine() throws(Flaw) -> ArraySlice<UInt8>? {
@@ -53,7 +61,7 @@ package struct DelimitedRows: Sendable {
             guard text.count <= Self.rowBytesMax else { throw .rowTooLong }
             position = text.endIndex
             if position < bytes.count { skipLineEnd() }
-            if text.contains(where: { $0 > UInt8(ascii: " ") }) { return text }
+            if text.contains(where: { $0 > Self.space }) { return text }
         }
         return nil
     }
@@ -71,7 +79,8 @@ package struct DelimitedRows: Sendable {
             }
             if position < bytes.count { skipLineEnd() }
             isRowValidUTF8 = String(validating: bytes[start..<position], as: UTF8.self) != nil
-            if cells.contains(where: { $0.utf8.contains { $0 != UInt8(ascii: " ") } }) { return cells }
+            let isBlank: Bool = cells.allSatisfy { cell in cell.utf8.allSatisfy { $0 == Self.space } }
+            if !isBlank { return cells }
         }
         return nil
     }
@@ -82,7 +91,8 @@ package struct DelimitedRows: Sendable {
         let start: Int = position
         while position < bytes.count, !isCellEnd(bytes[position]) {
             guard position < limit else { throw .rowTooLong }
-            if bytes[position] == Self.quote, bytes[start..<position].allSatisfy({ $0 == UInt8(ascii: " ") }) {
+            // A quote opens a quoted cell only if nothing but spaces precedes it.
+            if bytes[position] == Self.quote, bytes[start..<position].allSatisfy({ $0 == Self.space }) {
                 return try quotedCell(limit: limit)
             }
             position += 1
@@ -91,7 +101,17 @@ package struct DelimitedRows: Sendable {
         return String(decoding: bytes[start..<position], as: UTF8.self)
     }
 
+    /// Starts at the opening quote. Only spaces may follow the closing quote.
     private mutating func quotedCell(limit: Int) throws(Flaw) -> String {
+        let text: [UInt8] = try textUntilClosingQuote(limit: limit)
+        while position < bytes.count, bytes[position] == Self.space { position += 1 }
+        guard position <= limit else { throw .rowTooLong }
+        guard position == bytes.count || isCellEnd(bytes[position]) else { throw .textAfterQuote }
+        return String(decoding: text, as: UTF8.self)
+    }
+
+    /// Consumes both quotes. The text may span lines, and a doubled quote in it stands for one quote.
+    private mutating func textUntilClosingQuote(limit: Int) throws(Flaw) -> [UInt8] {
         var text: [UInt8] = []
         position += 1
         while true {
@@ -104,27 +124,27 @@ package struct DelimitedRows: Sendable {
             }
             position += 1
             if bytes[start] == Self.quote {
-                guard position < bytes.count, bytes[position] == Self.quote else { break }
+                let isDoubled: Bool = position < bytes.count && bytes[position] == Self.quote
+                guard isDoubled else { return text }
                 position += 1
             }
             text.append(bytes[start])
         }
-        while position < bytes.count, bytes[position] == UInt8(ascii: " ") { position += 1 }
-        guard position <= limit else { throw .rowTooLong }
-        guard position == bytes.count || isCellEnd(bytes[position]) else { throw .textAfterQuote }
-        return String(decoding: text, as: UTF8.self)
     }
 
     private mutating func skipLineEnd() {
-        position += bytes[position...].starts(with: [0x0D, 0x0A]) ? 2 : 1
+        let isCRLF: Bool = bytes[position...].starts(with: [Self.carriageReturn, Self.lineFeed])
+        position += isCRLF ? 2 : 1
         nextLine += 1
     }
 
     private func isCellEnd(_ byte: UInt8) -> Bool {
-        Self.isLineEnd(byte) || separator.map { $0 == byte } ?? Self.separators.contains(byte)
+        if Self.isLineEnd(byte) { return true }
+        guard let separator else { return Self.separators.contains(byte) }
+        return byte == separator
     }
 
-    private static func isLineEnd(_ byte: UInt8) -> Bool { byte == 0x0A || byte == 0x0D }
+    private static func isLineEnd(_ byte: UInt8) -> Bool { byte == lineFeed || byte == carriageReturn }
 }
 
 extension DelimitedRows.Flaw: CustomStringConvertible {

@@ -16,10 +16,9 @@ package enum DurationText {
         case tooLong
     }
 
-    /// Whole seconds.
+    /// Returns the duration in seconds. A duration with a fraction of a second is rejected.
     package static func seconds(_ text: String, _ habit: Habit = .usual) throws(Flaw) -> Int64 {
         let text = PlainText.trimmed(PlainText.visible(text))
-        let lower = text.lowercased()
         if let seconds = Int64(text), !text.hasPrefix("+"), !text.hasPrefix("-") {
             guard habit == .usual else {
                 throw .ambiguous(
@@ -27,9 +26,15 @@ package enum DurationText {
             }
             return seconds
         }
-        if text.allSatisfy(\.isNumber), !text.isEmpty { throw .tooLong }
-        if lower.hasPrefix("p") { return try total(of: isoParts(lower.dropFirst())) }
-        let parts = try parts(text)
+        let isNumberOutOfRange: Bool = !text.isEmpty && text.allSatisfy(\.isNumber)
+        if isNumberOutOfRange { throw .tooLong }
+        let lowercased = text.lowercased()
+        if lowercased.hasPrefix("p") { return try total(of: isoParts(lowercased.dropFirst())) }
+        return try total(of: parts(text), following: habit)
+    }
+
+    /// Chooses the table of units, and rejects a unit that could mean either minutes or months.
+    private static func total(of parts: [Part], following habit: Habit) throws(Flaw) -> Int64 {
         if habit == .incus, parts.allSatisfy({ incusUnits[$0.unit] != nil }) {
             return try total(of: parts) { incusUnits[$0] }
         }
@@ -43,17 +48,29 @@ package enum DurationText {
         return try total(of: parts)
     }
 
+    /// One number with its unit, such as `1.5h`.
     private struct Part {
         /// The number without its decimal point. `decimals` is the number of digits that followed the point.
         let amount: Int64
         let decimals: Int
-        let unit: String
+        var unit: String
+
+        /// - Parameter unitSeconds: The length of this part's unit.
+        func seconds(unitSeconds: Int64) throws(Flaw) -> Int64 {
+            let (product, isTooLong) = amount.multipliedReportingOverflow(by: unitSeconds)
+            guard !isTooLong else { throw .tooLong }
+            let divisor: Int64 = (0..<decimals).reduce(1) { power, _ in power * 10 }
+            guard product.isMultiple(of: divisor) else { throw .unreadable }
+            return product / divisor
+        }
     }
 
     private static let incusUnits: [String: Int64] = [
         "y": year, "m": month, "w": 7 * day, "d": day, "H": 3_600, "M": 60, "S": 1,
     ]
-    private static let day: Int64 = 86_400, month = 30 * day, year = 365 * day
+    private static let day: Int64 = 86_400
+    private static let month: Int64 = 30 * day
+    private static let year: Int64 = 365 * day
 
     /// Accepts the units of the humantime crate (used by Forest), Go and systemd, and common spellings.
     private static func unitSeconds(_ unit: String) -> Int64? {
@@ -69,7 +86,7 @@ package enum DurationText {
         }
     }
 
-    private static let decimalsMax = 9
+    private static let decimalsMax: Int = 9
 
     /// Parses numbers that each have a unit, separated by spaces, commas or `and`.
     private static func parts(_ text: String) throws(Flaw) -> [Part] {
@@ -80,16 +97,20 @@ package enum DurationText {
                 rest = rest.drop { $0 == " " || $0 == "," }
                 if rest.hasPrefix("and ") { rest = rest.dropFirst(4) }
             }
-            parts.append(try part(&rest) { $0.prefix { $0.isASCII && $0.isLetter } })
+            let part = try takePart(from: &rest) { afterNumber in afterNumber.prefix { $0.isASCII && $0.isLetter } }
+            parts.append(part)
         }
         guard !parts.isEmpty else { throw .unreadable }
         return parts
     }
 
-    private static func part(_ rest: inout Substring, unit: (Substring) -> Substring) throws(Flaw) -> Part {
+    /// Removes one number and its unit from the start of `rest`.
+    ///
+    /// - Parameter unit: Returns the unit at the start of the text that follows the number.
+    private static func takePart(from rest: inout Substring, unit: (Substring) -> Substring) throws(Flaw) -> Part {
         let whole = rest.prefix { $0.isASCII && $0.isNumber }
         rest = rest.dropFirst(whole.count)
-        var fraction = rest.prefix(0)
+        var fraction: Substring = ""
         if rest.first == "." {
             fraction = rest.dropFirst().prefix { $0.isASCII && $0.isNumber }
             rest = rest.dropFirst(fraction.count + 1)
@@ -106,34 +127,32 @@ package enum DurationText {
     /// Parses the lowercased text after the `P` of an ISO 8601 duration, such as `30d`, `t12h` or `1y2m10dt2h30m`.
     private static func isoParts(_ text: Substring) throws(Flaw) -> [Part] {
         var parts: [Part] = []
-        var isTime = false
+        var isAfterT = false
         var rest = text
         while !rest.isEmpty {
-            if !isTime, rest.first == "t" {
-                isTime = true
+            if !isAfterT, rest.first == "t" {
+                isAfterT = true
                 rest = rest.dropFirst()
             }
-            let part = try part(&rest) { $0.prefix(1) }
-            guard (isTime ? "hms" : "ymwd").contains(part.unit) else { throw .unreadable }
-            parts.append(
-                part.unit == "m" && !isTime ? Part(amount: part.amount, decimals: part.decimals, unit: "months") : part)
+            var part = try takePart(from: &rest) { afterNumber in afterNumber.prefix(1) }
+            let allowedUnits: String = isAfterT ? "hms" : "ymwd"
+            guard allowedUnits.contains(part.unit) else { throw .unreadable }
+            // `m` means months before the `T`, and minutes after it.
+            if part.unit == "m", !isAfterT { part.unit = "months" }
+            parts.append(part)
         }
         guard !parts.isEmpty, text.last != "t" else { throw .unreadable }
         return parts
     }
 
     /// Each unit may occur once, in any order.
-    private static func total(of parts: [Part], _ seconds: (String) -> Int64? = unitSeconds) throws(Flaw) -> Int64 {
+    private static func total(of parts: [Part], secondsOfUnit: (String) -> Int64? = unitSeconds) throws(Flaw) -> Int64 {
         var total: Int64 = 0
-        var seen: Set<Int64> = []
+        var seenUnits: Set<Int64> = []
         for part in parts {
-            guard let unit = seconds(part.unit), seen.insert(unit).inserted else { throw .unreadable }
-            let (product, isTooLong) = part.amount.multipliedReportingOverflow(by: unit)
+            guard let unit = secondsOfUnit(part.unit), seenUnits.insert(unit).inserted else { throw .unreadable }
+            let (sum, isTooLong) = total.addingReportingOverflow(try part.seconds(unitSeconds: unit))
             guard !isTooLong else { throw .tooLong }
-            let divisor = (0..<part.decimals).reduce(Int64(1)) { power, _ in power * 10 }
-            guard product % divisor == 0 else { throw .unreadable }
-            let (sum, isSumTooLong) = total.addingReportingOverflow(product / divisor)
-            guard !isSumTooLong else { throw .tooLong }
             total = sum
         }
         return total

@@ -9,33 +9,45 @@ enum EncodedFile {
     /// A single object in DER or in bare base64.
     case der([UInt8])
 
-    static let bytesMax = 1 << 20
+    static let bytesMax: Int = 1 << 20
+    private static let sequenceTag: UInt8 = 0x30
 
     /// Returns nil if the input is neither PEM nor DER.
     init?(_ bytes: [UInt8]) {
         guard bytes.count <= Self.bytesMax else { return nil }
-        // DER starts with a SEQUENCE. Its length is either in long form, which text never has, or in short form and
-        // exactly the size of the remaining input.
-        if bytes.count > 2, bytes[0] == 0x30, bytes[1] & 0x80 != 0 || Int(bytes[1]) == bytes.count - 2 {
+        if Self.isLikelyDER(bytes) {
             self = .der(bytes)
             return
         }
         let text = PlainText.of(bytes)
         if let blocks = try? PEM.decode(text, bytesMax: Self.bytesMax) {
             self = .blocks(blocks)
-        } else if !text.contains("BEGIN"), let der = Base64.decode(PlainText.visible(text).filter { !$0.isWhitespace }),
-            der.first == 0x30
-        {
+        } else if let der = Self.der(inBareBase64: text) {
             self = .der(der)
         } else {
             return nil
         }
     }
 
+    /// DER starts with a SEQUENCE. Its length is either in long form, which text never has, or in short form and
+    /// exactly the size of the remaining input.
+    private static func isLikelyDER(_ bytes: [UInt8]) -> Bool {
+        guard bytes.count > 2, bytes[0] == sequenceTag else { return false }
+        let hasLongForm: Bool = bytes[1] & 0x80 != 0
+        return hasLongForm || Int(bytes[1]) == bytes.count - 2
+    }
+
+    private static func der(inBareBase64 text: String) -> [UInt8]? {
+        guard !text.contains("BEGIN") else { return nil }
+        let digits: String = PlainText.visible(text).filter { !$0.isWhitespace }
+        guard let der = Base64.decode(digits), der.first == sequenceTag else { return nil }
+        return der
+    }
+
     /// Returns true if input that failed to parse looks like damaged PEM.
     static func isBroken(_ bytes: [UInt8]) -> Bool { bytes.count <= bytesMax && PlainText.of(bytes).contains("BEGIN ") }
 
-    static let brokenText =
+    static let brokenText: String =
         "the PEM data is truncated or damaged; check the BEGIN and END lines, their hyphens and the text between them"
 
     /// Describes the types of the blocks, for an error message about unexpected content.

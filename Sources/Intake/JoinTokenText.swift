@@ -1,25 +1,28 @@
 import JOSE
 import Notation
 
-/// What `credence cluster add` hands out: how to find the cluster, how to know it, and a secret that
-/// admits one member, once. Base64 of a JSON object, the text form of Incus.
+/// The token that `credence cluster add` prints. It has the cluster's addresses, the fingerprint of its CA, and a
+/// single-use secret that admits one member. As in Incus, its text is a JSON object in base64.
 package struct JoinToken: Equatable, Sendable {
-    package static let textBytesMax = 16 * 1024
-    package static let secretBytes = 32
-    package static let addressesMax = 64
-    /// Of their JSON. The text's bound leaves 2 KiB more for the rest, in whatever writing the name is.
-    private static let addressesBytesMax = 10 * 1024
+    package static let textBytesMax: Int = 16 * 1024
+    package static let secretBytes: Int = 32
+    package static let addressesMax: Int = 64
+    /// The maximum size of the addresses as JSON. `textBytesMax` then leaves 2 KiB for the other fields, which is
+    /// enough for a name in any script.
+    private static let addressesBytesMax: Int = 10 * 1024
 
-    /// The name the joiner will have.
+    /// The name of the joining member.
     package let serverName: String
-    /// SHA-256 of the cluster CA certificate's DER, lower-case hex: the joiner's only anchor of trust.
+    /// The SHA-256 hash of the cluster CA certificate's DER, in lowercase hex. It is the joining member's only trust
+    /// anchor.
     package let fingerprint: String
     package let addresses: [String]
     /// 64 hex digits.
     package let secret: String
     /// Unix seconds.
     package let expiresAt: Int64
-    /// So that the joiner knows that it needs no port. What it becomes, the cluster decides by its own record of the token.
+    /// Tells the joining member that it needs no port. The cluster decides the member's role from its own record of
+    /// the token.
     package let isForVerifiers: Bool
     package let isEphemeral: Bool
 
@@ -36,15 +39,17 @@ package struct JoinToken: Equatable, Sendable {
         self.expiresAt = expiresAt
     }
 
-    /// The first of the addresses, as many as a token can name and still be read.
+    /// Returns as many of the first addresses as fit into a token that can still be parsed.
     package static func fitting(_ addresses: [String]) -> [String] {
-        var left = addressesBytesMax
-        return Array(
-            addresses.prefix(addressesMax).prefix { address in
-                // With the comma behind it.
-                left -= JSON.string(address).encoded().count + 1
-                return left >= 0
-            })
+        var fitting: [String] = []
+        var bytesLeft: Int = addressesBytesMax
+        for address in addresses.prefix(addressesMax) {
+            let bytesWithComma: Int = JSON.string(address).encoded().count + 1
+            guard bytesWithComma <= bytesLeft else { break }
+            bytesLeft -= bytesWithComma
+            fitting.append(address)
+        }
+        return fitting
     }
 
     package var text: String {
@@ -59,7 +64,7 @@ package struct JoinToken: Equatable, Sendable {
 }
 
 extension JoinToken: CustomStringConvertible, CustomDebugStringConvertible {
-    /// Never the secret, wherever somebody prints it.
+    /// Omits the secret, so that printing a token never discloses it.
     package var description: String { "a join token for \(serverName)" }
     package var debugDescription: String { description }
 }

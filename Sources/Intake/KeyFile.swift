@@ -26,42 +26,49 @@ package enum KeyFile {
     package static func key(_ bytes: [UInt8], passphrase: SecretBytes? = nil) throws(Flaw) -> PrivateKey {
         switch EncodedFile(bytes) {
         case nil: throw EncodedFile.isBroken(bytes) ? .broken : .unreadable
-        case .blocks(let blocks)?:
-            let keys = blocks.filter { $0.label.hasSuffix("PRIVATE KEY") }
-            guard let first = keys.first else { throw .holdsOther(EncodedFile.names(blocks)) }
-            guard keys.allSatisfy({ $0 == first }) else { throw .several(keys.count) }
-            return try key(first, passphrase)
-        case .der(let der)?:
-            if let block = PrivateKey.block(ofDER: der) { return try key(block, passphrase) }
-            guard PKCS12.isLikely(der) else {
-                throw (try? Certificate(der: der)) == nil ? .unreadable : .holdsOther("a certificate")
-            }
-            return try read(passphrase) { (passphrase) throws(CryptoError) in
-                guard let key = try PKCS12(der, passphrase: passphrase ?? SecretBytes([])).key else {
-                    throw .malformed(.privateKey)
-                }
-                return key
-            }
+        case .blocks(let blocks)?: return try key(inBlocks: blocks, passphrase: passphrase)
+        case .der(let der)?: return try key(inDER: der, passphrase: passphrase)
         }
     }
 
-    private static func key(_ block: PEM.Block, _ passphrase: SecretBytes?) throws(Flaw) -> PrivateKey {
+    /// The same key may occur more than once.
+    private static func key(inBlocks blocks: [PEM.Block], passphrase: SecretBytes?) throws(Flaw) -> PrivateKey {
+        let keys = blocks.filter { $0.label.hasSuffix("PRIVATE KEY") }
+        guard let first = keys.first else { throw .holdsOther(EncodedFile.names(blocks)) }
+        guard keys.allSatisfy({ $0 == first }) else { throw .several(keys.count) }
+        return try key(inBlock: first, passphrase: passphrase)
+    }
+
+    private static func key(inDER der: [UInt8], passphrase: SecretBytes?) throws(Flaw) -> PrivateKey {
+        if let block = PrivateKey.block(ofDER: der) { return try key(inBlock: block, passphrase: passphrase) }
+        if PKCS12.isLikely(der) { return try key(inPKCS12: der, passphrase: passphrase) }
+        let isCertificate: Bool = (try? Certificate(der: der)) != nil
+        throw isCertificate ? .holdsOther("a certificate") : .unreadable
+    }
+
+    private static func key(inBlock block: PEM.Block, passphrase: SecretBytes?) throws(Flaw) -> PrivateKey {
         guard block.label != "OPENSSH PRIVATE KEY" else { throw .ofOpenSSH }
-        guard !PrivateKey.isEncrypted(block) || passphrase != nil else { throw .passphraseWanted }
-        return try read(passphrase) { (passphrase) throws(CryptoError) in try PrivateKey(block, passphrase: passphrase)
+        if PrivateKey.isEncrypted(block), passphrase == nil { throw .passphraseWanted }
+        do throws(CryptoError) {
+            return try PrivateKey(block, passphrase: passphrase)
+        } catch {
+            throw flaw(for: error, hasPassphrase: passphrase != nil)
         }
     }
 
-    private static func read(_ passphrase: SecretBytes?, _ open: (SecretBytes?) throws(CryptoError) -> PrivateKey)
-        throws(Flaw) -> PrivateKey
-    {
+    private static func key(inPKCS12 der: [UInt8], passphrase: SecretBytes?) throws(Flaw) -> PrivateKey {
         do throws(CryptoError) {
-            return try open(passphrase)
-        } catch .authenticationFailed {
-            throw passphrase == nil ? .passphraseWanted : .wrongPassphrase
+            let file = try PKCS12(der, passphrase: passphrase ?? SecretBytes([]))
+            guard let key = file.key else { throw .malformed(.privateKey) }
+            return key
         } catch {
-            throw .unusable(error)
+            throw flaw(for: error, hasPassphrase: passphrase != nil)
         }
+    }
+
+    private static func flaw(for error: CryptoError, hasPassphrase: Bool) -> Flaw {
+        guard case .authenticationFailed = error else { return .unusable(error) }
+        return hasPassphrase ? .wrongPassphrase : .passphraseWanted
     }
 }
 

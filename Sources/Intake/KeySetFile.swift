@@ -14,10 +14,12 @@ package enum KeySetFile {
         guard case .object(let object) = json else { throw .notJSON }
         guard object["kty"] == nil, let keys = object["keys"]?.arrayValue else { return object }
         // A set may also contain the public keys.
-        let secret = keys.compactMap(\.objectValue).filter { $0["d"] != nil || $0["k"] != nil }
-        let found = keyID.map { keyID in secret.filter { $0["kid"]?.stringValue == keyID } } ?? secret
-        guard let key = found.first else { throw .none }
-        guard found.count == 1 else { throw .several(found.map { $0["kid"]?.stringValue ?? "?" }) }
+        var candidates: [JSONObject] = keys.compactMap(\.objectValue).filter(isPrivateOrSymmetric)
+        if let keyID {
+            candidates = candidates.filter { $0["kid"]?.stringValue == keyID }
+        }
+        guard let key = candidates.first else { throw .none }
+        guard candidates.count == 1 else { throw .several(candidates.map { $0["kid"]?.stringValue ?? "?" }) }
         return key
     }
 
@@ -25,6 +27,9 @@ package enum KeySetFile {
         guard let json = try? JSON(parsing: PlainText.of(bytes)) else { throw .notJSON }
         return try key(json, keyID: keyID)
     }
+
+    /// A private key has the parameter `d`, and a symmetric key has `k` (RFC 7518 §6).
+    private static func isPrivateOrSymmetric(_ key: JSONObject) -> Bool { key["d"] != nil || key["k"] != nil }
 }
 
 extension KeySetFile.Flaw: CustomStringConvertible {

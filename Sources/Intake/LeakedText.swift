@@ -13,27 +13,29 @@ package enum LeakedText {
     private static let separators: [[UInt8]] = ["\"'`<>\\", ",;&()[]{}", "?@#*!", "=:", "/|+", "."].map {
         Array($0.utf8)
     }
+    private static let space = UInt8(ascii: " ")
+    private static let asciiDelete: UInt8 = 0x7F
+    private static let asciiEscape: UInt8 = 0x1B
 
+    /// Returns the possible secrets, sorted and without duplicates.
     package static func candidates(in leak: String) -> [String] {
         let text: String = PlainText.visible(leak)
         var found: Set<String> = PastedToken.wrapped(in: text)
         let bytes: [UInt8] = withoutPEMBodies(Array(text.utf8))
         for form in Set([bytes, unescaped(bytes)]) {
-            for word in form.split(whereSeparator: { $0 <= 0x20 || $0 >= 0x7F }) {
-                collect(word, stage: 0, into: &found)
-            }
+            collectWords(of: form, into: &found)
         }
-        // HTTP Basic, Kubernetes Secrets, join tokens and enrollment tokens are in base64.
+        // HTTP Basic, Kubernetes Secrets, join tokens and enrollment tokens are in base64. The loop iterates over a
+        // copy of the set, so only one layer is decoded.
         for word in found {
-            guard let plain: [UInt8] = Base64.decode(word) ?? Base64URL.decode(word),
-                plain.allSatisfy({ (0x09..<0x7F).contains($0) })
-            else { continue }
-            for part in plain.split(whereSeparator: { $0 <= 0x20 }) { collect(part, stage: 0, into: &found) }
+            guard let decoded: [UInt8] = asciiText(inBase64: word) else { continue }
+            collectWords(of: decoded, into: &found)
         }
         return Set(found.compactMap(secret)).sorted()
     }
 
-    /// The client certificates in PEM, if the text begins with a PEM block or has a private key. A certificate in a log is no secret.
+    /// The client certificates in PEM, if the text begins with a PEM block or has a private key. A certificate in a log
+    /// is not a secret.
     package static func certificates(in text: String) -> [String] {
         guard text.hasPrefix("-----BEGIN") || text.utf8.contains("PRIVATE KEY-----".utf8) else { return [] }
         let all: [Certificate] = text.split(separator: "-----BEGIN CERTIFICATE-----").compactMap {
@@ -43,75 +45,138 @@ package enum LeakedText {
         return all.filter { !$0.isAuthority || all.count == 1 }.map(\.pem)
     }
 
+    /// Returns the secret inside a join or enrollment token, and any other word unchanged. Returns nil if the result is
+    /// too long for a key and is not a JWT.
     private static func secret(in word: String) -> String? {
-        if word.hasPrefix("eyJ"), let secret: String = PastedToken.object(sent: word)?.object["secret"]?.stringValue {
+        if word.hasPrefix(PastedToken.encodedObjectPrefix),
+            let secret: String = PastedToken.object(sent: word)?.object["secret"]?.stringValue
+        {
             return secret.utf8.count <= keyBytesMax ? secret : nil
         }
-        return word.utf8.count <= keyBytesMax || (try? JWSCompact(parsing: word.utf8.span)) != nil ? word : nil
+        guard word.utf8.count <= keyBytesMax || isJWT(word.utf8.span) else { return nil }
+        return word
     }
 
-    private static func collect(_ word: ArraySlice<UInt8>, stage: Int, into found: inout Set<String>) {
-        guard word.count >= wordBytesMin else { return }
-        if stage > 0 {
-            let trimmed: ArraySlice<UInt8> = word.dropLast(word.reversed().prefix { $0 == UInt8(ascii: ".") }.count)
-            // The value of an assignment can contain further separators.
-            let value: ArraySlice<UInt8> = trimmed.drop { !"=:".utf8.contains($0) }.dropFirst()
-            let token: ArraySlice<UInt8> = trimmed.firstRange(of: "eyJ".utf8).map { trimmed[$0.lowerBound...] } ?? []
-            for part in [trimmed, value, token] where part.count >= wordBytesMin && !isTime(part) {
-                found.insert(String(decoding: part, as: UTF8.self))
-            }
-            // The parts of a JWT are no secrets.
-            if (try? JWSCompact(parsing: trimmed.span)) != nil { return }
-        }
-        guard
-            let next: Int = separators[stage...].firstIndex(where: { stage == 0 || word.contains(where: $0.contains) })
-        else {
-            return found.formUnion(APIKeyText.all(in: String(decoding: word, as: UTF8.self)))
-        }
-        for part in word.split(whereSeparator: separators[next].contains) {
-            collect(part, stage: next + 1, into: &found)
+    private static func isJWT(_ bytes: Span<UInt8>) -> Bool { (try? JWSCompact(parsing: bytes)) != nil }
+
+    // MARK: - Dividing the text
+
+    private static func collectWords(of text: [UInt8], into found: inout Set<String>) {
+        for word in text.split(whereSeparator: { $0 <= space || $0 >= asciiDelete }) where word.count >= wordBytesMin {
+            // A word becomes a candidate only after the quotes around it have been removed.
+            divide(word, atStage: 0, into: &found)
         }
     }
 
-    /// The lines of a private key must not be sent anywhere.
+    /// Splits the word at the separators of one stage, and collects each part.
+    private static func divide(_ word: ArraySlice<UInt8>, atStage stage: Int, into found: inout Set<String>) {
+        for part in word.split(whereSeparator: separators[stage].contains) where part.count >= wordBytesMin {
+            collect(part, nextStage: stage + 1, into: &found)
+        }
+    }
+
+    /// Adds the word's candidates, and divides it further at the first remaining stage that has a separator in it.
+    private static func collect(_ word: ArraySlice<UInt8>, nextStage: Int, into found: inout Set<String>) {
+        let trimmed: ArraySlice<UInt8> = withoutTrailingPeriods(word)
+        for candidate in [trimmed, assignedValue(in: trimmed), embeddedToken(in: trimmed)] {
+            guard candidate.count >= wordBytesMin, !isTimestamp(candidate) else { continue }
+            found.insert(String(decoding: candidate, as: UTF8.self))
+        }
+        // The parts of a JWT are not secrets.
+        if isJWT(trimmed.span) { return }
+
+        let stage: Int? = separators[nextStage...].firstIndex { group in word.contains(where: group.contains) }
+        if let stage {
+            divide(word, atStage: stage, into: &found)
+        } else {
+            found.formUnion(APIKeyText.all(in: String(decoding: word, as: UTF8.self)))
+        }
+    }
+
+    private static func withoutTrailingPeriods(_ word: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let periodCount: Int = word.reversed().prefix { $0 == UInt8(ascii: ".") }.count
+        return word.dropLast(periodCount)
+    }
+
+    /// Everything after the first `=` or `:`, because the value of an assignment can contain further separators.
+    private static func assignedValue(in word: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        word.drop { !"=:".utf8.contains($0) }.dropFirst()
+    }
+
+    /// Everything from the first place where a token could begin. It is empty if there is no such place.
+    private static func embeddedToken(in word: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        guard let prefix: Range<Int> = word.firstRange(of: PastedToken.encodedObjectPrefix.utf8) else { return [] }
+        return word[prefix.lowerBound...]
+    }
+
+    /// Timestamps are skipped, because each line of a log would add a different one.
+    private static func isTimestamp(_ word: ArraySlice<UInt8>) -> Bool {
+        word.contains(UInt8(ascii: ":")) && word.allSatisfy("0123456789-:.,+/[]TZ".utf8.contains)
+    }
+
+    // MARK: - Decoding the text
+
+    /// Returns nil unless the word is text in either base64 alphabet.
+    private static func asciiText(inBase64 word: String) -> [UInt8]? {
+        guard let decoded: [UInt8] = Base64.decode(word) ?? Base64URL.decode(word) else { return nil }
+        let textBytes: Range<UInt8> = UInt8(ascii: "\t")..<asciiDelete
+        return decoded.allSatisfy(textBytes.contains) ? decoded : nil
+    }
+
+    /// Removes the text between each BEGIN and END marker, because the lines of a private key must not be sent
+    /// anywhere. A block without an END marker is kept.
     private static func withoutPEMBodies(_ bytes: [UInt8]) -> [UInt8] {
         let parts: [ArraySlice<UInt8>] = bytes.split(
             separator: Array("-----BEGIN ".utf8), omittingEmptySubsequences: false)
-        return parts.enumerated().flatMap { position, part in
-            [0x20]
-                + (position == 0 ? part : part.firstRange(of: "-----END ".utf8).map { part[$0.upperBound...] } ?? part)
+        var kept: [UInt8] = []
+        for (position, part) in parts.enumerated() {
+            kept.append(space)
+            let followsBeginMarker: Bool = position > 0
+            if followsBeginMarker, let endMarker: Range<Int> = part.firstRange(of: "-----END ".utf8) {
+                kept += part[endMarker.upperBound...]
+            } else {
+                kept += part
+            }
         }
-    }
-
-    /// Each line of a log has another one.
-    private static func isTime(_ word: ArraySlice<UInt8>) -> Bool {
-        word.contains(UInt8(ascii: ":")) && word.allSatisfy("0123456789-:.,+/[]TZ".utf8.contains)
+        return kept
     }
 
     /// Reverses the escapes of URLs and JSON strings, and removes the colors of a terminal.
     private static func unescaped(_ bytes: [UInt8]) -> [UInt8] {
         var plain: [UInt8] = []
         var rest: ArraySlice<UInt8> = bytes[...]
-        func hex(after count: Int) -> UInt8? {
-            UInt8(String(decoding: rest.dropFirst(count).prefix(2), as: UTF8.self), radix: 16)
-        }
-        while var byte: UInt8 = rest.popFirst() {
-            if byte == UInt8(ascii: "%"), let value: UInt8 = hex(after: 0) {
-                byte = value
-                rest = rest.dropFirst(2)
-            } else if byte == UInt8(ascii: "\\"), rest.starts(with: "u00".utf8), let value: UInt8 = hex(after: 3) {
-                byte = value
-                rest = rest.dropFirst(5)
-            } else if byte == UInt8(ascii: "\\"), let next: UInt8 = rest.first, "nrt/".utf8.contains(next) {
-                byte = next == UInt8(ascii: "/") ? next : 0x20
-                rest = rest.dropFirst()
-            }
-            if byte == 0x1B {
+        while let byte: UInt8 = takeUnescapedByte(from: &rest) {
+            if byte == asciiEscape {
+                // A color sequence such as `[1;31m` has parameters and one final character.
                 rest = rest.drop(while: "[0123456789;".utf8.contains).dropFirst()
             } else {
                 plain.append(byte)
             }
         }
         return plain
+    }
+
+    /// Removes one byte or one escape sequence, and returns the byte that it stands for. `\n`, `\r` and `\t` become a
+    /// space.
+    private static func takeUnescapedByte(from rest: inout ArraySlice<UInt8>) -> UInt8? {
+        guard let byte: UInt8 = rest.popFirst() else { return nil }
+        if byte == UInt8(ascii: "%"), let value: UInt8 = hexByte(startOf: rest) {
+            rest = rest.dropFirst(2)
+            return value
+        }
+        guard byte == UInt8(ascii: "\\") else { return byte }
+        if rest.starts(with: "u00".utf8), let value: UInt8 = hexByte(startOf: rest.dropFirst(3)) {
+            rest = rest.dropFirst(5)
+            return value
+        }
+        if let escaped: UInt8 = rest.first, "nrt/".utf8.contains(escaped) {
+            rest = rest.dropFirst()
+            return escaped == UInt8(ascii: "/") ? escaped : space
+        }
+        return byte
+    }
+
+    private static func hexByte(startOf text: ArraySlice<UInt8>) -> UInt8? {
+        UInt8(String(decoding: text.prefix(2), as: UTF8.self), radix: 16)
     }
 }

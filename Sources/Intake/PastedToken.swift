@@ -13,17 +13,20 @@ package enum PastedToken {
     }
 
     /// Longer input is not searched for a token.
-    private static let textBytesMax = 256 << 10
+    private static let textBytesMax: Int = 256 << 10
     /// The maximum number of lines that a token may be wrapped into.
-    private static let piecesMax = 400
+    private static let piecesMax: Int = 400
     /// The maximum number of candidates to check across all start positions. It bounds the time spent on input that
     /// consists only of token prefixes.
-    package static let triesMax = 2_000
+    package static let triesMax: Int = 2_000
+    /// Both kinds of token start with a JSON object in base64. This is how `{"` and a letter begin in that encoding.
+    static let encodedObjectPrefix: String = "eyJ"
 
     /// Returns the compact JWS or the API key in the text. If there is none, returns the trimmed text, which may be a token's name.
     package static func jws(in text: String) throws(Flaw) -> String {
         if let token: String = try find(in: text, isWhole: isWholeJWS) { return token }
-        let keys = Set<String>(text.utf8.count <= textBytesMax ? APIKeyText.all(in: PlainText.visible(text)) : [])
+        guard text.utf8.count <= textBytesMax else { return PlainText.trimmed(text) }
+        let keys = Set<String>(APIKeyText.all(in: PlainText.visible(text)))
         guard keys.count <= 1 else { throw .several(keys.count) }
         return keys.first ?? PlainText.trimmed(text)
     }
@@ -31,23 +34,26 @@ package enum PastedToken {
     /// Returns a join or enrollment token in its original encoding together with its decoded JSON, or nil if there is
     /// none.
     package static func object(in text: String) throws(Flaw) -> (text: String, object: JSON)? {
-        let found = try find(in: text) { object(ofToken: $0) != nil }
-        return found.flatMap { found in object(ofToken: found).map { (standard(found), $0) } }
+        let token: String? = try find(in: text) { object(ofToken: $0) != nil }
+        guard let token, let object = object(ofToken: token) else { return nil }
+        return (standardBase64(token), object)
     }
 
     /// Like `object(in:)`, but for untrusted input. It only removes whitespace, and then makes one attempt to parse the
     /// whole text.
     package static func object(sent text: String) -> (text: String, object: JSON)? {
         let joined = text.filter { !$0.isWhitespace }
-        return object(ofToken: joined).map { (standard(joined), $0) }
+        guard let object = object(ofToken: joined) else { return nil }
+        return (standardBase64(joined), object)
     }
 
     /// Returns true if the text contains a complete token of either kind, so that no more input is needed.
     package static func isWhole(in text: String) -> Bool {
         do throws(Flaw) {
-            return try find(in: text) { isWholeJWS($0) || object(ofToken: $0) != nil } != nil
-                || !APIKeyText.all(in: text).isEmpty
+            let token: String? = try find(in: text) { isWholeJWS($0) || object(ofToken: $0) != nil }
+            return token != nil || !APIKeyText.all(in: text).isEmpty
         } catch {
+            // The text has several complete tokens.
             return true
         }
     }
@@ -57,12 +63,16 @@ package enum PastedToken {
     /// A complete JWS has three parts. The signature length of its algorithm determines where it ends.
     private static func isWholeJWS(_ text: String) -> Bool {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
-        guard parts.count == 3, text.allSatisfy({ isTokenCharacter($0) && !"+/=".contains($0) }),
-            let header = Base64URL.decode(String(parts[0])).flatMap({ try? JSON(parsing: $0) }),
+        guard parts.count == 3, text.allSatisfy(isJWSCharacter) else { return false }
+        guard let headerBytes = Base64URL.decode(String(parts[0])), let header = try? JSON(parsing: headerBytes),
             let algorithm = header["alg"]?.stringValue
         else { return false }
-        let count = parts[2].utf8.count
-        return switch algorithm {
+        return isSignatureLength(parts[2].utf8.count, of: algorithm)
+    }
+
+    /// - Parameter count: The number of base64url characters.
+    private static func isSignatureLength(_ count: Int, of algorithm: String) -> Bool {
+        switch algorithm {
         case "HS256": count == 43
         case "HS384": count == 64
         case "HS512", "ES256", "EdDSA", "Ed25519": count == 86
@@ -73,21 +83,30 @@ package enum PastedToken {
         }
     }
 
+    /// Decodes a join or enrollment token, which is a JSON object with a `secret`.
     private static func object(ofToken text: String) -> JSON? {
-        guard let json = Base64.decode(standard(text)).flatMap({ try? JSON(parsing: $0) }),
-            json["secret"]?.stringValue != nil
-        else { return nil }
+        guard let bytes = Base64.decode(standardBase64(text)), let json = try? JSON(parsing: bytes) else { return nil }
+        guard json["secret"]?.stringValue != nil else { return nil }
         return json
     }
 
     /// Restores standard base64. Mail clients and address bars replace `+` and `/`, and drop the padding.
-    private static func standard(_ text: String) -> String {
-        let digits = text.filter { $0 != "=" }.map { $0 == "-" ? "+" : $0 == "_" ? "/" : $0 }
-        return String(digits) + String(repeating: "=", count: (4 - digits.count % 4) % 4)
+    private static func standardBase64(_ text: String) -> String {
+        let digits: [Character] = text.compactMap { character in
+            switch character {
+            case "=": nil
+            case "-": "+"
+            case "_": "/"
+            default: character
+            }
+        }
+        let paddingCount: Int = (4 - digits.count % 4) % 4
+        return String(digits) + String(repeating: "=", count: paddingCount)
     }
 
     // MARK: - Searching
 
+    /// Returns the only token in the text that `isWhole` accepts, or nil if there is none.
     private static func find(in text: String, isWhole: (String) -> Bool) throws(Flaw) -> String? {
         guard text.utf8.count <= textBytesMax else { return nil }
         let trimmed = PlainText.trimmed(text)
@@ -99,9 +118,11 @@ package enum PastedToken {
 
     /// The tokens of both kinds, even if they are wrapped. The number of attempts grows with the size of the text.
     static func wrapped(in text: String) -> Set<String> {
-        guard text.utf8.contains("eyJ".utf8) else { return [] }
-        return all(in: text, triesMax: triesMax + text.utf8.count / 256) {
-            isWholeJWS($0) || !$0.utf8.contains(UInt8(ascii: ".")) && object(ofToken: $0) != nil
+        guard text.utf8.contains(encodedObjectPrefix.utf8) else { return [] }
+        return all(in: text, triesMax: triesMax + text.utf8.count / 256) { candidate in
+            if isWholeJWS(candidate) { return true }
+            let couldBeBase64: Bool = !candidate.utf8.contains(UInt8(ascii: "."))
+            return couldBeBase64 && object(ofToken: candidate) != nil
         }
     }
 
@@ -112,16 +133,19 @@ package enum PastedToken {
         var index = 0
         var triesLeft = triesMax
         while index < pieces.count, triesLeft > 0 {
-            guard let start = pieces[index].text.firstRange(of: "eyJ")?.lowerBound,
-                let (token, next) = token(from: start, in: pieces, index, isWhole, &triesLeft)
-            else {
+            if let match = shortestToken(in: pieces, from: index, triesLeft: &triesLeft, isWhole: isWhole) {
+                found.insert(match.token)
+                index = match.nextPieceIndex
+            } else {
                 index += 1
-                continue
             }
-            found.insert(token)
-            index = next
         }
         return found
+    }
+
+    private struct Match {
+        let token: String
+        let nextPieceIndex: Int
     }
 
     /// A run of token characters. `continues` is true if only whitespace or line-wrapping marks separate it from the
@@ -139,19 +163,18 @@ package enum PastedToken {
             rest = rest.dropFirst(between.count)
             let piece = rest.prefix(while: isTokenCharacter)
             rest = rest.dropFirst(piece.count)
-            // Quoted email lines start with an angle bracket, and continued shell lines end with a backslash.
-            let continues =
-                !pieces.isEmpty && between.allSatisfy { $0.isWhitespace || $0 == ">" || $0 == "\\" || $0 == "|" }
+            let continues = !pieces.isEmpty && between.allSatisfy(isWrappingMark)
             if !piece.isEmpty { pieces.append(Piece(text: piece, continues: continues)) }
         }
         return pieces
     }
 
-    /// Returns the shortest complete token that begins at `start`, and the index of the next piece.
-    private static func token(
-        from start: Substring.Index, in pieces: [Piece], _ first: Int, _ isWhole: (String) -> Bool,
-        _ triesLeft: inout Int
-    ) -> (String, Int)? {
+    /// Returns the shortest complete token that begins in the piece at index `first`. Each piece that is added to the
+    /// candidate uses up one try.
+    private static func shortestToken(
+        in pieces: [Piece], from first: Int, triesLeft: inout Int, isWhole: (String) -> Bool
+    ) -> Match? {
+        guard let start = pieces[first].text.firstRange(of: encodedObjectPrefix)?.lowerBound else { return nil }
         var token = ""
         for index in first..<min(pieces.count, first + piecesMax) {
             guard triesLeft > 0, index == first || pieces[index].continues else { return nil }
@@ -160,10 +183,20 @@ package enum PastedToken {
             token += piece.filter { $0 != "=" }
             guard token.utf8.count <= 2 * JWSCompact.bytesMax else { return nil }
             // Ignore a period that ends the sentence.
-            let sentence = token.hasSuffix(".") ? String(token.dropLast()) : token
-            if isWhole(sentence) { return (sentence, index + 1) }
+            let candidate = token.hasSuffix(".") ? String(token.dropLast()) : token
+            if isWhole(candidate) { return Match(token: candidate, nextPieceIndex: index + 1) }
         }
         return nil
+    }
+
+    /// Quoted email lines start with an angle bracket, and continued shell lines end with a backslash.
+    private static func isWrappingMark(_ character: Character) -> Bool {
+        character.isWhitespace || character == ">" || character == "\\" || character == "|"
+    }
+
+    /// A JWS uses base64url without padding, and periods.
+    private static func isJWSCharacter(_ character: Character) -> Bool {
+        isTokenCharacter(character) && !"+/=".contains(character)
     }
 
     private static func isTokenCharacter(_ character: Character) -> Bool {

@@ -1,30 +1,67 @@
 /// Decodes text and removes artifacts that editors, mail clients and browsers add.
 package enum PlainText {
+    /// The encodings that are recognized.
+    enum Encoding: CaseIterable {
+        case utf8
+        case utf16LittleEndian
+        case utf16BigEndian
+
+        var byteOrderMark: [UInt8] {
+            switch self {
+            case .utf8: [0xEF, 0xBB, 0xBF]
+            case .utf16LittleEndian: [0xFF, 0xFE]
+            case .utf16BigEndian: [0xFE, 0xFF]
+            }
+        }
+
+        /// Returns nil if the bytes do not start with a byte order mark.
+        static func marked(in bytes: [UInt8]) -> Encoding? {
+            allCases.first { bytes.starts(with: $0.byteOrderMark) }
+        }
+
+        /// Guesses the encoding of text without a byte order mark. It is UTF-16 if exactly one of the first two bytes is
+        /// zero.
+        static func guessed(from bytes: [UInt8]) -> Encoding {
+            guard bytes.count >= 2, (bytes[0] == 0) != (bytes[1] == 0) else { return .utf8 }
+            return bytes[1] == 0 ? .utf16LittleEndian : .utf16BigEndian
+        }
+
+        func decode(_ bytes: ArraySlice<UInt8>) -> String {
+            switch self {
+            case .utf8: String(decoding: bytes, as: UTF8.self)
+            case .utf16LittleEndian: PlainText.utf16(bytes, isLittleEndian: true)
+            case .utf16BigEndian: PlainText.utf16(bytes, isLittleEndian: false)
+            }
+        }
+    }
+
     /// Decodes UTF-8 or UTF-16, with or without a byte order mark. Invalid bytes become U+FFFD, which no parser in this
     /// module accepts as part of a value.
     package static func of(_ bytes: [UInt8]) -> String {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return String(decoding: bytes[3...], as: UTF8.self) }
-        if bytes.starts(with: [0xFF, 0xFE]) { return utf16(bytes[2...], isLittleEndian: true) }
-        if bytes.starts(with: [0xFE, 0xFF]) { return utf16(bytes[2...], isLittleEndian: false) }
-        // If exactly one of the first two bytes is zero, the text is UTF-16 without a byte order mark.
-        if bytes.count >= 2, bytes.count.isMultiple(of: 2), (bytes[0] == 0) != (bytes[1] == 0) {
-            return utf16(bytes[...], isLittleEndian: bytes[1] == 0)
+        if let encoding = Encoding.marked(in: bytes) {
+            return encoding.decode(bytes.dropFirst(encoding.byteOrderMark.count))
         }
-        return String(decoding: bytes, as: UTF8.self)
+        let couldBeUTF16: Bool = bytes.count.isMultiple(of: 2)
+        let encoding: Encoding = couldBeUTF16 ? .guessed(from: bytes) : .utf8
+        return encoding.decode(bytes[...])
     }
 
     /// Returns a line that was saved by an editor, without the byte order mark and trailing line breaks. Binary data
     /// and text in a legacy encoding only lose their trailing line breaks.
     package static func line(_ bytes: [UInt8]) -> [UInt8] {
-        func withoutEnd(_ line: [UInt8]) -> [UInt8] {
-            Array(line.prefix((line.lastIndex { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") } ?? -1) + 1))
-        }
-        let line = withoutEnd(Array(of(bytes).utf8))
+        let line = withoutTrailingLineBreaks(Array(of(bytes).utf8))
         // Random bytes decode to control or replacement characters in any encoding.
         let isText = String(decoding: line, as: UTF8.self).unicodeScalars.allSatisfy {
             $0 != "\u{FFFD}" && $0.properties.generalCategory != .control
         }
-        return isText ? line : withoutEnd(bytes)
+        return isText ? line : withoutTrailingLineBreaks(bytes)
+    }
+
+    private static func withoutTrailingLineBreaks(_ line: [UInt8]) -> [UInt8] {
+        guard let last = line.lastIndex(where: { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") }) else {
+            return []
+        }
+        return Array(line[...last])
     }
 
     private static func utf16(_ bytes: ArraySlice<UInt8>, isLittleEndian: Bool) -> String {

@@ -25,7 +25,7 @@ package struct PublicKeyFile: Sendable {
         case none([String])
     }
 
-    package static let keysMax = 64
+    package static let keysMax: Int = 64
 
     package let keys: [Key]
     /// The name of each unusable key, with the reason why it was skipped.
@@ -34,34 +34,21 @@ package struct PublicKeyFile: Sendable {
     package let forOtherUses: [String]
 
     package init(_ bytes: [UInt8]) throws(Flaw) {
-        let text = PlainText.of(bytes)
-        let json: JSON?
-        do throws(JSONError) { json = try JSON(parsing: text) } catch {
-            guard !text.contains("\"kty\"") else { throw .brokenJSON(error) }
-            json = nil
-        }
-        if let json {
+        if let json: JSON = try Self.parsedJSON(bytes) {
             try self.init(json)
-        } else {
-            switch EncodedFile(bytes) {
-            case nil: throw .unreadable
-            case .blocks(let blocks)?: try self.init(blocks)
-            case .der(let der)?:
-                try self.init([
-                    PEM.Block(label: (try? Certificate(der: der)) == nil ? "PUBLIC KEY" : "CERTIFICATE", bytes: der)
-                ])
-            }
+            return
+        }
+        switch EncodedFile(bytes) {
+        case nil: throw .unreadable
+        case .blocks(let blocks)?: try self.init(blocks)
+        case .der(let der)?:
+            let isCertificate: Bool = (try? Certificate(der: der)) != nil
+            try self.init([PEM.Block(label: isCertificate ? "CERTIFICATE" : "PUBLIC KEY", bytes: der)])
         }
     }
 
     package init(_ json: JSON) throws(Flaw) {
-        guard case .object(let object) = json else { throw .unreadable }
-        let elements: [JSON]
-        switch object["keys"] {
-        case .array(let keys)?: elements = keys
-        case nil where object["kty"] != nil: elements = [json]
-        default: throw .unreadable
-        }
+        let elements: [JSON] = try Self.webKeys(in: json)
         guard elements.count <= JWKSet.keysCountMax else { throw .tooMany(elements.count) }
         var found: [Key] = []
         var leftOut: [String] = []
@@ -75,12 +62,12 @@ package struct PublicKeyFile: Sendable {
             do throws(JWKError) {
                 found.append(try Self.key(PublishedJWK.normalized(element)))
             } catch {
-                leftOut.append(
-                    "\(name): \(element["kty"] == "oct" ? "a shared secret (\"oct\") is not accepted, because anyone who can verify tokens with it can also forge them" : "\(error)")"
-                )
+                let isSharedSecret: Bool = element["kty"] == "oct"
+                let reason: String = isSharedSecret ? Self.sharedSecretReason : "\(error)"
+                leftOut.append("\(name): \(reason)")
             }
         }
-        try self.init(found, leftOut, forOtherUses)
+        try self.init(found: found, leftOut: leftOut, forOtherUses: forOtherUses)
     }
 
     private init(_ blocks: [PEM.Block]) throws(Flaw) {
@@ -89,32 +76,60 @@ package struct PublicKeyFile: Sendable {
         for (position, block) in blocks.enumerated() {
             guard !block.label.hasSuffix("PRIVATE KEY") else { throw .holdsPrivateKey }
             do throws(CryptoError) {
-                let key: PublicKey
-                switch block.label {
-                case "PUBLIC KEY": key = try PublicKey(spki: block.bytes)
-                case "RSA PUBLIC KEY": key = try PublicKey(spki: Self.spki(ofRSA: block.bytes))
-                case "CERTIFICATE": key = try Certificate(der: block.bytes).publicKey
-                default: throw .unsupported(.publicKey)
-                }
-                guard JWSAlgorithm.only(for: key.type) != nil || JWSAlgorithm.rs256.fits(key.type) else {
-                    throw .unsupported(.publicKey)
-                }
-                let thumbprint = block.label == "CERTIFICATE" ? Base64URL.encode(SHA256.hash(block.bytes)) : nil
-                found.append(
-                    Key(keyID: nil, algorithm: .only(for: key.type), publicKey: key, sha256Thumbprint: thumbprint))
+                found.append(try Self.key(block))
             } catch {
                 leftOut.append("key \(position + 1): \(error)")
             }
         }
-        try self.init(found, leftOut)
+        try self.init(found: found, leftOut: leftOut, forOtherUses: [])
     }
 
-    private init(_ found: [Key], _ leftOut: [String], _ forOtherUses: [String] = []) throws(Flaw) {
-        keys = found.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    private init(found: [Key], leftOut: [String], forOtherUses: [String]) throws(Flaw) {
+        var distinct: [Key] = []
+        for key in found where !distinct.contains(key) { distinct.append(key) }
+        keys = distinct
         self.leftOut = leftOut
         self.forOtherUses = forOtherUses
         guard !keys.isEmpty else { throw .none(leftOut + forOtherUses) }
         guard keys.count <= Self.keysMax else { throw .tooMany(keys.count) }
+    }
+
+    private static let sharedSecretReason: String =
+        "a shared secret (\"oct\") is not accepted, because anyone who can verify tokens with it can also forge them"
+
+    /// Returns nil if the input is not JSON. Input that mentions `"kty"` is meant as a JWK, so its error is reported.
+    private static func parsedJSON(_ bytes: [UInt8]) throws(Flaw) -> JSON? {
+        let text = PlainText.of(bytes)
+        do throws(JSONError) {
+            return .some(try JSON(parsing: text))
+        } catch {
+            guard !text.contains("\"kty\"") else { throw .brokenJSON(error) }
+            return .none
+        }
+    }
+
+    /// Returns the elements of a JWKS, or a single JWK as the only element.
+    private static func webKeys(in json: JSON) throws(Flaw) -> [JSON] {
+        guard case .object(let object) = json else { throw .unreadable }
+        switch object["keys"] {
+        case .array(let keys)?: return keys
+        case nil where object["kty"] != nil: return [json]
+        default: throw .unreadable
+        }
+    }
+
+    private static func key(_ block: PEM.Block) throws(CryptoError) -> Key {
+        let key: PublicKey
+        switch block.label {
+        case "PUBLIC KEY": key = try PublicKey(spki: block.bytes)
+        case "RSA PUBLIC KEY": key = try PublicKey(spki: spki(ofRSA: block.bytes))
+        case "CERTIFICATE": key = try Certificate(der: block.bytes).publicKey
+        default: throw .unsupported(.publicKey)
+        }
+        let algorithm: JWSAlgorithm? = .only(for: key.type)
+        guard algorithm != nil || JWSAlgorithm.rs256.fits(key.type) else { throw .unsupported(.publicKey) }
+        let thumbprint = block.label == "CERTIFICATE" ? Base64URL.encode(SHA256.hash(block.bytes)) : nil
+        return Key(keyID: nil, algorithm: algorithm, publicKey: key, sha256Thumbprint: thumbprint)
     }
 
     private static func key(_ json: JSON) throws(JWKError) -> Key {
@@ -138,17 +153,22 @@ package struct PublicKeyFile: Sendable {
 
     /// Wraps an RSAPublicKey (RFC 8017 §A.1.1) in a SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
     private static func spki(ofRSA key: [UInt8]) -> [UInt8] {
-        func tagged(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
-            let count = content.count
-            return [tag]
-                + (count < 0x80
-                    ? [UInt8(count)] : [0x82, UInt8(truncatingIfNeeded: count >> 8), UInt8(truncatingIfNeeded: count)])
-                + content
-        }
+        let sequenceTag: UInt8 = 0x30
+        let bitStringTag: UInt8 = 0x03
+        // The AlgorithmIdentifier of rsaEncryption (1.2.840.113549.1.1.1), with NULL parameters.
         let algorithm: [UInt8] = [
             0x30, 0x0D, 0x06, 0x09, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 0x01, 0x01, 0x01, 0x05, 0x00,
         ]
-        return tagged(0x30, algorithm + tagged(0x03, [0] + key))
+        let unusedBitCount: UInt8 = 0
+        let subjectPublicKey: [UInt8] = derElement(tag: bitStringTag, content: [unusedBitCount] + key)
+        return derElement(tag: sequenceTag, content: algorithm + subjectPublicKey)
+    }
+
+    /// Writes the length in short form, or else in long form with two bytes.
+    private static func derElement(tag: UInt8, content: [UInt8]) -> [UInt8] {
+        let count: Int = content.count
+        if count < 0x80 { return [tag, UInt8(count)] + content }
+        return [tag, 0x82, UInt8(truncatingIfNeeded: count >> 8), UInt8(truncatingIfNeeded: count)] + content
     }
 }
 
@@ -159,7 +179,9 @@ extension PublicKeyFile {
 
 extension PublicKeyFile.Key {
     package var json: JSON? {
-        guard case .object(var object)? = (try? JWK(publicKey, algorithm: algorithm ?? .rs256, keyID: keyID))?.json
+        // A JWK needs an algorithm, so RS256 is a placeholder that is removed again.
+        guard let jwk = try? JWK(publicKey, algorithm: algorithm ?? .rs256, keyID: keyID),
+            case .object(var object) = jwk.json
         else { return nil }
         if algorithm == nil { object["alg"] = nil }
         if keyID == nil { object["kid"] = nil }

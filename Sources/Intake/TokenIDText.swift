@@ -4,7 +4,7 @@
 /// These checks of the format prevent a revocation that succeeds and matches no token.
 package enum TokenIDText {
     /// Limits the work for a line that consists only of markup.
-    package static let layersMax = 8
+    package static let layersMax: Int = 8
 
     /// Whether the text has the format of the IDs that Credence assigns: 16 or 32 bytes in base64url.
     package static func isStandard(_ text: String) -> Bool { isStandard(bytes: text.utf8) }
@@ -40,13 +40,17 @@ package enum TokenIDText {
         ("“", "”"), ("‘", "’"), ("„", "“"), ("«", "»"),
     ]
 
+    /// Removes one trailing separator, list marker or pair of enclosing marks. Returns nil if there is none.
     private static func withoutOuterLayer(_ text: Substring) -> Substring? {
         guard let first = text.first, let last = text.last else { return nil }
         if last == "," || last == ";" { return text.dropLast() }
-        if "-*+•>".contains(first), text.dropFirst().first == " " { return text.dropFirst(2) }
+        let hasBullet: Bool = "-*+•>".contains(first) && text.dropFirst().first == " "
+        if hasBullet { return text.dropFirst(2) }
         let number = text.prefix { $0.isASCII && $0.isNumber }
-        if !number.isEmpty, text.dropFirst(number.count).hasPrefix(". ") { return text.dropFirst(number.count + 2) }
-        if text.count > 1, pairs.contains(where: { $0 == (first, last) }) { return text.dropFirst().dropLast() }
+        let isNumberedItem: Bool = !number.isEmpty && text.dropFirst(number.count).hasPrefix(". ")
+        if isNumberedItem { return text.dropFirst(number.count + 2) }
+        let isEnclosed: Bool = text.count > 1 && pairs.contains { $0.open == first && $0.close == last }
+        if isEnclosed { return text.dropFirst().dropLast() }
         // Spreadsheets mark a cell as text with a leading apostrophe.
         return first == "'" ? text.dropFirst() : nil
     }
