@@ -11,6 +11,7 @@ package enum OverduePolicy: String, Sendable, Hashable, CaseIterable, FieldValue
 
 /// A trusted client CA. Its validity period, constraints and key are in `certificate` and are checked on each use.
 package struct AuthorityRecord: Sendable, Equatable {
+    /// The certificate and the current settings. They have the same fields as the change that adds a CA.
     var authority = NewAuthority()
     package var createdAt: Int64 = 0
     package var createdBy = ""
@@ -45,5 +46,15 @@ extension AuthorityRecord: TableRow {
         visit("created_by", &createdBy)
         visit("trace", &trace, absent: IssuanceTrace())
         visit("version", &version)
+    }
+}
+
+extension Step {
+    /// Returns the trusted CA with this fingerprint, or rejects the command.
+    func authority(_ fingerprint: String) throws(CommandRefusal) -> AuthorityRecord {
+        guard let record = state.authorities[fingerprint] else {
+            throw CommandRefusal(.authorityUnknown, "Authority not found")
+        }
+        return record
     }
 }

@@ -25,20 +25,19 @@ package struct BeginRevocationList: AppliedChange {
 
     /// A CA has at most one upload in progress. A new upload replaces an abandoned one.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard step.state.authorities[authority] != nil else { throw RemoveAuthority.noSuchAuthority }
-        try step.checkFollows(contents, of: authority)
+        _ = try step.authority(authority)
+        try step.checkIsNotOlder(contents, thanListOf: authority)
         step.forgetLists { $0.authority == authority && !$0.isInForce }
-        let held = step.state.revocationLists.values.reduce(0) { $0 + $1.contents.count }
-        guard held + contents.count <= Int64(StateLimits.revokedSerialsTotalMax) else {
+        let storedSerialsCount: Int64 = step.state.revocationLists.values.reduce(0) { $0 + $1.contents.count }
+        guard storedSerialsCount + contents.count <= Int64(StateLimits.revokedSerialsTotalMax) else {
             throw CommandRefusal(
                 .limitReached,
                 "the lists held, and those on their way, may have \(StateLimits.revokedSerialsTotalMax) serial numbers together"
             )
         }
-        step.put(
-            RevocationListRecord(
-                index: step.index, authority: authority, contents: contents, changedAt: step.now, createdBy: step.author
-            ))
-        return step.done(RevocationListRecord.id(step.index))
+        let record = RevocationListRecord(
+            index: step.index, authority: authority, contents: contents, changedAt: step.now, createdBy: step.author)
+        step.put(record)
+        return step.done(record.id)
     }
 }

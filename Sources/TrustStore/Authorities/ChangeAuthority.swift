@@ -47,16 +47,18 @@ package struct ChangeAuthority: AppliedChange, ConditionalChange {
         visit("expected_version", &expectedVersion, since: Self.conditionLevel)
     }
 
+    /// Whether the CA's clients may have lost access. Any change of the CRL's source or policy counts.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         guard let old = before.authorities[fingerprint], let new = after.authorities[fingerprint] else { return false }
-        return new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
-            || new.overdue != old.overdue || new.listURL != old.listURL
+        let losesProjects = new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+        let changesRevocationChecks = new.overdue != old.overdue || new.listURL != old.listURL
+        return losesProjects || changesRevocationChecks
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard let former = step.state.authorities[fingerprint] else { throw RemoveAuthority.noSuchAuthority }
+        let former = try step.authority(fingerprint)
         try checkVersion(former.version)
         var record = former
         record.authority.name = name ?? former.name

@@ -9,66 +9,90 @@ package enum ClusterListDelay: Sendable, Equatable {
     case behind
 
     package static let graceSeconds: Int64 = 10
-    /// More than one entry takes in the CRLs of the current and the previous CA together.
+    /// An upper bound for the size of one entry, in the CRLs of the current and the previous CA together.
     private static let entryBytesMax: Int = 100
 
-    /// The leader publishes the oldest revocations first, so the newest one of a period stands for all of them.
+    /// The leader publishes the oldest revocations first, so it is enough to check the newest one of a period.
     package init(in state: TrustState, at now: Int64) {
         if !state.listsNewestRevocation(through: now - Self.graceSeconds) {
             self = .behind
+        } else if !state.listsNewestRevocation(through: .max) {
+            self = .pending
         } else {
-            self = state.listsNewestRevocation(through: .max) ? .current : .pending
+            self = .current
         }
     }
 
-    /// Whether the CRL is behind, or lacks a removed certificate. This reads every removal, so it is not for a loop.
+    /// Whether the CRL is behind, or lacks a removed certificate. This reads every removal, so do not call it in a
+    /// loop.
     package static func lacksEntries(in state: TrustState, at now: Int64) -> Bool {
-        ClusterListDelay(in: state, at: now) == .behind
-            || state.certificateRevocations(through: now - graceSeconds).contains { revocation in
-                guard case .formerCertificate = revocation.target else { return false }
-                return state.lists(revocation) == false
-            }
+        if ClusterListDelay(in: state, at: now) == .behind { return true }
+        return state.certificateRevocations(through: now - graceSeconds).contains { revocation in
+            guard case .formerCertificate = revocation.target else { return false }
+            return state.listing(of: revocation) == .missing
+        }
     }
 
     /// The warning for a caller that revokes or removes a certificate of the cluster CA. Nil if the CRL will list it
     /// within seconds.
     package static func warning(in state: TrustState, at now: Int64) -> String? {
-        let isLimited: Bool = !state.supports(.clusterListRevisions)
-        let isFull: Bool =
-            isLimited && (state.clusterList?.byteCount ?? 0) + entryBytesMax > StateLimits.clusterListBytesMax
+        let isFull = isListFull(in: state)
         guard isFull || ClusterListDelay(in: state, at: now) == .behind else { return nil }
         return
             "The cluster's CRL is \(isFull ? "full" : "behind"), so other software may still accept this certificate. "
             + advice(in: state)
     }
 
+    /// What an operator should do about a CRL that is full or behind.
     package static func advice(in state: TrustState) -> String {
-        !state.supports(.clusterListRevisions)
-            ? "Upgrade every member to version 0.6.0 or later." : "Check the leader's log for the reason."
+        guard state.supports(.clusterListRevisions) else { return "Upgrade every member to version 0.6.0 or later." }
+        return "Check the leader's log for the reason."
+    }
+
+    /// Whether one more entry may not fit. Without revisions, the whole CRL must fit in one log entry.
+    private static func isListFull(in state: TrustState) -> Bool {
+        guard !state.supports(.clusterListRevisions) else { return false }
+        let byteCount = state.clusterList?.byteCount ?? 0
+        return byteCount + entryBytesMax > StateLimits.clusterListBytesMax
     }
 }
 
+/// Whether the cluster's CRL reflects one revocation.
+private enum RevocationListing {
+    case listed
+    case missing
+    /// The revocation covers no certificate of the cluster CA, so it does not belong in the CRL.
+    case notApplicable
+}
+
 extension TrustState {
-    /// Whether the CRL lists the last certificate of the cluster CA that was revoked up to this second, if there is one.
+    /// Whether the CRL lists the last certificate of the cluster CA that was revoked up to this second. True if
+    /// there is no such certificate.
     fileprivate func listsNewestRevocation(through time: Int64) -> Bool {
         guard !issuedCertificates.isEmpty else { return true }
         for revocation in certificateRevocations(through: time) {
             // A leader of an earlier version skips removals, so they say nothing about other revocations.
             if case .formerCertificate = revocation.target, !supports(.clusterListRevisions) { continue }
-            if let isListed: Bool = lists(revocation) { return isListed }
+            switch listing(of: revocation) {
+            case .listed: return true
+            case .missing: return false
+            case .notApplicable: continue
+            }
         }
         return true
     }
 
-    /// Nil if the revocation does not belong in the CRL.
-    fileprivate func lists(_ revocation: BroadRevocationRecord) -> Bool? {
-        guard let serial: [UInt8] = issuedCertificates(endedBy: revocation).first?.serial else { return nil }
-        guard let clusterList else { return false }
-        return clusterList.layout == nil ? clusterList.der.contains(serial) : hasClusterListEntry(serial: serial)
+    fileprivate func listing(of revocation: BroadRevocationRecord) -> RevocationListing {
+        guard let serial = issuedCertificates(endedBy: revocation).first?.serial else { return .notApplicable }
+        guard let clusterList else { return .missing }
+        // A CRL without a layout has its entries in its DER.
+        let isListed =
+            clusterList.layout == nil ? clusterList.der.contains(serial) : hasClusterListEntry(serial: serial)
+        return isListed ? .listed : .missing
     }
 
-    /// The client certificates of the cluster CA that a revocation or a removal adds to its CRL. Revoking any certificate
-    /// of a renewed entry revokes all of its unexpired ones.
+    /// The client certificates of the cluster CA that a revocation or a removal adds to its CRL. Revoking any
+    /// certificate of a renewed entry revokes all of its unexpired ones.
     package func issuedCertificates(endedBy revocation: BroadRevocationRecord) -> [IssuedCertificateRecord] {
         var fingerprints: [String]
         switch revocation.target {

@@ -24,9 +24,5 @@ extension ClusterListEntry: TableRow {
         visit("revoked_at", &revokedAt, .time)
     }
 
-    func checkWhole() throws(CommandRefusal) {
-        guard (1...RevokedSerialsRecord.lengthMax).contains(serial.count) else {
-            throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
-        }
-    }
+    func checkWhole() throws(CommandRefusal) { try Check.serial(serial) }
 }

@@ -11,6 +11,7 @@ package struct ClusterListRecord: AppliedChange {
     package var nextUpdateAt: Int64 = 0
     /// A hash of the revoked entries. The leader uses it to detect that the CRL is out of date.
     package var hash: [UInt8] = []
+    /// The number of revoked certificates in the CRL.
     package var count: Int64 = 0
     package var der: [UInt8] = []
     /// The same CRL signed by the previous CA, during the overlap of a CA rotation.
@@ -34,7 +35,18 @@ package struct ClusterListRecord: AppliedChange {
     }
 
     /// The size of the CRL for quotas and for the doctor.
-    var usedBytes: Int { layout.map { Int($0.byteCount) } ?? byteCount }
+    var usedBytes: Int {
+        guard let layout else { return byteCount }
+        return Int(layout.byteCount)
+    }
+
+    /// Whether there is a layout with exactly one offset for each CRL, and each offset is within its CRL.
+    var hasValidLayout: Bool {
+        guard let layout, layout.offset <= der.count else { return false }
+        guard let formerDER else { return layout.formerOffset == nil }
+        guard let formerOffset = layout.formerOffset else { return false }
+        return formerOffset <= formerDER.count
+    }
 
     /// The size of `der` and `formerDER`, which must fit in one log entry.
     package var byteCount: Int { der.count + (formerDER?.count ?? 0) }
@@ -65,11 +77,12 @@ package struct ClusterListRecord: AppliedChange {
 
     /// Two leaders may concurrently sign CRLs with the same number. Only the first one to be applied is accepted.
     func publish(in step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let held = step.state.clusterList
-        guard number == (held?.number ?? 0) + 1, thisUpdateAt >= held?.thisUpdateAt ?? 0 else {
+        let currentNumber = step.state.clusterList?.number ?? 0
+        let currentUpdateAt = step.state.clusterList?.thisUpdateAt ?? 0
+        guard number == currentNumber + 1, thisUpdateAt >= currentUpdateAt else {
             throw CommandRefusal(
                 .revocationListOlder,
-                "the cluster's CRL has number \(held?.number ?? 0), and only the next one follows it")
+                "the cluster's CRL has number \(currentNumber), and only the next one follows it")
         }
         step.put(self)
         return step.done(String(number))

@@ -13,6 +13,7 @@ package struct CommitRevocationList: AppliedChange {
 
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key, shown: "list") }
 
+    /// Whether the active CRL of any CA has changed.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         before.authorities.keys.contains {
             before.revocationList(ofAuthority: $0) != after.revocationList(ofAuthority: $0)
@@ -24,10 +25,11 @@ package struct CommitRevocationList: AppliedChange {
     /// The new CRL replaces the previous one atomically, at this log entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var list = try step.pendingList(id)
-        guard (step.state.revokedSerials[id]?.count ?? 0) == list.contents.count else {
+        let uploadedCount = step.state.revokedSerials[id]?.count ?? 0
+        guard uploadedCount == list.contents.count else {
             throw .invalid("list", "has not come whole")
         }
-        try step.checkFollows(list.contents, of: list.authority)
+        try step.checkIsNotOlder(list.contents, thanListOf: list.authority)
         step.forgetLists { $0.authority == list.authority && $0.isInForce }
         list.isInForce = true
         list.changedAt = step.now

@@ -64,9 +64,9 @@ package struct NewAuthority: AppliedChange {
         }
         // The cluster CA signs the certificates of current and removed members, which must not become clients. Each
         // client certificate that it issues has its own entry.
-        guard step.state.cluster?.caCertificate != certificate,
-            step.state.cluster?.formerAuthority?.certificate != certificate
-        else {
+        let cluster = step.state.cluster
+        let isClusterCA = cluster?.caCertificate == certificate || cluster?.formerAuthority?.certificate == certificate
+        guard !isClusterCA else {
             throw .invalid(
                 "certificate",
                 "must not be the cluster's own CA: its members would be clients too; use `credence trust issue`")

@@ -34,6 +34,7 @@ package struct PackedSerials: Sendable, Equatable {
         return .equal
     }
 
+    /// Appends the serial numbers that `other` has at these positions.
     mutating func append(_ positions: Range<Int>, of other: PackedSerials) {
         bytes += other.bytes[positions.lowerBound * length..<positions.upperBound * length]
     }
@@ -42,25 +43,29 @@ package struct PackedSerials: Sendable, Equatable {
     func symmetricDifference(_ toggled: PackedSerials) -> PackedSerials {
         var result = PackedSerials(length: length)
         result.bytes.reserveCapacity(bytes.count + toggled.bytes.count)
-        var copied: Int = 0
+        var nextToCopy = 0
         for position in 0..<toggled.count {
-            let place: Int = (0..<count).partitioningIndex { order(of: $0, and: position, in: toggled) != .before }
-            result.append(copied..<place, of: self)
-            let isRemoved: Bool = place < count && order(of: place, and: position, in: toggled) == .equal
-            if !isRemoved { result.append(position..<position + 1, of: toggled) }
-            copied = isRemoved ? place + 1 : place
+            let insertionPoint = (0..<count).partitioningIndex { order(of: $0, and: position, in: toggled) != .before }
+            result.append(nextToCopy..<insertionPoint, of: self)
+            let isInBoth = insertionPoint < count && order(of: insertionPoint, and: position, in: toggled) == .equal
+            if isInBoth {
+                nextToCopy = insertionPoint + 1
+            } else {
+                result.append(position..<position + 1, of: toggled)
+                nextToCopy = insertionPoint
+            }
         }
-        result.append(copied..<count, of: self)
+        result.append(nextToCopy..<count, of: self)
         return result
     }
 
     /// Divides the serial numbers into the chunks of a CRL, numbered from `first`.
     func chunks(ofList id: String, from first: Int) -> [RevokedSerialsRecord] {
-        let size: Int = chunkCountMax * length
-        return stride(from: 0, to: bytes.count, by: size).enumerated().map { number, start in
-            RevokedSerialsRecord(
-                list: id, sequence: Int64(first + number), length: length,
-                bytes: Array(bytes[start..<min(start + size, bytes.count)]))
+        let chunkBytesMax = chunkCountMax * length
+        return stride(from: 0, to: bytes.count, by: chunkBytesMax).enumerated().map { number, start in
+            let end = min(start + chunkBytesMax, bytes.count)
+            return RevokedSerialsRecord(
+                list: id, sequence: Int64(first + number), length: length, bytes: Array(bytes[start..<end]))
         }
     }
 }
@@ -69,12 +74,12 @@ extension RevokedSerials {
     /// The serial numbers of one length that have these positions. The result is shorter if the CRL has too few.
     func serials(ofLength length: Int, at positions: Range<Int> = 0..<Int.max) -> PackedSerials {
         var found = PackedSerials(length: length)
-        var start: Int = 0
+        var chunkStart = 0
         for chunk in chunks where chunk.length == length {
-            let wanted: Range<Int> = positions.clamped(to: start..<start + chunk.count)
-            let packed = PackedSerials(length: length, bytes: chunk.bytes)
-            found.append(wanted.lowerBound - start..<wanted.upperBound - start, of: packed)
-            start += chunk.count
+            let wanted = positions.clamped(to: chunkStart..<chunkStart + chunk.count)
+            let wantedInChunk = (wanted.lowerBound - chunkStart)..<(wanted.upperBound - chunkStart)
+            found.append(wantedInChunk, of: PackedSerials(length: length, bytes: chunk.bytes))
+            chunkStart += chunk.count
         }
         return found
     }

@@ -1,6 +1,7 @@
 import HashTreeCollections
 package import Raft
 
+/// Removes a trusted client CA and its CRLs.
 package struct RemoveAuthority: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_authority", event: "authority-deleted")
     var facts: ChangeFacts { .removal }
@@ -29,15 +30,12 @@ package struct RemoveAuthority: AppliedChange, ConditionalChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("authorities", fingerprint) }
 
-    /// Also deletes the CA's CRLs.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard let record = step.state.authorities[fingerprint] else { throw Self.noSuchAuthority }
+        let record = try step.authority(fingerprint)
         try checkVersion(record.version)
         step.forgetLists { $0.authority == fingerprint }
         step.remove(AuthorityRecord.self, fingerprint)
         if let name { try step.putRevocation(of: .formerAuthority(name: name)) }
         return step.done(fingerprint)
     }
-
-    static let noSuchAuthority = CommandRefusal(.authorityUnknown, "Authority not found")
 }

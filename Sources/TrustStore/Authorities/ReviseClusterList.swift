@@ -10,8 +10,8 @@ package struct ReviseClusterList: AppliedChange {
 
     var removed: [ClusterListEntry] = []
     var added: [ClusterListEntry] = []
-    /// Nil if the entries are only stored. Members serve a whole CRL from below feature level 6 until enough entries are
-    /// stored to replace it.
+    /// The CRL to publish, or nil if the entries are only stored. Members serve a whole CRL from below feature level 6
+    /// until enough entries are stored to replace it.
     var list: ClusterListRecord?
 
     init() {}
@@ -33,10 +33,7 @@ package struct ReviseClusterList: AppliedChange {
             throw .invalid("added", "must have at most \(Self.changesMax) entries together with removed")
         }
         guard let list else { return }
-        guard let layout = list.layout, layout.offset <= list.der.count,
-            (layout.formerOffset == nil) == (list.formerDER == nil),
-            layout.formerOffset ?? 0 <= list.formerDER?.count ?? 0
-        else { throw .invalid("layout", "must have an offset within each CRL") }
+        guard list.hasValidLayout else { throw .invalid("layout", "must have an offset within each CRL") }
     }
 
     func summarize(to writer: inout RecordWriter) {
@@ -50,6 +47,7 @@ package struct ReviseClusterList: AppliedChange {
         for entry in removed { step.remove(ClusterListEntry.self, entry.key) }
         for entry in added { step.put(entry) }
         let count: Int = step.state[ClusterListEntry.self].count
+        // The entries are already stored, so the check is whether there was room for the last one.
         try step.checkRoom(count - 1, below: StateLimits.clusterListEntriesMax, "entries in the cluster's CRL")
         guard let list else {
             guard step.state.clusterList?.layout == nil else {

@@ -16,10 +16,11 @@ struct ReviseRevokedSerials: AppliedChange {
     var base: String = ""
     /// The length in bytes of every serial number in this change.
     var length: Int64 = 1
-    /// The range of the base, counted among its serial numbers of this length.
+    /// The range that is copied from the active CRL, counted among its serial numbers of this length.
     var start: Int64 = 0
     var count: Int64 = 0
-    /// Packed in ascending order. Those that are in the range are removed, and the others are added.
+    /// The changed serial numbers, packed in ascending order. Those that are in the range are removed, and the others
+    /// are added.
     var toggled: [UInt8] = []
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -34,9 +35,8 @@ struct ReviseRevokedSerials: AppliedChange {
     private var toggledSerials: PackedSerials { PackedSerials(length: Int(length), bytes: toggled) }
 
     func checkWhole() throws(CommandRefusal) {
-        guard toggled.count <= StateLimits.revokedSerialsBytesMax, toggled.count % Int(length) == 0,
-            toggledSerials.isAscending
-        else {
+        let hasValidSize = toggled.count <= StateLimits.revokedSerialsBytesMax && toggled.count % Int(length) == 0
+        guard hasValidSize, toggledSerials.isAscending else {
             throw .invalid(
                 "toggled", "must be at most \(StateLimits.revokedSerialsBytesMax) bytes of ascending serial numbers")
         }
@@ -54,8 +54,9 @@ struct ReviseRevokedSerials: AppliedChange {
         let active: RevokedSerials = step.state.revokedSerials[base] ?? RevokedSerials()
         let copied: PackedSerials = active.serials(ofLength: Int(length), at: Int(start)..<Int(start + count))
         guard copied.count == Int(count) else { throw .invalid("count", "must not reach beyond the active CRL") }
-        let next: Int = step.state.revokedSerials[list]?.chunks.count ?? 0
-        for chunk in copied.symmetricDifference(toggledSerials).chunks(ofList: list, from: next) {
+        let revised = copied.symmetricDifference(toggledSerials)
+        let nextSequence = step.state.revokedSerials[list]?.chunks.count ?? 0
+        for chunk in revised.chunks(ofList: list, from: nextSequence) {
             try chunk.checkFields()
             _ = try chunk.apply(to: &step)
         }

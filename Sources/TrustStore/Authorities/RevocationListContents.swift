@@ -46,28 +46,31 @@ package struct RevocationListContents: Sendable, Equatable, Record {
     }
 
     func checkWhole() throws(CommandRefusal) {
-        if let number {
-            let isHex = number.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x66).contains($0) }
-            guard isHex, (1...Self.numberDigitsMax).contains(number.utf8.count),
-                number == "0" || number.utf8.first != 0x30
-            else {
-                throw .invalid(
-                    "number", "must be 1 to \(Self.numberDigitsMax) lower hexadecimal digits without leading zeros")
-            }
+        if let number, !Self.isValidNumber(number) {
+            throw .invalid(
+                "number", "must be 1 to \(Self.numberDigitsMax) lower hexadecimal digits without leading zeros")
         }
-        guard points.count <= Self.pointsMax, points.allSatisfy({ (1...Self.pointBytesMax).contains($0.utf8.count) })
-        else {
+        let arePointSizesValid = points.allSatisfy { (1...Self.pointBytesMax).contains($0.utf8.count) }
+        guard points.count <= Self.pointsMax, arePointSizesValid else {
             throw .invalid("points", "must be at most \(Self.pointsMax) texts of 1 to \(Self.pointBytesMax) bytes")
         }
     }
 
-    /// Whether this CRL may replace `other`. An older CRL would make revoked certificates valid again.
-    package func mayFollow(_ other: RevocationListContents) -> Bool {
-        guard thisUpdateAt >= other.thisUpdateAt else { return false }
-        guard let former = other.number else { return true }
+    private static func isValidNumber(_ number: String) -> Bool {
+        let isHexadecimal = number.utf8.allSatisfy { "0123456789abcdef".utf8.contains($0) }
+        let hasLeadingZero = number != "0" && number.utf8.first == UInt8(ascii: "0")
+        return isHexadecimal && !hasLeadingZero && (1...numberDigitsMax).contains(number.utf8.count)
+    }
+
+    /// Whether this CRL may replace `previous`. An older CRL would make revoked certificates valid again.
+    package func mayFollow(_ previous: RevocationListContents) -> Bool {
+        guard thisUpdateAt >= previous.thisUpdateAt else { return false }
+        guard let previousNumber = previous.number else { return true }
         guard let number else { return false }
-        let new = Array(number.utf8)
-        let old = Array(former.utf8)
-        return new.count != old.count ? new.count > old.count : !new.lexicographicallyPrecedes(old)
+        // The numbers have no leading zeros, so the longer one is greater.
+        let digits = Array(number.utf8)
+        let previousDigits = Array(previousNumber.utf8)
+        guard digits.count == previousDigits.count else { return digits.count > previousDigits.count }
+        return !digits.lexicographicallyPrecedes(previousDigits)
     }
 }

@@ -10,6 +10,7 @@ package struct RevocationListRecord: Sendable, Equatable {
     /// The fingerprint of the CA that signed the CRL.
     package var authority = ""
     package var contents = RevocationListContents()
+    /// True for the CA's active CRL, and false while the upload is in progress.
     package var isInForce = false
     /// The time of the last log entry that changed this CRL.
     package var changedAt: Int64 = 0

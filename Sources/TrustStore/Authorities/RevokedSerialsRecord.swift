@@ -15,6 +15,7 @@ package struct RevokedSerialsRecord: AppliedChange {
     private var octets: Int64 = 1
     package var bytes: [UInt8] = []
 
+    /// The maximum length of a serial number in bytes.
     package static let lengthMax = 20
 
     init() {}
@@ -31,12 +32,13 @@ package struct RevokedSerialsRecord: AppliedChange {
 
     func serial(at position: Int) -> ArraySlice<UInt8> { bytes[position * length..<(position + 1) * length] }
 
-    /// Whether the serial numbers ascend and follow the last one of `other`. They are ordered by length, then by bytes.
-    func follows(_ other: RevokedSerialsRecord?) -> Bool {
+    /// Whether the serial numbers ascend and follow the last one of the previous chunk. They are ordered by length,
+    /// then by bytes.
+    func follows(_ previous: RevokedSerialsRecord?) -> Bool {
         guard PackedSerials(length: length, bytes: bytes).isAscending else { return false }
-        guard let other else { return true }
-        guard other.length == length else { return other.length < length }
-        return other.serial(at: other.count - 1).lexicographicallyPrecedes(serial(at: 0))
+        guard let previous else { return true }
+        guard previous.length == length else { return previous.length < length }
+        return previous.serial(at: previous.count - 1).lexicographicallyPrecedes(serial(at: 0))
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -49,8 +51,9 @@ package struct RevokedSerialsRecord: AppliedChange {
     }
 
     func checkWhole() throws(CommandRefusal) {
-        guard !bytes.isEmpty, bytes.count <= StateLimits.revokedSerialsBytesMax, length > 0, bytes.count % length == 0
-        else {
+        let hasValidSize = !bytes.isEmpty && bytes.count <= StateLimits.revokedSerialsBytesMax
+        let hasWholeSerials = length > 0 && bytes.count % length == 0
+        guard hasValidSize, hasWholeSerials else {
             throw .invalid(
                 "serials", "must be 1 to \(StateLimits.revokedSerialsBytesMax) bytes, and a multiple of the length")
         }
@@ -62,12 +65,12 @@ package struct RevokedSerialsRecord: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record = try step.pendingList(list)
-        let held = step.state.revokedSerials[list] ?? RevokedSerials()
-        guard sequence == Int64(held.chunks.count) else {
-            throw .invalid("sequence", "must be \(held.chunks.count) now")
+        let uploaded = step.state.revokedSerials[list] ?? RevokedSerials()
+        guard sequence == Int64(uploaded.chunks.count) else {
+            throw .invalid("sequence", "must be \(uploaded.chunks.count) now")
         }
-        guard follows(held.chunks.last) else { throw .invalid("serials", "must be ascending") }
-        guard held.count + count <= record.contents.count else {
+        guard follows(uploaded.chunks.last) else { throw .invalid("serials", "must be ascending") }
+        guard uploaded.count + count <= record.contents.count else {
             throw .invalid("serials", "must be \(record.contents.count) of all chunks together")
         }
         step.put(self)
@@ -81,4 +84,13 @@ extension RevokedSerialsRecord: Row {
     static let collection = StateCollection("revoked_serials")
     var rowKey: String { "\(list)/\(Hex.digits(UInt64(clamping: sequence)))" }
     func put(into state: inout TrustState) { state.revokedSerials[list, default: RevokedSerials()].insert(self) }
+}
+
+extension Check {
+    /// Checks the length of a certificate's serial number, which is in the field `serial`.
+    static func serial(_ serial: [UInt8]) throws(CommandRefusal) {
+        guard (1...RevokedSerialsRecord.lengthMax).contains(serial.count) else {
+            throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
+        }
+    }
 }

@@ -10,16 +10,17 @@ extension Step {
         }
     }
 
-    func checkFollows(_ contents: RevocationListContents, of authority: String) throws(CommandRefusal) {
-        guard let held = state.revocationList(ofAuthority: authority), !contents.mayFollow(held.contents) else {
-            return
-        }
+    /// Rejects a CRL that is older than the CA's active CRL.
+    func checkIsNotOlder(_ contents: RevocationListContents, thanListOf authority: String) throws(CommandRefusal) {
+        guard let active = state.revocationList(ofAuthority: authority) else { return }
+        if contents.mayFollow(active.contents) { return }
         throw CommandRefusal(
             .revocationListOlder,
             "the CRL is older than the one held: number \(contents.number ?? "none") (hexadecimal) and thisUpdate \(contents.thisUpdateAt), "
-                + "held are number \(held.contents.number ?? "none") and \(held.contents.thisUpdateAt)")
+                + "held are number \(active.contents.number ?? "none") and \(active.contents.thisUpdateAt)")
     }
 
+    /// Returns the CRL with this ID if its upload is in progress, or rejects the command.
     func pendingList(_ id: String) throws(CommandRefusal) -> RevocationListRecord {
         guard let list = state.revocationLists[id], !list.isInForce else {
             throw CommandRefusal(
