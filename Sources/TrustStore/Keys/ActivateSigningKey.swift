@@ -33,18 +33,21 @@ package struct ActivateSigningKey: AppliedChange {
             if let earliest = key.activateAfter, step.now < earliest {
                 throw CommandRefusal(.signingKeyTooEarly, "the key may be activated in \(earliest - step.now) s")
             }
-            key.state = .active
-            key.activatedAt = step.now
-            key.tokenSecondsMax = step.state.settings.tokenSecondsMax
+            key.activate(at: step.now, tokenSecondsMax: step.state.settings.tokenSecondsMax)
             step.put(key)
         }
-        // Sorted, because the order of a hash map differs from process to process.
-        let others = step.state.signingKeys.values
-            .filter { $0.algorithm == key.algorithm && $0.state == .active && $0.kid != kid }
-            .sorted { $0.kid < $1.kid }
-        for other in others {
-            step.put(other.retiring(after: max(retiringSeconds, other.tokenSecondsMax), now: step.now))
-        }
+        retireOtherActiveKeys(of: key.algorithm, in: &step)
         return step.done(kid)
+    }
+
+    private func retireOtherActiveKeys(of algorithm: SigningKeyAlgorithm, in step: inout Step) {
+        // Sorted, because the order of a hash map differs from process to process.
+        let replacedKeys = step.state.signingKeys.values
+            .filter { $0.algorithm == algorithm && $0.state == .active && $0.kid != kid }
+            .sorted { $0.kid < $1.kid }
+        for key in replacedKeys {
+            let seconds = max(retiringSeconds, key.tokenSecondsMax)
+            step.put(key.retiring(after: seconds, now: step.now))
+        }
     }
 }

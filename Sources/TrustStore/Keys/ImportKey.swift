@@ -36,14 +36,12 @@ package struct ImportKey: AppliedChange {
     /// Importing an existing secret is not an error and returns the original result. Likewise, if two members create
     /// the cluster's own key concurrently, only one key is stored.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        if let known = step.state.importedKeys[id] ?? (origin == .cluster ? step.state.clusterImportedKey : nil) {
-            return CommandResult(id: known.id, index: known.version)
+        if let existing = existingKey(in: step.state) {
+            return CommandResult(id: existing.id, index: existing.version)
         }
-        guard
-            !step.state.supports(.removedSecrets)
-                || step.state.broadRevocations[RevocationTarget.key(kid: id).name] == nil
-        else {
-            throw CommandRefusal(.secretRevoked)
+        if step.state.supports(.removedSecrets) {
+            let isRevoked = step.state.broadRevocations[RevocationTarget.key(kid: id).name] != nil
+            guard !isRevoked else { throw CommandRefusal(.secretRevoked) }
         }
         try step.checkSealing(sealedSecret)
         try step.checkRoom(step.state.importedKeys.count, below: StateLimits.importedKeysMax, "imported keys")
@@ -52,5 +50,10 @@ package struct ImportKey: AppliedChange {
                 imported: self, createdAt: step.now, createdBy: step.author, trace: step.trace, version: step.index,
                 isFirstImport: step.isFirstImport(of: id)))
         return step.done(id)
+    }
+
+    private func existingKey(in state: TrustState) -> ImportedKeyRecord? {
+        if let sameSecret = state.importedKeys[id] { return sameSecret }
+        return origin == .cluster ? state.clusterImportedKey : nil
     }
 }

@@ -1,10 +1,12 @@
 import HashTreeCollections
 import JOSE
 
+/// Adds a key that signs tokens. The proposer has generated or imported it, and encrypted its private key.
 package struct NewSigningKey: AppliedChange {
     static let kind = ChangeKind("add_signing_key", event: "key-created")
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.key)) }
 
+    /// When the key begins to sign.
     package enum Start: Sendable, Equatable {
         /// The key signs immediately. This is safe at bootstrap, when there is no other member that could lack the key.
         case active
@@ -36,6 +38,7 @@ package struct NewSigningKey: AppliedChange {
         visit("algorithm", &algorithm, shown: true)
         visit("public_key", &publicKey, .blob)
         visit("sealed_private_key", &sealedPrivateKey, .blob)
+        // `start` is stored as two fields. It is rebuilt afterwards, because the visitor may be decoding.
         var isActive = start == .active
         var seconds: Int64? = if case .pending(let seconds) = start { seconds } else { nil }
         visit("active", &isActive)
@@ -66,10 +69,9 @@ package struct NewSigningKey: AppliedChange {
             kid: kid, algorithm: algorithm, publicKey: publicKey, sealedPrivateKey: sealedPrivateKey, createdAt: now)
         switch start {
         case .active:
-            record.state = .active
-            record.activatedAt = now
-            record.tokenSecondsMax = step.state.settings.tokenSecondsMax
-        case .pending(let seconds): record.activateAfter = seconds.map { now + $0 }
+            record.activate(at: now, tokenSecondsMax: step.state.settings.tokenSecondsMax)
+        case .pending(let delaySeconds):
+            if let delaySeconds { record.activateAfter = now + delaySeconds }
         }
         step.put(record)
         return step.done(kid)

@@ -1,5 +1,6 @@
 import HashTreeCollections
 
+/// Deletes an imported secret.
 package struct RemoveImportedKey: AppliedChange {
     static let kind = ChangeKind("remove_imported_key", event: "key-deleted")
     var facts: ChangeFacts { .removal }
@@ -21,6 +22,7 @@ package struct RemoveImportedKey: AppliedChange {
             throw CommandRefusal(.importedKeyUnknown, "no such imported key")
         }
         step.remove(ImportedKeyRecord.self, id)
+        // Remember the secret, unless it is remembered already or the cluster cannot store the record.
         if step.isFirstImport(of: id) { step.put(RemovedSecretRecord(id: id)) }
         return step.done(id)
     }

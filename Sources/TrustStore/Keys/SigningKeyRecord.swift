@@ -58,17 +58,23 @@ extension SigningKeyRecord: TableRow {
 }
 
 extension SigningKeyRecord {
+    mutating func activate(at now: Int64, tokenSecondsMax: Int64) {
+        state = .active
+        activatedAt = now
+        self.tokenSecondsMax = tokenSecondsMax
+    }
+
     /// Returns the key as retiring or retired. It verifies until its existing deadline or `seconds` from now, whichever
     /// is earlier. A pending key has signed nothing, so it is retired immediately.
     func retiring(after seconds: Int64, now: Int64) -> SigningKeyRecord {
         guard state != .retired else { return self }
         var changed = self
-        let end = min(retireAfter ?? Int64.max, now + seconds)
-        changed.retireAfter = end
+        let deadline = min(retireAfter ?? Int64.max, now + seconds)
+        changed.retireAfter = deadline
         changed.retiringAt = retiringAt ?? now
-        if end <= now || state == .pending {
+        if deadline <= now || state == .pending {
             changed.state = .retired
-            changed.retireAfter = min(end, now)
+            changed.retireAfter = min(deadline, now)
             changed.retiredAt = now
         } else {
             changed.state = .retiring

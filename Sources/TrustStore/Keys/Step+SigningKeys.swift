@@ -1,6 +1,7 @@
 import HashTreeCollections
 
 extension Step {
+    /// Returns the signing key, or rejects the command.
     func signingKey(_ kid: String) throws(CommandRefusal) -> SigningKeyRecord {
         guard let key = state.signingKeys[kid] else { throw CommandRefusal(.signingKeyUnknown, "no such signing key") }
         return key
@@ -8,9 +9,9 @@ extension Step {
 
     /// Raises the maximum token lifetime that is recorded for each active key.
     mutating func tokensMayLive(for seconds: Int64) {
-        let keys = state.signingKeys.values.filter { $0.state == .active && $0.tokenSecondsMax < seconds }.sorted {
-            $0.kid < $1.kid
-        }
+        let keys = state.signingKeys.values
+            .filter { $0.state == .active && $0.tokenSecondsMax < seconds }
+            .sorted { $0.kid < $1.kid }
         for key in keys {
             var changed = key
             changed.tokenSecondsMax = seconds
