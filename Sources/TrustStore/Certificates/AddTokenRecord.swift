@@ -1,3 +1,4 @@
+/// An enrollment token that has not been redeemed. Incus calls it a certificate add token.
 package struct AddTokenRecord: Sendable, Equatable {
     var token = NewAddToken()
     package var createdAt: Int64 = 0
@@ -14,7 +15,10 @@ package struct AddTokenRecord: Sendable, Equatable {
     package var expiresAt: Int64? { token.expiresAt }
     package var sealedSecret: [UInt8]? { token.sealedSecret }
 
-    package func isExpired(at now: Int64) -> Bool { expiresAt.map { $0 <= now } ?? false }
+    package func isExpired(at now: Int64) -> Bool {
+        guard let expiresAt else { return false }
+        return expiresAt <= now
+    }
 
     var withoutSecret: Self {
         var record = self

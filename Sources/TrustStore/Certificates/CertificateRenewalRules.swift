@@ -15,12 +15,16 @@ package enum CertificateRenewalRules {
     /// holder of a renewable one must be able to tell its lifetime.
     package static func backdatedSeconds(lifetime: Int64) -> Int64 { min(lifetime / 10, backdatedSecondsMax) }
 
-    /// When a third of the lifetime is left, and the holder should renew.
+    /// The time at which a third of the lifetime is left, and the holder should renew.
     package static func dueAt(notBefore: Int64, notAfter: Int64) -> Int64 {
-        let span = notAfter - notBefore
-        return notAfter - (span - min(span / 11, backdatedSecondsMax)) / 3
+        let validitySeconds = notAfter - notBefore
+        // The validity period includes the backdating. A tenth of the lifetime is an eleventh of their sum.
+        let backdatedSeconds = min(validitySeconds / 11, backdatedSecondsMax)
+        let lifetimeSeconds = validitySeconds - backdatedSeconds
+        return notAfter - lifetimeSeconds / 3
     }
 
+    /// The reason why a certificate cannot be renewed.
     package enum Obstacle: Error, Equatable {
         case unknown, notRenewable, revoked, expired
         /// The role through which the certificate was issued has been removed, or no longer allows it.
@@ -35,44 +39,60 @@ package enum CertificateRenewalRules {
     package static func obstacle(
         to record: TrustedCertificateRecord, on terms: RenewalTerms, in state: TrustState, at now: Int64
     ) -> Obstacle? {
-        var fingerprints = [record.fingerprint] + (record.history?.fingerprints ?? []) + (record.renewal?.former ?? [])
-        let lost: UnrecordedCertificate? = terms.lostCertificate(of: record)
-        if let lost {
-            guard state.isLost(lost, of: record) else { return .unknown }
-            fingerprints.append(lost.fingerprint)
-        }
-        let isRevoked = fingerprints.contains {
-            state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil
-        }
-        guard !isRevoked, state.revocation(covering: record.trace) == nil else { return .revoked }
+        let lost = terms.lostCertificate(of: record)
+        if let lost, !state.isLost(lost, of: record) { return .unknown }
+        guard !isRevoked(record, lost: lost, in: state) else { return .revoked }
         guard record.isRenewable else { return .notRenewable }
         guard lifetime(of: record, in: state) != nil else { return .roleForbids }
+
+        // The expiry is that of the presented certificate. The terms supply it if the state has no record of it.
         let issued: IssuedCertificateRecord? = lost == nil ? state.issuedCertificates[record.fingerprint] : nil
-        guard let expiresAt: Int64 = issued?.expiresAt ?? terms.unrecorded?.expiresAt,
-            now <= expiresAt + state.settings.renewAfterExpirySeconds
-        else { return .expired }
+        guard let expiresAt = issued?.expiresAt ?? terms.unrecorded?.expiresAt else { return .expired }
+        guard now <= expiresAt + state.settings.renewAfterExpirySeconds else { return .expired }
+
         if terms.isForced {
-            let count: Int = record.history?.unexpiredFingerprints(in: state, at: now).count ?? 0
-            return count < forcedRenewalsMax ? nil : .tooOften
+            let unexpiredCount = record.history?.unexpiredFingerprints(in: state, at: now).count ?? 0
+            return unexpiredCount < forcedRenewalsMax ? nil : .tooOften
         }
         guard let issued, !terms.isForNewAuthority else { return nil }
-        let earliestAt = issued.issuedAt + (issued.expiresAt - issued.issuedAt + 1) / 2
+        let halfOfLifetime = (issued.expiresAt - issued.issuedAt + 1) / 2
+        let earliestAt = issued.issuedAt + halfOfLifetime
         return now < earliestAt ? .tooEarly(earliestAt: earliestAt) : nil
+    }
+
+    /// Whether a revocation names any certificate of the entry, including a lost one, or covers the entry's trace.
+    private static func isRevoked(
+        _ record: TrustedCertificateRecord, lost: UnrecordedCertificate?, in state: TrustState
+    ) -> Bool {
+        var fingerprints = [record.fingerprint]
+        fingerprints += record.history?.fingerprints ?? []
+        fingerprints += record.renewal?.former ?? []
+        if let lost { fingerprints.append(lost.fingerprint) }
+        let isRevokedByFingerprint = fingerprints.contains {
+            state.broadRevocations[RevocationTarget.name(ofCertificate: $0)] != nil
+        }
+        return isRevokedByFingerprint || state.revocation(covering: record.trace) != nil
     }
 
     /// The lifetime of the entry's next certificate. Nil if it is not renewable, or if its role no longer allows it.
     package static func lifetime(of record: TrustedCertificateRecord, in state: TrustState) -> Int64? {
         guard record.isRenewedThroughRole else { return record.renewsForSeconds }
-        return lifetime(of: record, through: record.roleID.flatMap { state.roles[$0] })
+        guard let roleID = record.roleID else { return nil }
+        return lifetime(of: record, through: state.roles[roleID])
     }
 
-    /// The same for an entry that renews through `role`, which is nil if it has been removed.
+    /// The lifetime of the next certificate of an entry that renews through a role. Nil if the role does not allow it.
+    ///
+    /// - Parameter role: Nil if the role has been removed.
     package static func lifetime(of record: TrustedCertificateRecord, through role: RoleRecord?) -> Int64? {
-        guard let role, let seconds: Int64 = record.renewsForSeconds.map(role.lifetime(default:)),
-            lifetimeSecondsRange.contains(seconds),
-            (try? role.checkCertificate(name: record.name, isRestricted: record.isRestricted, projects: record.projects))
-                != nil
-        else { return nil }
-        return seconds
+        guard let role, let requestedSeconds = record.renewsForSeconds else { return nil }
+        let seconds: Int64 = role.lifetime(default: requestedSeconds)
+        guard lifetimeSecondsRange.contains(seconds) else { return nil }
+        do {
+            try role.checkCertificate(name: record.name, isRestricted: record.isRestricted, projects: record.projects)
+            return seconds
+        } catch {
+            return nil
+        }
     }
 }

@@ -5,7 +5,8 @@ package import Raft
 package struct ChangeCertificate: AppliedChange {
     static let kind = ChangeKind("change_certificate", event: "certificate-updated")
     var facts: ChangeFacts {
-        ChangeFacts(access: replacement == nil ? .edited(narrows: narrows) : .removed, trust: .recorded(.certificate))
+        let access: ChangeFacts.Access = replacement == nil ? .edited(narrows: narrows) : .removed
+        return ChangeFacts(access: access, trust: .recorded(.certificate))
     }
 
     /// The new certificate of the entry. The previous certificate stops being trusted at the same moment.
@@ -28,6 +29,9 @@ package struct ChangeCertificate: AppliedChange {
             self.formerUntil = formerUntil
             self.allowance = allowance
         }
+
+        /// Whether the owner renews their own certificate.
+        var isByOwner: Bool { allowance != nil }
 
         mutating func fields(_ visit: inout some FieldVisitor) {
             visit("fingerprint", &fingerprint, .fingerprint, shown: "replaced_by")
@@ -73,12 +77,14 @@ package struct ChangeCertificate: AppliedChange {
         visit("is_renewable", &isRenewable, shown: "renewable", since: 3)
     }
 
+    /// Whether the entry's owner has lost access or the right to renew.
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         guard let new = after.certificateEntry(everNamed: fingerprint),
             let old = before.certificateEntry(everNamed: new.firstFingerprint) ?? before.certificates[fingerprint]
         else { return false }
-        return new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
-            || old.isRenewable && !new.isRenewable
+        let losesProjects = new.isRestricted && (!old.isRestricted || new.projects.lacksAny(of: old.projects))
+        let losesRenewal = old.isRenewable && !new.isRenewable
+        return losesProjects || losesRenewal
     }
 
     func repetition(in state: TrustState) -> Repetition {
@@ -88,12 +94,16 @@ package struct ChangeCertificate: AppliedChange {
     }
 
     func remnant(in state: TrustState) -> TrustChangeRecord? {
-        recordsTrace && replacement?.fingerprint != fingerprint ? state.certificates[fingerprint]?.remnant : nil
+        guard recordsTrace, replacement?.fingerprint != fingerprint else { return nil }
+        return state.certificates[fingerprint]?.remnant
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", fingerprint) }
 
-    var recordsTrace: Bool { replacement != nil && replacement?.allowance == nil }
+    var recordsTrace: Bool {
+        guard let replacement else { return false }
+        return !replacement.isByOwner
+    }
 
     /// An update that changes nothing keeps the version, so cached signatures and other clients' ETags stay valid.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
@@ -106,38 +116,52 @@ package struct ChangeCertificate: AppliedChange {
         record.previousNames = PreviousNames.updated(
             former.previousNames, renaming: former.name, to: record.name, in: step.state)
         if let replacement, replacement.fingerprint != former.fingerprint {
-            // Otherwise an owner could discard the fingerprints that are used to revoke the entry.
-            guard replacement.allowance == nil || (!former.isRenewable && former.history == nil) else {
-                throw .invalid(
-                    "certificate",
-                    "cannot be replaced by its holder, because the cluster CA renews it; use credence trust renew")
-            }
-            step.unlinkSupersededCertificates(of: former)
-            record.renewsForSeconds = nil
-            record.history = nil
-            record.isRenewedThroughRole = false
-            // The caller chose the new key. A renewal keeps its trace, and lists its previous certificates instead.
-            if replacement.allowance == nil {
-                record.trace = step.trace
-                record.roleID = nil
-            }
-            try step.checkMayBeTrusted(replacement.fingerprint)
-            // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
-            if let roleID = record.roleID, replacement.formerUntil != nil {
-                try RoleQuota.Table.broadRevocations.checkRoom(of: roleID, in: step.state, at: step.now)
-            }
-            record.entry.fingerprint = replacement.fingerprint
-            record.entry.certificate = replacement.certificate
-            record.tokenHash = nil
-            record.renewal = replacement.allowance.map {
-                (former.renewal ?? Renewal(former: [], allowance: $0)).followed(by: former.fingerprint)
-            }
-            step.trustAgain(replacement.fingerprint)
-            step.remove(TrustedCertificateRecord.self, former.fingerprint)
-            try step.leave(former.fingerprint, until: replacement.formerUntil, roleID: record.roleID)
+            try replaceCertificate(of: &record, with: replacement, former: former, in: &step)
         }
         if let isRenewable { try record.setRenewable(isRenewable, in: step.state) }
         if record != former { step.put(record) }
         return step.done(record.fingerprint)
+    }
+
+    /// Puts the new certificate into `record`, and removes the `former` entry from the state. The caller stores
+    /// `record`.
+    private func replaceCertificate(
+        of record: inout TrustedCertificateRecord, with replacement: Replacement, former: TrustedCertificateRecord,
+        in step: inout Step
+    ) throws(CommandRefusal) {
+        // An owner must not discard the fingerprints that are used to revoke the entry.
+        let isRenewedByClusterCA = former.isRenewable || former.history != nil
+        if replacement.isByOwner, isRenewedByClusterCA {
+            throw .invalid(
+                "certificate",
+                "cannot be replaced by its holder, because the cluster CA renews it; use credence trust renew")
+        }
+        step.unlinkSupersededCertificates(of: former)
+        record.renewsForSeconds = nil
+        record.history = nil
+        record.isRenewedThroughRole = false
+
+        if let allowance = replacement.allowance {
+            // A renewal keeps its trace, and lists its previous certificates instead.
+            let renewal = former.renewal ?? Renewal(former: [], allowance: allowance)
+            record.renewal = renewal.followed(by: former.fingerprint)
+        } else {
+            // The caller chose the new key, so the entry gets the caller's trace.
+            record.trace = step.trace
+            record.roleID = nil
+            record.renewal = nil
+        }
+
+        try step.checkMayBeTrusted(replacement.fingerprint)
+        // Each replacement can leave a revocation behind, so a role's certificates must not use the reserve.
+        if let roleID = record.roleID, replacement.formerUntil != nil {
+            try RoleQuota.Table.broadRevocations.checkRoom(of: roleID, in: step.state, at: step.now)
+        }
+        record.entry.fingerprint = replacement.fingerprint
+        record.entry.certificate = replacement.certificate
+        record.tokenHash = nil
+        step.unblockFormerCertificate(replacement.fingerprint)
+        step.remove(TrustedCertificateRecord.self, former.fingerprint)
+        try step.blockFormerCertificate(former.fingerprint, until: replacement.formerUntil, roleID: record.roleID)
     }
 }

@@ -14,8 +14,8 @@ package struct ForgetIssuedCertificates: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let now = step.now
-        let gone = step.state.forgettableCertificates(at: now).map(\.fingerprint).sorted()
-        for fingerprint in gone.prefix(Self.countMax) { step.remove(IssuedCertificateRecord.self, fingerprint) }
+        let forgettable = step.state.forgettableCertificates(at: now).map(\.fingerprint).sorted()
+        for fingerprint in forgettable.prefix(Self.countMax) { step.remove(IssuedCertificateRecord.self, fingerprint) }
         step.forgetRemovedMembers(leavingRoom: false)
         return step.done("")
     }

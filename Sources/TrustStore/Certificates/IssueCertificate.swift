@@ -30,21 +30,13 @@ package struct IssueCertificate: AppliedChange {
             since: 3)
     }
 
-    func checkWhole() throws(CommandRefusal) {
-        guard (1...RevokedSerialsRecord.lengthMax).contains(serial.count) else {
-            throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
-        }
-    }
+    func checkWhole() throws(CommandRefusal) { try Check.serial(serial) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates", entry.fingerprint) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard step.state.issuedCertificates[entry.fingerprint] == nil else {
-            throw CommandRefusal(.certificateExists, "this certificate was issued before")
-        }
-        try step.checkRoom(
-            step.state.issuedCertificates.count, below: StateLimits.issuedCertificatesMax,
-            "certificates issued by the cluster that have not expired")
+        try step.checkWasNotIssued(entry.fingerprint)
+        try step.checkRoomForIssuedCertificate()
         let result = try entry.apply(to: &step)
         if let renewsForSeconds, var record = step.state.certificates[entry.fingerprint] {
             record.renewsForSeconds = renewsForSeconds

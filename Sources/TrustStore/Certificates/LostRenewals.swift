@@ -42,36 +42,46 @@ package struct UnrecordedCertificate: Sendable, Equatable, Record {
 extension TrustedCertificateRecord {
     /// Entries that are not renewable are included after their first renewal, so that their holders learn the reason.
     static let byRenewalPrefix = TableIndex<Self>("certificates by renewal prefix") { record in
-        record.isRenewable || record.history != nil ? IndexRank(hashing: record.renewalPrefix) : nil
+        guard record.isRenewable || record.history != nil else { return nil }
+        return IndexRank(hashing: record.renewalPrefix)
     }
 
+    /// The digits that identify this entry in a `RenewalSerial`.
     var renewalPrefix: String { String(firstFingerprint.prefix(RenewalSerial.entryDigitsCount)) }
 
     /// The position of the current certificate.
     var position: RenewalPosition { history?.position ?? RenewalPosition() }
+
+    /// The position of the entry's last known certificate from before `currentEpoch`.
+    func lastPosition(before currentEpoch: Int64) -> RenewalPosition? {
+        position.epoch < currentEpoch ? position : history?.continuedFrom
+    }
 }
 
 extension TrustState {
+    /// The epoch of the last rebuild, or 0 if the cluster has never been rebuilt.
     var epoch: Int64 { cluster?.rebuild?.epoch ?? 0 }
 
-    /// The entry that a certificate with this serial number claims to belong to.
+    /// The entry that a certificate with this serial number claims to belong to. Nil unless exactly one entry matches.
     package func certificateEntry(renewedWith serial: RenewalSerial) -> TrustedCertificateRecord? {
-        let found: [TrustedCertificateRecord] = records(
-            TrustedCertificateRecord.byRenewalPrefix, at: IndexRank(hashing: serial.entryPrefix)
-        ).filter { $0.renewalPrefix == serial.entryPrefix }
-        return found.count == 1 ? found[0] : nil
+        let candidates = records(TrustedCertificateRecord.byRenewalPrefix, at: IndexRank(hashing: serial.entryPrefix))
+        let entries: [TrustedCertificateRecord] = candidates.filter { $0.renewalPrefix == serial.entryPrefix }
+        return entries.count == 1 ? entries[0] : nil
     }
 
     /// Whether the certificate was signed before the last rebuild, and after every certificate that the entry knows
     /// from that time. The holder of the latest lost certificate therefore regains the entry, even if the holder of
     /// an earlier one was first.
     func isLost(_ certificate: UnrecordedCertificate, of record: TrustedCertificateRecord) -> Bool {
-        guard let serial = RenewalSerial(certificate.serial), serial.entryPrefix == record.renewalPrefix,
-            serial.position.epoch < epoch, issuedCertificates[certificate.fingerprint] == nil,
-            certificateEntry(everNamed: certificate.fingerprint) == nil
-        else { return false }
-        let known: RenewalPosition? = record.position.epoch < epoch ? record.position : record.history?.continuedFrom
-        return known.map { $0 < serial.position } ?? false
+        guard let serial = RenewalSerial(certificate.serial), serial.entryPrefix == record.renewalPrefix else {
+            return false
+        }
+        guard serial.position.epoch < epoch else { return false }
+        let isRecorded =
+            issuedCertificates[certificate.fingerprint] != nil
+            || certificateEntry(everNamed: certificate.fingerprint) != nil
+        guard !isRecorded, let lastKnown = record.lastPosition(before: epoch) else { return false }
+        return lastKnown < serial.position
     }
 
     /// The serial number of the entry's next certificate. Nil while older members could renew it without one.

@@ -46,11 +46,6 @@ package struct NewAddToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("certificates") }
 
-    /// Whether the secret, if any, is encrypted with the current data key. See `AddJoinToken`.
-    private func isSealed(in step: Step) -> Bool {
-        sealedSecret?.starts(with: step.state.cluster?.dataKeyID ?? []) ?? true
-    }
-
     var withoutSecret: Self {
         var token = self
         token.sealedSecret = nil
@@ -62,7 +57,7 @@ package struct NewAddToken: AppliedChange {
             !step.state.addTokens.values.contains(where: { $0.secretHash == secretHash })
         else { throw CommandRefusal(.addTokenExists, "an add token with this id or secret exists") }
         let now = step.now
-        guard expiresAt.map({ $0 > now }) ?? true else {
+        if let expiresAt, expiresAt <= now {
             throw CommandRefusal(
                 .addTokenExpired, "the add token would be expired already; compare the members' clocks")
         }
@@ -71,10 +66,10 @@ package struct NewAddToken: AppliedChange {
             step.removeAll(AddTokenRecord.self) { $0.isExpired(at: now) }
         }
         try step.checkRoom(step.state.addTokens.count, below: StateLimits.addTokensMax, "certificate add tokens")
-        step.put(
-            AddTokenRecord(
-                token: isSealed(in: step) ? self : withoutSecret, createdAt: now, createdBy: step.author,
-                trace: step.trace, roleID: step.roleID))
+        let token = step.canStore(sealedSecret: sealedSecret) ? self : withoutSecret
+        let record = AddTokenRecord(
+            token: token, createdAt: now, createdBy: step.author, trace: step.trace, roleID: step.roleID)
+        step.put(record)
         return step.done(id)
     }
 }

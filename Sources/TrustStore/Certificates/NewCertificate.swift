@@ -46,15 +46,17 @@ package struct NewCertificate: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult { try trust(in: &step) }
 
-    /// - Parameter inviter: The creator of the enrollment token that adds the certificate.
-    /// - Parameter trace: The trace of that enrollment token.
+    /// Stores the trust store entry. The optional parameters describe the enrollment token that adds the certificate.
+    /// Without them, the creator, the trace and the role are those of the command's actor.
+    ///
+    /// - Parameter inviter: The creator of the enrollment token.
     func trust(
         in step: inout Step, tokenHash: [UInt8]? = nil, invitedBy inviter: String? = nil, trace: IssuanceTrace? = nil,
         roleID: String? = nil
     ) throws(CommandRefusal) -> CommandResult {
         try step.checkMayBeTrusted(fingerprint)
         try step.checkRoom(step.state.certificates.count, below: StateLimits.certificatesMax, "trusted certificates")
-        step.trustAgain(fingerprint)
+        step.unblockFormerCertificate(fingerprint)
         var record = TrustedCertificateRecord(
             entry: self, tokenHash: tokenHash, createdAt: step.now, createdBy: inviter ?? step.author)
         record.trace = trace ?? step.trace

@@ -41,11 +41,8 @@ package struct RedeemAddToken: AppliedChange {
     /// token.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let token = step.state.addTokens.values.first(where: { Step.isEqual($0.secretHash, secretHash) }) else {
-            // This is a retry of a successful attempt whose response was lost.
-            if let known = step.state.certificates[fingerprint], let hash = known.tokenHash,
-                Step.isEqual(hash, secretHash)
-            {
-                return CommandResult(id: known.fingerprint, index: known.version)
+            if let entry = entryOfEarlierAttempt(in: step.state) {
+                return CommandResult(id: entry.fingerprint, index: entry.version)
             }
             throw CommandRefusal(.addTokenUnknown, "No matching certificate add operation found")
         }
@@ -54,11 +51,17 @@ package struct RedeemAddToken: AppliedChange {
             fingerprint: fingerprint, certificate: certificate, type: .client, name: token.name,
             isRestricted: token.isRestricted, projects: token.projects)
         try token.checkRole(adding: entry, expiresAt: expiresAt, in: step.state, at: step.now)
+        let inviter: String? = step.state.supports(.enrollmentAuthors) ? token.createdBy : nil
         let result = try entry.trust(
-            in: &step, tokenHash: token.secretHash,
-            invitedBy: step.state.supports(.enrollmentAuthors) ? token.createdBy : nil,
-            trace: token.trace, roleID: token.roleID)
+            in: &step, tokenHash: token.secretHash, invitedBy: inviter, trace: token.trace, roleID: token.roleID)
         step.remove(AddTokenRecord.self, token.id)
         return result
+    }
+
+    /// The entry that this token has already created for this certificate. It exists if the caller retries a successful
+    /// attempt whose response was lost.
+    private func entryOfEarlierAttempt(in state: TrustState) -> TrustedCertificateRecord? {
+        guard let entry = state.certificates[fingerprint], let tokenHash = entry.tokenHash else { return nil }
+        return Step.isEqual(tokenHash, secretHash) ? entry : nil
     }
 }

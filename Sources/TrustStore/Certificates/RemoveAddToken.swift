@@ -1,5 +1,6 @@
 import HashTreeCollections
 
+/// Revokes an enrollment token that has not been redeemed.
 package struct RemoveAddToken: AppliedChange {
     static let kind = ChangeKind("remove_add_token", event: "certificate-token-deleted")
     var facts: ChangeFacts { .removal }

@@ -1,6 +1,7 @@
 import HashTreeCollections
 package import Raft
 
+/// Removes an entry from the trust store.
 package struct RemoveCertificate: AppliedChange {
     static let kind = ChangeKind("remove_certificate", event: "certificate-deleted")
     var facts: ChangeFacts { .removal }
@@ -35,7 +36,7 @@ package struct RemoveCertificate: AppliedChange {
         let record = try step.certificate(fingerprint, expecting: expectedVersion)
         step.unlinkSupersededCertificates(of: record)
         step.remove(TrustedCertificateRecord.self, fingerprint)
-        try step.leave(fingerprint, until: until)
+        try step.blockFormerCertificate(fingerprint, until: until)
         return step.done(fingerprint)
     }
 }

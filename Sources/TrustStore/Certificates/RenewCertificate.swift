@@ -42,11 +42,7 @@ package struct RenewCertificate: AppliedChange {
         if let lost = terms.unrecorded?.fingerprint, lost != fingerprint { writer.put("recovered", lost) }
     }
 
-    func checkWhole() throws(CommandRefusal) {
-        guard (1...RevokedSerialsRecord.lengthMax).contains(serial.count) else {
-            throw .invalid("serial", "must be 1 to \(RevokedSerialsRecord.lengthMax) bytes")
-        }
-    }
+    func checkWhole() throws(CommandRefusal) { try Check.serial(serial) }
 
     func repetition(in state: TrustState) -> Repetition { .implied }
 
@@ -55,21 +51,32 @@ package struct RenewCertificate: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard let old = step.state.certificates[fingerprint],
             CertificateRenewalRules.obstacle(to: old, on: terms, in: step.state, at: step.now) == nil,
-            var superseded = presentedRecord(of: old, in: step)
+            let presented = presentedRecord(of: old, in: step)
         else {
             throw CommandRefusal(.certificateChanged, "the certificate cannot be renewed in its current state")
         }
-        guard step.state.issuedCertificates[newFingerprint] == nil else {
-            throw CommandRefusal(.certificateExists, "this certificate was issued before")
-        }
+        try step.checkWasNotIssued(newFingerprint)
         try step.checkMayBeTrusted(newFingerprint)
         forgetExpiredPredecessors(of: old, in: &step)
-        try step.checkRoom(
-            step.state.issuedCertificates.count, below: StateLimits.issuedCertificatesMax,
-            "certificates issued by the cluster that have not expired")
+        try step.checkRoomForIssuedCertificate()
         try checkRole(of: old, in: step)
 
-        let history: RenewalHistory = history(of: old, replacing: superseded, in: step)
+        replaceEntry(old, history: history(of: old, replacing: presented, in: step), in: &step)
+        step.put(
+            IssuedCertificateRecord(
+                fingerprint: newFingerprint, serial: serial, subject: presented.subject, expiresAt: expiresAt,
+                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(old.trace),
+                roleID: step.shareOwner(old.roleID)))
+        markSuperseded(presented, in: &step)
+        // If the client presented a lost certificate, the entry's stored certificate is superseded too.
+        if presented.fingerprint != fingerprint, let displaced = step.state.issuedCertificates[fingerprint] {
+            markSuperseded(displaced, in: &step)
+        }
+        return step.done(newFingerprint)
+    }
+
+    /// Stores the entry under its new fingerprint, and links its superseded certificates to that fingerprint.
+    private func replaceEntry(_ old: TrustedCertificateRecord, history: RenewalHistory, in step: inout Step) {
         var record = old
         record.entry.fingerprint = newFingerprint
         record.entry.certificate = certificate
@@ -78,24 +85,18 @@ package struct RenewCertificate: AppliedChange {
         step.unlinkSupersededCertificates(of: old)
         step.remove(TrustedCertificateRecord.self, fingerprint)
         step.put(record)
-        for fingerprint in history.fingerprints {
-            step.put(SupersededCertificateRecord(fingerprint: fingerprint, currentFingerprint: newFingerprint))
+        for superseded in history.fingerprints {
+            step.put(SupersededCertificateRecord(fingerprint: superseded, currentFingerprint: newFingerprint))
         }
-        step.put(
-            IssuedCertificateRecord(
-                fingerprint: newFingerprint, serial: serial, subject: superseded.subject, expiresAt: expiresAt,
-                issuedAt: step.now, issuedBy: step.author, trace: step.traceOfIssued(old.trace),
-                roleID: step.shareOwner(old.roleID)))
-        superseded.isSuperseded = true
-        step.put(superseded)
-        if superseded.fingerprint != fingerprint, var displaced = step.state.issuedCertificates[fingerprint] {
-            displaced.isSuperseded = true
-            step.put(displaced)
-        }
-        return step.done(newFingerprint)
     }
 
-    /// The record of the certificate that the client presented.
+    private func markSuperseded(_ issued: IssuedCertificateRecord, in step: inout Step) {
+        var record = issued
+        record.isSuperseded = true
+        step.put(record)
+    }
+
+    /// The record of the certificate that the client presented. For an unrecorded certificate, a record is created.
     private func presentedRecord(of record: TrustedCertificateRecord, in step: Step) -> IssuedCertificateRecord? {
         guard let unrecorded = terms.unrecorded else { return step.state.issuedCertificates[fingerprint] }
         return IssuedCertificateRecord(
@@ -104,7 +105,8 @@ package struct RenewCertificate: AppliedChange {
             roleID: record.roleID)
     }
 
-    /// The role may have changed since the proposer signed the certificate.
+    /// Checks the role's limits and its share of the table. The role may have changed since the proposer signed the
+    /// certificate.
     private func checkRole(of record: TrustedCertificateRecord, in step: Step) throws(CommandRefusal) {
         guard let roleID = record.roleID, record.isRenewedThroughRole || terms.isForced else { return }
         if record.isRenewedThroughRole {
@@ -113,10 +115,12 @@ package struct RenewCertificate: AppliedChange {
         try RoleQuota.Table.issuedCertificates.checkRoom(of: roleID, in: step.state, at: step.now)
     }
 
+    /// The entry's history after this renewal.
     private func history(of old: TrustedCertificateRecord, replacing presented: IssuedCertificateRecord, in step: Step)
         -> RenewalHistory
     {
         let lost: UnrecordedCertificate? = terms.lostCertificate(of: old)
+        // A forced renewal has no overlap, so the previous certificate's last trusted second is already over.
         let overlapEndsAt: Int64 = terms.isForced ? step.now - 1 : step.now + CertificateRenewalRules.overlapSeconds
         var history = RenewalHistory(
             firstFingerprint: old.firstFingerprint, previousFingerprint: presented.fingerprint,
@@ -126,19 +130,21 @@ package struct RenewCertificate: AppliedChange {
         guard step.state.supports(.renewalTerms) else { return history }
 
         history.position = RenewalSerial(serial)?.position ?? old.history?.position
-        history.continuedFrom = old.position.epoch < step.state.epoch ? old.position : old.history?.continuedFrom
+        history.continuedFrom = old.lastPosition(before: step.state.epoch)
         var displaced: [String] = old.history?.unexpiredFingerprints(in: step.state, at: step.now) ?? []
         if let lost {
             history.continuedFrom = RenewalSerial(lost.serial)?.position
             displaced.append(fingerprint)
             // Another party has renewed this entry since the rebuild.
-            if old.position.epoch == step.state.epoch { history.conflictAt = history.conflictAt ?? step.now }
+            let isConflict = old.position.epoch == step.state.epoch
+            if isConflict, history.conflictAt == nil { history.conflictAt = step.now }
         }
         history.displacedFingerprints = displaced.suffix(RenewalHistory.displacedMax)
         return history
     }
 
-    /// They expired without being revoked, so no CRL needs them. Short lifetimes would otherwise fill the table.
+    /// Deletes the records of the entry's superseded certificates that have expired. They were not revoked, so no CRL
+    /// needs them. Short lifetimes would otherwise fill the table.
     private func forgetExpiredPredecessors(of record: TrustedCertificateRecord, in step: inout Step) {
         for fingerprint in record.history?.recentFingerprints ?? [] {
             guard let issued = step.state.issuedCertificates[fingerprint], issued.expiresAt < step.now else { continue }

@@ -4,6 +4,7 @@
 /// An owner may replace their key, but gains no access by doing so. Revoking a certificate also revokes all of its
 /// renewals, and each renewal must stay within the allowance of the first certificate.
 package struct Renewal: Sendable, Equatable, Record {
+    /// The limit on the validity of the certificates with which an owner may renew.
     package enum Allowance: Sendable, Equatable {
         /// Renewals must expire by this time, in Unix seconds, which is the expiry of the first certificate.
         case until(Int64)
@@ -41,11 +42,16 @@ package struct Renewal: Sendable, Equatable, Record {
 extension Renewal.Allowance: Record {
     init() { self = .until(0) }
 
+    /// Each case is stored as one optional field. The value is rebuilt afterwards, because a visitor may be decoding.
     mutating func fields(_ visit: inout some FieldVisitor) {
         var end: Int64? = if case .until(let end) = self { end } else { nil }
         var seconds: Int64? = if case .spanning(let seconds) = self { seconds } else { nil }
         visit("ends_at", &end)
         visit("span_seconds", &seconds)
-        self = end.map(Self.until) ?? .spanning(seconds: seconds ?? 0)
+        if let end {
+            self = .until(end)
+        } else {
+            self = .spanning(seconds: seconds ?? 0)
+        }
     }
 }

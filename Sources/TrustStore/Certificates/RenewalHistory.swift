@@ -25,9 +25,11 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     package static let prefixDigitsCount: Int = 16
     static let prefixesMax: Int = 64
 
+    /// The value of `earlierPrefixes` after the next renewal.
     func prefixesAfterRenewal(in state: TrustState) -> [String] {
         guard state.supports(.fingerprintPrefixes) else { return [] }
-        return (earlierPrefixes + [String(previousFingerprint.prefix(Self.prefixDigitsCount))]).suffix(Self.prefixesMax)
+        let previousPrefix = String(previousFingerprint.prefix(Self.prefixDigitsCount))
+        return (earlierPrefixes + [previousPrefix]).suffix(Self.prefixesMax)
     }
 
     /// The superseded certificates that still identify the entry.
@@ -40,7 +42,10 @@ package struct RenewalHistory: Sendable, Equatable, Record {
     package var recentFingerprints: [String] { displacedFingerprints + [previousFingerprint] }
 
     func unexpiredFingerprints(in state: TrustState, at now: Int64) -> [String] {
-        recentFingerprints.filter { (state.issuedCertificates[$0]?.expiresAt ?? .min) >= now }
+        recentFingerprints.filter { fingerprint in
+            guard let issued = state.issuedCertificates[fingerprint] else { return false }
+            return issued.expiresAt >= now
+        }
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {

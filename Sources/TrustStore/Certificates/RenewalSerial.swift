@@ -52,23 +52,33 @@ package struct RenewalSerial: Sendable, Equatable {
         guard octets.count == Self.countBytes.upperBound + Self.randomByteCount, octets[0] == Self.marker else {
             return nil
         }
-        func number(_ range: Range<Int>) -> Int64 { octets[range].reduce(0) { $0 << 8 | Int64($1) } }
         entryPrefix = Hex.encode(Array(octets[Self.entryBytes]))
-        position = RenewalPosition(epoch: number(Self.epochBytes), count: number(Self.countBytes))
+        position = RenewalPosition(
+            epoch: Self.number(bigEndian: octets[Self.epochBytes]),
+            count: Self.number(bigEndian: octets[Self.countBytes]))
     }
 
-    /// A number that is too large stays at its maximum, so an earlier certificate never appears to be later.
+    /// Encodes the serial number. An epoch or count that is too large stays at its maximum, so an earlier certificate
+    /// never appears to be later.
     package func octets(random: [UInt8]) -> [UInt8] {
-        func bytes(_ number: Int64, _ range: Range<Int>) -> [UInt8] {
-            let limit: Int64 = 1 << Int64(8 * range.count) - 1
-            let bounded: Int64 = min(number, limit)
-            return (0..<range.count).reversed().map { UInt8(truncatingIfNeeded: bounded >> Int64(8 * $0)) }
-        }
         let entry = Int64(bitPattern: UInt64(entryPrefix, radix: 16) ?? 0)
         var octets: [UInt8] = [Self.marker]
-        octets += (0..<Self.entryBytes.count).reversed().map { UInt8(truncatingIfNeeded: entry >> Int64(8 * $0)) }
-        octets += bytes(position.epoch, Self.epochBytes)
-        octets += bytes(position.count, Self.countBytes)
+        octets += Self.bigEndianBytes(of: entry, count: Self.entryBytes.count)
+        octets += Self.bigEndianBytes(clamping: position.epoch, count: Self.epochBytes.count)
+        octets += Self.bigEndianBytes(clamping: position.count, count: Self.countBytes.count)
         return octets + random
+    }
+
+    private static func number(bigEndian bytes: ArraySlice<UInt8>) -> Int64 {
+        bytes.reduce(0) { number, byte in (number << 8) | Int64(byte) }
+    }
+
+    private static func bigEndianBytes(of number: Int64, count: Int) -> [UInt8] {
+        (0..<count).reversed().map { UInt8(truncatingIfNeeded: number >> Int64(8 * $0)) }
+    }
+
+    private static func bigEndianBytes(clamping number: Int64, count: Int) -> [UInt8] {
+        let largest: Int64 = (1 << Int64(8 * count)) - 1
+        return bigEndianBytes(of: min(number, largest), count: count)
     }
 }

@@ -2,6 +2,7 @@ import HashTreeCollections
 import Raft
 
 extension Step {
+    /// Returns the trust store entry, or rejects the command. A nil version skips the version check.
     func certificate(_ fingerprint: String, expecting version: LogIndex?) throws(CommandRefusal)
         -> TrustedCertificateRecord
     {
@@ -27,14 +28,32 @@ extension Step {
             "the certificate is revoked; withdraw revocation \(revocation.id) first, if it was a mistake")
     }
 
-    mutating func trustAgain(_ fingerprint: String) {
+    /// Rejects a certificate that the cluster CA has already issued.
+    func checkWasNotIssued(_ fingerprint: String) throws(CommandRefusal) {
+        guard state.issuedCertificates[fingerprint] == nil else {
+            throw CommandRefusal(.certificateExists, "this certificate was issued before")
+        }
+    }
+
+    func checkRoomForIssuedCertificate() throws(CommandRefusal) {
+        try checkRoom(
+            state.issuedCertificates.count, below: StateLimits.issuedCertificatesMax,
+            "certificates issued by the cluster that have not expired")
+    }
+
+    /// Undoes `blockFormerCertificate` for a certificate that gets an entry again.
+    mutating func unblockFormerCertificate(_ fingerprint: String) {
         let name = RevocationTarget.name(ofFormerCertificate: fingerprint)
         if state.broadRevocations[name] != nil { remove(BroadRevocationRecord.self, name) }
     }
 
     /// Prevents trusted CAs from accepting a certificate whose entry is gone. The entry overrode the CAs, so removing
     /// it must not give the certificate the access that a CA grants.
-    mutating func leave(_ fingerprint: String, until: Int64?, roleID: String? = nil) throws(CommandRefusal) {
+    ///
+    /// - Parameter until: The time until which a CA could accept the certificate. Nil if no CA could.
+    mutating func blockFormerCertificate(_ fingerprint: String, until: Int64?, roleID: String? = nil)
+        throws(CommandRefusal)
+    {
         let now = now
         guard let until, until >= now else { return }
         if state.broadRevocations.count >= StateLimits.broadRevocationsMax {

@@ -1,6 +1,7 @@
 import HashTreeCollections
 
-/// Leads from one of `RenewalHistory.fingerprints` to the entry.
+/// Maps a certificate that a renewal has replaced to the current fingerprint of its trust store entry. There is one
+/// record for each of `RenewalHistory.fingerprints`.
 struct SupersededCertificateRecord: TableRow {
     static let collection = StateCollection("superseded_certificates")
 
@@ -21,7 +22,8 @@ extension TrustState {
     package func certificateEntry(everNamed fingerprint: String) -> TrustedCertificateRecord? {
         if let record = certificates[fingerprint] { return record }
         guard fingerprint.utf8.count == Fingerprint.digitsCount else { return nil }
-        return self[SupersededCertificateRecord.self][fingerprint].flatMap { certificates[$0.currentFingerprint] }
+        guard let superseded = self[SupersededCertificateRecord.self][fingerprint] else { return nil }
+        return certificates[superseded.currentFingerprint]
     }
 
     /// The record that applies to a client with this certificate, which may be the previous one of an entry. A caller
@@ -34,7 +36,7 @@ extension TrustState {
 }
 
 extension Step {
-    /// Call this before an entry is removed or gets another certificate.
+    /// Deletes the links to an entry. Call this before the entry is removed or gets another certificate.
     mutating func unlinkSupersededCertificates(of record: TrustedCertificateRecord) {
         for fingerprint in record.history?.fingerprints ?? [] { remove(SupersededCertificateRecord.self, fingerprint) }
     }

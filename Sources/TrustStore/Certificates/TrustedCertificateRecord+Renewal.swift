@@ -13,12 +13,13 @@ extension TrustedCertificateRecord {
         guard let issued = state.issuedCertificates[fingerprint] else {
             throw .invalid("renewable", "can be true only for a certificate that the cluster CA issued")
         }
-        // Its successors would count as lost renewals of the new entry.
-        guard !issued.isSuperseded || !state.supports(.renewalTerms) else {
+        // The successors of a superseded certificate would count as lost renewals of the new entry.
+        if issued.isSuperseded, state.supports(.renewalTerms) {
             throw CommandRefusal(.certificateSuperseded, arguments: [])
         }
         let range = CertificateRenewalRules.lifetimeSecondsRange
-        renewsForSeconds = min(max(issued.expiresAt - issued.issuedAt, range.lowerBound), range.upperBound)
+        let lifetimeSeconds = issued.expiresAt - issued.issuedAt
+        renewsForSeconds = min(max(lifetimeSeconds, range.lowerBound), range.upperBound)
     }
 
     package var isRenewable: Bool { renewsForSeconds != nil }

@@ -13,6 +13,7 @@ package enum TrustedCertificateType: String, Sendable, Hashable, CaseIterable, F
 ///
 /// Its validity period is in `certificate` and is checked on each use.
 package struct TrustedCertificateRecord: Sendable, Equatable {
+    /// The certificate and its current settings. They have the same fields as the change that adds a certificate.
     var entry = NewCertificate()
     /// The secret hash of the enrollment token that added the certificate. Nil if an administrator added it. It lets a
     /// client that missed the response redeem the same token with the same certificate again.
