@@ -44,23 +44,14 @@ package struct AddJoinToken: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }
 
-    /// False if the secret was encrypted with a previous data key. The token then cannot be displayed, but is still
-    /// valid.
-    private func isSealed(in step: Step) -> Bool {
-        sealedSecret?.starts(with: step.state.cluster?.dataKeyID ?? []) ?? true
-    }
-
     var withoutSecret: Self {
         var token = self
         token.sealedSecret = nil
         return token
     }
 
-    /// Cancels an earlier token for the same member name.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard step.state.member(named: memberName) == nil else {
-            throw CommandRefusal(.memberNameTaken, "The cluster already has a member with name: \(memberName)")
-        }
+        try step.checkIsUnused(memberName: memberName)
         guard step.state.joinTokens[id] == nil else {
             throw CommandRefusal(.joinTokenExists, "a join token with this id exists")
         }
@@ -68,25 +59,27 @@ package struct AddJoinToken: AppliedChange {
             throw CommandRefusal(
                 .joinTokenExpired, "the join token would be expired already; compare the members' clocks")
         }
-        if let older = step.state.joinToken(forMember: memberName) {
-            guard !older.admission.isEphemeral else {
-                throw CommandRefusal(
-                    .joinTokenExists,
-                    "ephemeral verifiers use the join token \(memberName); choose another name, or revoke that token first"
-                )
-            }
-            step.remove(JoinTokenRecord.self, older.id)
-        }
+        try cancelEarlierToken(in: &step)
         // An expired token is kept as long as there is room, so that its user is told that it expired.
         if step.state.joinTokens.count >= StateLimits.joinTokensMax {
             let now = step.now
             step.removeAll(JoinTokenRecord.self) { $0.expiresAt <= now }
         }
         try step.checkRoom(step.state.joinTokens.count, below: StateLimits.joinTokensMax, "join tokens")
-        step.put(
-            JoinTokenRecord(
-                token: isSealed(in: step) ? self : withoutSecret, createdAt: step.now, createdBy: step.author,
-                trace: step.trace))
+        let token = step.canStore(sealedSecret: sealedSecret) ? self : withoutSecret
+        step.put(JoinTokenRecord(token: token, createdAt: step.now, createdBy: step.author, trace: step.trace))
         return step.done(id)
+    }
+
+    /// Removes an earlier token for the same member name. A token for ephemeral verifiers is never replaced.
+    private func cancelEarlierToken(in step: inout Step) throws(CommandRefusal) {
+        guard let earlier = step.state.joinToken(forMember: memberName) else { return }
+        guard !earlier.admission.isEphemeral else {
+            throw CommandRefusal(
+                .joinTokenExists,
+                "ephemeral verifiers use the join token \(memberName); choose another name, or revoke that token first"
+            )
+        }
+        step.remove(JoinTokenRecord.self, earlier.id)
     }
 }

@@ -11,6 +11,7 @@ package struct Admission: Sendable, Equatable {
 
     package static let replicasRange = 1...Int64(StateLimits.membersMax)
     package static let ephemeralReplicasDefault: Int64 = 100
+    /// The number of characters of a member's ID that are appended to the name of a shared token.
     private static let suffixLength = 8
 
     package init(isForVerifiers: Bool = false, replicas: Int64? = nil, isEphemeral: Bool = false) {
@@ -33,13 +34,16 @@ package struct Admission: Sendable, Equatable {
 
     /// Machines that share a token get a prefix of their ID appended to the name.
     func name(of member: MemberID, after tokenName: String) -> String {
-        replicas == nil ? tokenName : "\(tokenName)-\(member.description.prefix(Self.suffixLength))"
+        guard replicas != nil else { return tokenName }
+        return "\(tokenName)-\(member.description.prefix(Self.suffixLength))"
     }
 
     func check(_ tokenName: String) throws(CommandRefusal) {
-        guard !isEphemeral || isForVerifiers && replicas != nil else {
+        let isSharedByVerifiers = isForVerifiers && replicas != nil
+        if isEphemeral, !isSharedByVerifiers {
             throw .invalid("ephemeral", "is only for verifiers")
         }
+        // The name must leave room for a hyphen and the suffix.
         let lengthMax = MemberName.lengthMax - 1 - Self.suffixLength
         guard replicas == nil || tokenName.utf8.count <= lengthMax else {
             throw .invalid("server_name", "must have at most \(lengthMax) characters where replicas are named after it")

@@ -54,20 +54,15 @@ package struct ChangeMember: AppliedChange {
             throw CommandRefusal(
                 .memberChanged, "the member was changed meanwhile; look at it again, then repeat the change")
         }
-        if addresses != nil || role ?? .replica != .replica { try record.checkIsNoVerifier() }
+        let mayBecomeVoter = role == .voter || role == .automatic
+        if addresses != nil || mayBecomeVoter { try record.checkIsNoVerifier() }
         if let name, name != record.name {
-            guard step.state.member(named: name) == nil else {
-                throw CommandRefusal(.memberNameTaken, "The cluster already has a member with name: \(name)")
-            }
-            // A join token for this name cannot be used once the name is taken.
-            if let token = step.state.joinToken(forMember: name), !token.admission.isEphemeral {
-                step.remove(JoinTokenRecord.self, token.id)
-            }
+            try claim(name, in: &step)
             record.name = name
         }
         if let addresses { record.addresses = addresses }
         if let role {
-            try checkVotersFit(role, of: record, in: step.state)
+            try checkVotersFit(role, of: record, in: step)
             record.role = role
         }
         if let isLeaving {
@@ -81,14 +76,23 @@ package struct ChangeMember: AppliedChange {
         return step.done(member.description)
     }
 
-    private func checkVotersFit(_ role: RoleWish, of member: MemberRecord, in state: TrustState) throws(CommandRefusal)
-    {
-        let others = state.members.values.filter { $0.id != member.id && !$0.isLeaving }
-        let max = Int(state.settings.votersMax)
-        if role == .voter, others.count(where: { $0.role == .voter }) >= max {
+    /// Checks that no member has the name, and removes a join token for it. That token could not be used once the name
+    /// is taken. A token for ephemeral verifiers is kept.
+    private func claim(_ name: String, in step: inout Step) throws(CommandRefusal) {
+        try step.checkIsUnused(memberName: name)
+        if let token = step.state.joinToken(forMember: name), !token.admission.isEphemeral {
+            step.remove(JoinTokenRecord.self, token.id)
+        }
+    }
+
+    /// Rejects a role that would request too many voters, or leave no member that can vote.
+    private func checkVotersFit(_ role: RoleWish, of member: MemberRecord, in step: Step) throws(CommandRefusal) {
+        let others = step.remainingMembers(besides: member)
+        let votersMax = Int(step.state.settings.votersMax)
+        if role == .voter, others.count(where: { $0.role == .voter }) >= votersMax {
             throw CommandRefusal(
                 .memberRole,
-                "\(max) members are set to vote already, which is voters_max: set one of them to replica or automatic, or raise voters_max"
+                "\(votersMax) members are set to vote already, which is voters_max: set one of them to replica or automatic, or raise voters_max"
             )
         }
         if role == .replica, others.allSatisfy({ $0.role == .replica }) {

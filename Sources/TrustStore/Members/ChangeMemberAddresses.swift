@@ -1,5 +1,6 @@
 package import Raft
 
+/// Replaces a member's addresses.
 package struct ChangeMemberAddresses: AppliedChange {
     static let kind = ChangeKind("change_member_addresses", event: "cluster-member-updated")
     var facts: ChangeFacts { .neutral }

@@ -8,7 +8,8 @@ package struct ForgetVerifiers: AppliedChange {
 
     /// Member IDs. Those that are not ephemeral verifiers are ignored.
     var members: [String] = []
-    /// True if they are known to accept no more tokens. Otherwise, each leaves a record for which revocations wait.
+    /// True if the verifiers are known to accept no more tokens. Otherwise, each leaves a `RemovedMemberRecord`, for
+    /// which revocations wait.
     var haveStopped: Bool = false
 
     package static let countMax: Int = 256
@@ -30,7 +31,11 @@ package struct ForgetVerifiers: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in members.compactMap({ MemberID($0) }) {
             if let member = step.state.members[id], member.isEphemeral {
-                if haveStopped { step.remove(MemberRecord.self, id) } else { step.remove(ephemeral: member) }
+                if haveStopped {
+                    step.remove(MemberRecord.self, id)
+                } else {
+                    step.remove(ephemeral: member)
+                }
             } else if haveStopped, step.state.removedMembers[id]?.isEphemeral == true {
                 step.remove(RemovedMemberRecord.self, id)
             }
@@ -40,6 +45,7 @@ package struct ForgetVerifiers: AppliedChange {
 }
 
 extension Step {
+    /// Removes an ephemeral verifier that may still be running, and keeps a record of it.
     mutating func remove(ephemeral member: MemberRecord) {
         remove(MemberRecord.self, member.id)
         put(RemovedMemberRecord(member, at: now, keepUntil: now, index: index))

@@ -29,54 +29,36 @@ package struct JoinMember: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster/members", member.name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let state = step.state
         // A machine that missed the response retries after its token is consumed. It is recognized by its key, which no
         // other machine has.
-        if let known = state.members[member.id], known.publicKey == member.publicKey {
-            return CommandResult(id: known.id.description, index: known.joinedIndex)
+        if let existing = step.state.members[member.id], existing.publicKey == member.publicKey {
+            return CommandResult(id: existing.id.description, index: existing.joinedIndex)
         }
-        guard !state.removedMembers.values.contains(where: { $0.id == member.id || $0.publicKey == member.publicKey })
-        else {
+        try checkWasNotRemoved(in: step.state)
+        let token = try checkedToken(step)
+        try checkFeatureLevel(in: step.state)
+        try checkIsNew(in: step)
+        try step.checkRoom(step.state.members.count, below: StateLimits.membersMax, "members")
+        try consume(token, in: &step)
+        addMember(admittedBy: token, in: &step)
+        return step.done(member.id.description)
+    }
+
+    private func checkWasNotRemoved(in state: TrustState) throws(CommandRefusal) {
+        let wasRemoved = state.removedMembers.values.contains { $0.id == member.id || $0.publicKey == member.publicKey }
+        guard !wasRemoved else {
             throw CommandRefusal(
                 .memberRemoved, "this member was removed from the cluster; empty its directory, and join with a new key"
             )
         }
-        var token = try checkedToken(step)
-        guard member.featureLevel >= state.featureLevel else {
-            throw CommandRefusal(
-                .memberTooOld,
-                "the joining member's version knows feature level \(member.featureLevel), the cluster is at \(state.featureLevel); install the cluster's version there"
-            )
-        }
-        try checkIsNew(in: state)
-        try step.checkRoom(state.members.count, below: StateLimits.membersMax, "members")
-        if token.admission.isEphemeral {
-            if let refusal = state.refusalIfFull(token) { throw refusal }
-        } else if let left = token.admission.replicas, left > 1 {
-            token.token.admission.replicas = left - 1
-            step.put(token)
-        } else {
-            step.remove(JoinTokenRecord.self, tokenID)
-        }
-        var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
-        token.admission.restrict(&record)
-        // A verifier gets no secret, but it receives all records. An ephemeral one ends with its token.
-        if !record.isVerifier || state.supports(.verifierTraces), !record.isEphemeral { record.trace = token.trace }
-        if !record.isVerifier, state.supports(.trustChangeRecords) {
-            step.store(
-                TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))
-        }
-        step.put(record)
-        return step.done(member.id.description)
     }
 
     /// Checks the name and the secret together, and the expiry after them. A caller without the secret thus learns
     /// nothing about the token.
     private func checkedToken(_ step: Step) throws(CommandRefusal) -> JoinTokenRecord {
         guard let token = step.state.joinTokens[tokenID] else {
-            guard step.state.members.values.contains(where: { $0.joinTokenID == tokenID }) else {
-                throw Self.unknownToken
-            }
+            let wasUsed = step.state.members.values.contains { $0.joinTokenID == tokenID }
+            guard wasUsed else { throw Self.unknownToken }
             throw CommandRefusal(.joinTokenUsed, "the join token was used by another machine; make a new one")
         }
         let isSecretRight = Step.isEqual(token.secretHash, secretHash)
@@ -89,16 +71,51 @@ package struct JoinMember: AppliedChange {
         return token
     }
 
-    private func checkIsNew(in state: TrustState) throws(CommandRefusal) {
-        guard state.members[member.id] == nil else {
+    private func checkFeatureLevel(in state: TrustState) throws(CommandRefusal) {
+        guard member.featureLevel >= state.featureLevel else {
+            throw CommandRefusal(
+                .memberTooOld,
+                "the joining member's version knows feature level \(member.featureLevel), the cluster is at \(state.featureLevel); install the cluster's version there"
+            )
+        }
+    }
+
+    private func checkIsNew(in step: Step) throws(CommandRefusal) {
+        guard step.state.members[member.id] == nil else {
             throw CommandRefusal(.memberIDTaken, "a member with this id exists and has another key")
         }
-        guard state.member(publicKey: member.publicKey) == nil else {
+        guard step.state.member(publicKey: member.publicKey) == nil else {
             throw CommandRefusal(.memberKeyTaken, "a member with this key exists under another id")
         }
-        guard state.member(named: member.name) == nil else {
-            throw CommandRefusal(.memberNameTaken, "The cluster already has a member with name: \(member.name)")
+        try step.checkIsUnused(memberName: member.name)
+    }
+
+    /// Counts one use of the token, and removes the token after its last use. A token for ephemeral verifiers is never
+    /// used up, but limits how many of them exist at once.
+    private func consume(_ token: JoinTokenRecord, in step: inout Step) throws(CommandRefusal) {
+        if token.admission.isEphemeral {
+            if let refusal = step.state.refusalIfFull(token) { throw refusal }
+        } else if let usesLeft = token.admission.replicas, usesLeft > 1 {
+            var record = token
+            record.token.admission.replicas = usesLeft - 1
+            step.put(record)
+        } else {
+            step.remove(JoinTokenRecord.self, tokenID)
         }
+    }
+
+    private func addMember(admittedBy token: JoinTokenRecord, in step: inout Step) {
+        var record = MemberRecord(member, joinedAt: step.now, joinedIndex: step.index, joinTokenID: tokenID)
+        token.admission.restrict(&record)
+        // A verifier gets no secret, but it receives all records, so it is traced too. An ephemeral verifier needs no
+        // trace, because it is removed with its token.
+        let supportsTrace = !record.isVerifier || step.state.supports(.verifierTraces)
+        if supportsTrace, !record.isEphemeral { record.trace = token.trace }
+        if !record.isVerifier, step.state.supports(.trustChangeRecords) {
+            step.store(
+                TrustChangeRecord(kind: .member, id: member.id.description, name: member.name, trace: token.trace))
+        }
+        step.put(record)
     }
 
     static let unknownToken = CommandRefusal(

@@ -1,5 +1,6 @@
 package import Raft
 
+/// A join token that has not been used up. It may have expired.
 package struct JoinTokenRecord: Sendable, Equatable {
     var token = AddJoinToken()
     package var createdAt: Int64 = 0

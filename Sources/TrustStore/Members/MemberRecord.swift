@@ -35,7 +35,7 @@ package struct MemberRecord: Sendable, Equatable {
     /// The cluster's data key, encrypted to the member's own key. Nil if it has not been rotated since the member
     /// joined.
     package var sealedDataKey: [UInt8]?
-    /// Oldest first.
+    /// The member's certificates that were renewed before they expired, oldest first.
     package var formerCertificates: [FormerCertificateRecord] = []
     /// The index of the log entry that last changed the record. Renewing the certificate or the data key does not
     /// update it.
@@ -100,6 +100,7 @@ extension MemberRecord: TableRow {
 }
 
 extension MemberRecord {
+    /// Rejects a change that would give a verifier a vote or an address.
     func checkIsNoVerifier() throws(CommandRefusal) {
         guard isVerifier else { return }
         throw CommandRefusal(

@@ -1,5 +1,6 @@
 import HashTreeCollections
 
+/// Revokes a join token, and removes the ephemeral verifiers that joined with it.
 package struct RemoveJoinToken: AppliedChange {
     static let kind = ChangeKind("remove_join_token", event: "cluster-token-deleted")
     var facts: ChangeFacts { .removal }
@@ -13,7 +14,8 @@ package struct RemoveJoinToken: AppliedChange {
     mutating func fields(_ visit: inout some FieldVisitor) { visit("id", &id, .key) }
 
     func repetition(in state: TrustState) -> Repetition {
-        state.joinTokens[id]?.admission.isEphemeral == true ? Repetition(changes: [self]) : .implied
+        let isEphemeral = state.joinTokens[id]?.admission.isEphemeral == true
+        return isEphemeral ? Repetition(changes: [self]) : .implied
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("cluster") }

@@ -73,11 +73,14 @@ extension Step {
         let now = now
         // Also sort by ID, because one entry may remove many members and the order of a hash map differs between
         // processes.
-        let sorted = state.removedMembers.values.filter { !$0.isEphemeral }.sorted {
-            ($0.index, $0.id) < ($1.index, $1.id)
-        }
-        let kept = sorted.filter { $0.keepUntil >= now }
-        let pushedOut = leavingRoom ? kept.prefix(max(0, kept.count + 1 - StateLimits.removedMembersMax)) : []
-        for record in sorted.filter({ $0.keepUntil < now }) + pushedOut { remove(RemovedMemberRecord.self, record.id) }
+        let oldestFirst = state.removedMembers.values
+            .filter { !$0.isEphemeral }
+            .sorted { ($0.index, $0.id) < ($1.index, $1.id) }
+        for record in oldestFirst where record.keepUntil < now { remove(RemovedMemberRecord.self, record.id) }
+
+        guard leavingRoom else { return }
+        let unexpired = oldestFirst.filter { $0.keepUntil >= now }
+        let excessCount = max(0, unexpired.count + 1 - StateLimits.removedMembersMax)
+        for record in unexpired.prefix(excessCount) { remove(RemovedMemberRecord.self, record.id) }
     }
 }

@@ -38,7 +38,8 @@ package struct RenewMemberCertificate: AppliedChange {
         }
         record.certificate = certificate
         let now = step.now
-        let kept = record.formerCertificates.filter { $0.expiresAt >= now } + (former.map { [$0] } ?? [])
+        var kept = record.formerCertificates.filter { $0.expiresAt >= now }
+        if let former { kept.append(former) }
         record.formerCertificates = kept.suffix(StateLimits.formerCertificatesMax)
         step.put(record)
         return step.done(member.description)

@@ -13,7 +13,7 @@ package struct SettlePreviousMembers: AppliedChange {
     /// See `RemovedMemberRecord.discardThrough`.
     var discardThrough: LogIndex = .zero
 
-    /// An index that no log reaches.
+    /// A value for `discardThrough` that covers every entry, because no log reaches this index.
     package static let allEntries = LogIndex(1 << 52)
 
     init() {}
@@ -46,7 +46,7 @@ package struct SettlePreviousMembers: AppliedChange {
 }
 
 extension TrustState {
-    /// The members that a restore or a recovery has left behind, by name.
+    /// The members that a restore or a recovery has left behind, sorted by name.
     package var previousMembers: [RemovedMemberRecord] {
         removedMembers.values.filter(\.isLeftBehind).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
     }
