@@ -1,5 +1,6 @@
 import Raft
 
+/// Appends a rule to an issuer's rules.
 package struct AddIssuerRule: AppliedChange {
     static let kind = ChangeKind("add_issuer_rule", event: "issuer-updated", since: 2)
     var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.issuer)) }

@@ -6,7 +6,7 @@ package import Raft
 package struct ChangeIssuer: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_issuer", event: "issuer-updated", since: 2)
     var facts: ChangeFacts {
-        ChangeFacts(access: .edited { $0.issuers[name] != nil && $1.issuers[name] != nil }, trust: .recorded(.issuer))
+        ChangeFacts(access: .edited(narrows: mayNarrow), trust: .recorded(.issuer))
     }
 
     package var name = ""
@@ -27,7 +27,7 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
     package var loginScopes: [String]?
     /// Replaces the stored list together with `keys`.
     package var skippedKeys: [SkippedIssuerKey] = []
-    /// An empty string removes the setting.
+    /// For both claims, an empty string removes the setting.
     package var audienceClaim: String?
     package var subjectClaim: String?
     /// Replaces all rules atomically.
@@ -73,9 +73,15 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
 
     func checkWhole() throws(CommandRefusal) {
         let names = rules?.map(\.name) ?? []
-        guard Set(names).count == names.count, !names.contains("") else {
+        let areDistinct = Set(names).count == names.count
+        guard areDistinct, !names.contains("") else {
             throw .invalid("rules", "must each have a different name")
         }
+    }
+
+    /// Every edit of an issuer counts as one that may remove access.
+    private func mayNarrow(from before: TrustState, to after: TrustState) -> Bool {
+        before.issuers[name] != nil && after.issuers[name] != nil
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
@@ -83,11 +89,29 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         let former = try step.issuer(name)
         try checkVersion(former.version)
+        var record = edited(former)
+        try record.settings.checkWhole()
+
+        // Supplying the same keys again is a change, because it confirms them.
+        let suppliesKeys = keys != nil
+        guard record != former || suppliesKeys else { return step.done(name) }
+        if suppliesKeys { record.fetchedAt = step.now }
+        record.version = step.index
+        record.sourceVersion = step.index
+        if record.reducesAccess(comparedWith: former) { record.narrowedVersion = step.index }
+        record.fetch = IssuerFetch()
+        step.put(record)
+        return step.done(name)
+    }
+
+    /// Returns the record with the fields of this change. Its versions and times are unchanged.
+    private func edited(_ former: IssuerRecord) -> IssuerRecord {
         var record = former
         record.settings.audiences = audiences ?? former.audiences
         if let clientID { record.settings.clientID = clientID.isEmpty ? nil : clientID }
         if let authorities { record.settings.authorities = authorities.isEmpty ? nil : authorities }
         if let source {
+            // A new source also replaces the URL, so a URL does not outlive the source `url`.
             record.settings.source = source
             record.settings.keysURL = keysURL
         } else if let keysURL {
@@ -103,17 +127,18 @@ package struct ChangeIssuer: AppliedChange, ConditionalChange {
         if let discoveryURL { record.settings.discoveryURL = discoveryURL.isEmpty ? nil : discoveryURL }
         if let loginScopes { record.settings.loginScopes = loginScopes.isEmpty ? nil : loginScopes }
         if let rules { record.rules = rules }
-        try record.settings.checkWhole()
-        guard record != former || keys != nil else { return step.done(name) }
-        if keys != nil { record.fetchedAt = step.now }
-        record.version = step.index
-        record.sourceVersion = step.index
-        if !Set(former.audiences).isSubset(of: record.audiences) { record.narrowedVersion = step.index }
-        if !record.rules.starts(with: former.rules) { record.narrowedVersion = step.index }
-        let substitutes = [(former.audienceClaim, record.audienceClaim), (former.subjectClaim, record.subjectClaim)]
-        if substitutes.contains(where: { old, new in old != nil && old != new }) { record.narrowedVersion = step.index }
-        record.fetch = IssuerFetch()
-        step.put(record)
-        return step.done(name)
+        return record
+    }
+}
+
+extension IssuerRecord {
+    /// Whether the audiences, rules or substitute claims may give a token less access than under `former`.
+    /// Appending a rule does not count.
+    fileprivate func reducesAccess(comparedWith former: IssuerRecord) -> Bool {
+        let dropsAudience = !Set(former.audiences).isSubset(of: audiences)
+        let changesExistingRules = !rules.starts(with: former.rules)
+        let changesAudienceClaim = former.audienceClaim != nil && former.audienceClaim != audienceClaim
+        let changesSubjectClaim = former.subjectClaim != nil && former.subjectClaim != subjectClaim
+        return dropsAudience || changesExistingRules || changesAudienceClaim || changesSubjectClaim
     }
 }

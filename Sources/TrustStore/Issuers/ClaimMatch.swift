@@ -2,9 +2,9 @@ package import JOSE
 
 /// A rule's condition on one claim.
 package struct ClaimMatch: Sendable, Equatable {
-    /// A `ClaimPath`.
+    /// The path of the claim, in the syntax of `ClaimPath`.
     package var claim = ""
-    /// `ClaimPattern`s. At least one must match.
+    /// The accepted values, in the syntax of `ClaimPattern`. At least one must match.
     package var patterns: [String] = []
 
     package init(_ claim: String, _ patterns: [String]) {
@@ -16,28 +16,38 @@ package struct ClaimMatch: Sendable, Equatable {
     private static let claimsOfWords: Set<String> = ["scope", "scp"]
 
     /// The strings that the patterns are compared with.
+    ///
+    /// - Parameter version: The `IssuerRule.version` of the rule that has this condition.
     package func values(in claims: JSONObject, version: Int64) -> [String] {
-        let value = version == 1 ? ClaimPath(claim)?.value(in: claims) : ClaimPath.find(claim, in: claims)
-        return value.map(ClaimPattern.texts) ?? []
+        values(at: ClaimPath(claim), in: claims, version: version)
     }
 
-    /// Nil if the claim is not compared word by word.
+    /// - Parameter path: The parsed form of `claim`.
+    func values(at path: ClaimPath?, in claims: JSONObject, version: Int64) -> [String] {
+        guard let path else { return [] }
+        let value: JSON? = version == 1 ? path.value(in: claims) : path.find(claim, in: claims)
+        guard let value else { return [] }
+        return ClaimPattern.texts(of: value)
+    }
+
+    /// Splits the claim's values at spaces. Returns nil if the claim is not compared word by word.
     func words(of values: [String], in claims: JSONObject, version: Int64) -> [String]? {
         guard version > 1, Self.claimsOfWords.contains(claim), claims[claim]?.stringValue != nil else { return nil }
-        return values.flatMap { $0.utf8.split(separator: UInt8(ascii: " ")) }.map {
-            String(decoding: $0, as: UTF8.self)
-        }
+        let words = values.flatMap { $0.utf8.split(separator: UInt8(ascii: " ")) }
+        return words.map { String(decoding: $0, as: UTF8.self) }
     }
 
     package func matches(_ claims: JSONObject, version: Int64 = 1) -> Bool {
         let values = values(in: claims, version: version)
-        let space = UInt8(ascii: " ")
         let words = words(of: values, in: claims, version: version) ?? values
-        // A pattern with a space can only mean the whole claim.
-        return patterns.contains {
-            ($0.utf8.contains(space) ? values : words).contains(where: ClaimPattern($0).matches)
+        return patterns.contains { pattern in
+            // A pattern with a space can only mean the whole claim.
+            let candidates = Self.hasSpace(pattern) ? values : words
+            return candidates.contains(where: ClaimPattern(pattern).matches)
         }
     }
+
+    static func hasSpace(_ text: String) -> Bool { text.utf8.contains(UInt8(ascii: " ")) }
 }
 
 extension ClaimMatch: Record {

@@ -12,9 +12,9 @@ package struct ClaimPath: Sendable, Hashable {
 
     /// Returns nil if the string is not a valid path.
     package init?(_ text: String) {
-        guard !text.isEmpty, text.utf8.count <= Self.bytesMax, text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
-            return nil
-        }
+        guard !text.isEmpty, text.utf8.count <= Self.bytesMax else { return nil }
+        let hasControlCharacter = text.utf8.contains { $0 < 0x20 || $0 == 0x7F }
+        guard !hasControlCharacter else { return nil }
         guard !text.contains("://") else {
             names = [text]
             return
@@ -46,22 +46,32 @@ package struct ClaimPath: Sendable, Hashable {
         ClaimPath(text)?.find(text, in: claims)
     }
 
-    /// - Parameter text: the string that this path was parsed from.
+    /// - Parameter text: The string that this path was parsed from.
     func find(_ text: String, in claims: JSONObject) -> JSON? {
         if let value = value(in: claims) { return value }
         var object = claims
         var rest = Array(text.utf8)[...]
         for _ in 0..<Self.depthMax {
-            let inner = rest.indices.lazy.filter { [rest] in rest[$0] == UInt8(ascii: "/") }.compactMap {
-                [rest, object] slash -> (JSONObject, Int)? in
-                guard case .object(let inner)? = object[String(decoding: rest[..<slash], as: UTF8.self)] else {
-                    return nil
-                }
-                return (inner, slash)
-            }.first
-            guard let inner else { return object[String(decoding: rest, as: UTF8.self)] }
-            object = inner.0
-            rest = rest[(inner.1 + 1)...]
+            guard let descent = Self.descend(into: object, along: rest) else {
+                return object[String(decoding: rest, as: UTF8.self)]
+            }
+            object = descent.object
+            rest = descent.rest
+        }
+        return nil
+    }
+
+    /// A nested object, and the part of the path that follows its name.
+    private struct Descent {
+        let object: JSONObject
+        let rest: ArraySlice<UInt8>
+    }
+
+    /// Finds the shortest prefix of `path` that ends before a slash and names a nested object.
+    private static func descend(into object: JSONObject, along path: ArraySlice<UInt8>) -> Descent? {
+        for slash in path.indices where path[slash] == UInt8(ascii: "/") {
+            let name = String(decoding: path[..<slash], as: UTF8.self)
+            if case .object(let inner)? = object[name] { return Descent(object: inner, rest: path[(slash + 1)...]) }
         }
         return nil
     }

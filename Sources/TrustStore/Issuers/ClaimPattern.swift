@@ -6,8 +6,8 @@ package struct ClaimPattern: Sendable, Hashable {
 
     private enum Piece: Hashable {
         case byte(UInt8)
-        /// Any number of bytes. They may include `/` only if `crossingSlashes` is true.
-        case some(crossingSlashes: Bool)
+        /// Any number of bytes. They may include `/` only if `crossesSlashes` is true.
+        case wildcard(crossesSlashes: Bool)
     }
 
     private let pieces: [Piece]
@@ -18,10 +18,13 @@ package struct ClaimPattern: Sendable, Hashable {
     package init(_ text: String) {
         var pieces: [Piece] = []
         for byte in text.utf8 {
-            switch (byte, pieces.last) {
-            case (UInt8(ascii: "*"), .some(.some)): pieces[pieces.count - 1] = .some(crossingSlashes: true)
-            case (UInt8(ascii: "*"), _): pieces.append(.some(crossingSlashes: false))
-            default: pieces.append(.byte(byte))
+            if byte != UInt8(ascii: "*") {
+                pieces.append(.byte(byte))
+            } else if case .wildcard? = pieces.last {
+                // Two or more stars in a row form one wildcard.
+                pieces[pieces.count - 1] = .wildcard(crossesSlashes: true)
+            } else {
+                pieces.append(.wildcard(crossesSlashes: false))
             }
         }
         self.pieces = pieces
@@ -29,45 +32,51 @@ package struct ClaimPattern: Sendable, Hashable {
         tail = text.utf8.reversed().prefix { $0 != UInt8(ascii: "*") }.reversed()
     }
 
+    static func hasWildcard(_ pattern: String) -> Bool { pattern.utf8.contains(UInt8(ascii: "*")) }
+
     /// Matches the whole string byte for byte, without Unicode normalization.
     ///
     /// All reachable positions in the pattern are tracked simultaneously. The time is therefore bounded by the product
     /// of the two lengths, for any input.
     package func matches(_ text: String) -> Bool {
         guard text.utf8.starts(with: head), text.utf8.suffix(tail.count).elementsEqual(tail) else { return false }
-        var places = [Bool](repeating: false, count: pieces.count + 1)
-        var next = places
-        places[0] = true
-        skipStars(&places)
+        // `reached[n]` is true if matching can continue at piece n after the bytes that have been read so far.
+        var reached = [Bool](repeating: false, count: pieces.count + 1)
+        var next = reached
+        reached[0] = true
+        skipWildcards(&reached)
         for byte in text.utf8 {
-            for place in next.indices { next[place] = false }
-            var isAnywhere = false
-            for place in pieces.indices where places[place] {
-                switch pieces[place] {
-                case .byte(byte): next[place + 1] = true
-                case .some(let crossingSlashes) where crossingSlashes || byte != UInt8(ascii: "/"): next[place] = true
-                case .byte, .some: continue
+            for position in next.indices { next[position] = false }
+            var isByteMatched = false
+            for position in pieces.indices where reached[position] {
+                switch pieces[position] {
+                case .byte(let expected):
+                    guard byte == expected else { continue }
+                    next[position + 1] = true
+                case .wildcard(let crossesSlashes):
+                    guard crossesSlashes || byte != UInt8(ascii: "/") else { continue }
+                    next[position] = true
                 }
-                isAnywhere = true
+                isByteMatched = true
             }
-            guard isAnywhere else { return false }
-            skipStars(&next)
-            swap(&places, &next)
+            guard isByteMatched else { return false }
+            skipWildcards(&next)
+            swap(&reached, &next)
         }
-        return places[pieces.count]
+        return reached[pieces.count]
     }
 
-    /// A wildcard may match the empty string.
-    private func skipStars(_ places: inout [Bool]) {
-        for place in pieces.indices where places[place] {
-            if case .some = pieces[place] { places[place + 1] = true }
+    /// Marks the position after each reached wildcard as reached too, because a wildcard may match the empty string.
+    private func skipWildcards(_ reached: inout [Bool]) {
+        for position in pieces.indices where reached[position] {
+            if case .wildcard = pieces[position] { reached[position + 1] = true }
         }
     }
 
     /// An array matches if any element does. Objects, null and fractional numbers never match.
     package func matches(_ value: JSON) -> Bool { Self.texts(of: value).contains(where: matches) }
 
-    /// The strings in a JSON value that patterns are compared with.
+    /// The strings in a JSON value that patterns are compared with. Nested arrays are ignored.
     static func texts(of value: JSON) -> [String] {
         switch value {
         case .string(let text): [text]

@@ -17,6 +17,7 @@ package struct IssuerFetch: Sendable, Equatable, Record {
 
     package init() {}
 
+    /// Whether a request is waiting for a fetch.
     package var isAsked: Bool { asked > answered }
 
     package func mayAsk(at now: Int64) -> Bool { now - askedAt >= Self.askSecondsMin }
@@ -31,18 +32,28 @@ package struct IssuerFetch: Sendable, Equatable, Record {
 }
 
 extension Step {
-    /// The issuer's record with the result of a fetch applied. The caller updates the keys.
-    func fetched(_ name: String, _ sourceVersion: LogIndex, _ asked: LogIndex, fault: String?)
+    /// Returns the issuer's record with the result of a fetch. The caller updates the keys and stores the record.
+    ///
+    /// - Parameters:
+    ///   - sourceVersion: `IssuerRecord.sourceVersion` when the fetch began.
+    ///   - asked: `IssuerFetch.asked` when the fetch began.
+    ///   - fault: The error message, or nil if the fetch succeeded.
+    func issuerAfterFetch(_ name: String, sourceVersion: LogIndex, asked: LogIndex, fault: String?)
         throws(CommandRefusal) -> IssuerRecord
     {
         var record = try issuer(name)
         guard record.sourceVersion == sourceVersion else {
             throw CommandRefusal(.issuerChanged, "the issuer was changed while its keys were fetched")
         }
-        record.fetch.answered = max(record.fetch.answered, min(asked, record.fetch.asked))
+        let answeredRequest = min(asked, record.fetch.asked)
+        record.fetch.answered = max(record.fetch.answered, answeredRequest)
         record.fetch.fault = fault
-        record.fetch.faultSince = fault == nil ? nil : record.fetch.faultSince ?? now
-        if fault == nil { record.fetchedAt = now }
+        if fault == nil {
+            record.fetch.faultSince = nil
+            record.fetchedAt = now
+        } else if record.fetch.faultSince == nil {
+            record.fetch.faultSince = now
+        }
         return record
     }
 }

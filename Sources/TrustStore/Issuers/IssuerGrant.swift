@@ -10,18 +10,16 @@ package struct IssuerGrant: Sendable, Equatable {
 }
 
 extension IssuerRecord {
-    /// Returns nil if no rule matches. Such a token gets no access.
+    /// The access of a token with these claims. Nil if no rule matches, in which case the token gets no access.
     ///
     /// The first matching rule determines `projects`. A scope is included only if a matching rule grants it for all of
     /// those projects. Two rules together therefore never grant access that neither grants alone.
     package func grant(for claims: JSONObject) -> IssuerGrant? {
-        let met = ruleIndex.rules(matching: claims)
-        guard let first = met.first else { return nil }
-        let adding = met.filter {
-            $0.projects.isEmpty || !first.projects.isEmpty && Set(first.projects).isSubset(of: $0.projects)
-        }
+        let matching = ruleIndex.rules(matching: claims)
+        guard let first = matching.first else { return nil }
+        let contributing = matching.filter { $0.coversProjects(of: first) }
         var seen: Set<String> = []
-        let scopes: [String] = adding.flatMap(\.scopes).filter { seen.insert($0).inserted }
-        return IssuerGrant(rules: adding.map(\.name), scopes: scopes, projects: first.projects)
+        let scopes: [String] = contributing.flatMap(\.scopes).filter { seen.insert($0).inserted }
+        return IssuerGrant(rules: contributing.map(\.name), scopes: scopes, projects: first.projects)
     }
 }

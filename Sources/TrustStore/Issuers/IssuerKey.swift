@@ -17,8 +17,10 @@ package struct IssuerKey: Sendable, Equatable {
         self.publicKey = publicKey
     }
 
-    fileprivate func fits(_ algorithm: SigningKeyAlgorithm) -> Bool {
-        self.algorithm.map { $0 == algorithm } ?? algorithm.isOfRSA
+    /// Whether the key can verify a token that was signed with this algorithm.
+    fileprivate func supports(_ tokenAlgorithm: SigningKeyAlgorithm) -> Bool {
+        guard let algorithm else { return tokenAlgorithm.isOfRSA }
+        return algorithm == tokenAlgorithm
     }
 }
 
@@ -37,10 +39,11 @@ extension IssuerRecord {
     /// The keys that may have signed a token with this `kid` and algorithm. There is usually one, and none for an
     /// unknown `kid`.
     package func keys(named keyID: String?, for algorithm: SigningKeyAlgorithm) -> [IssuerKey] {
-        let fitting = keys.filter { $0.fits(algorithm) }
-        guard let keyID else { return fitting }
-        let named = fitting.filter { $0.keyID?.utf8.elementsEqual(keyID.utf8) ?? false }
-        return named.isEmpty ? fitting.filter { $0.keyID == nil } : named
+        let candidates = keys.filter { $0.supports(algorithm) }
+        guard let keyID else { return candidates }
+        let named = candidates.filter { $0.keyID?.utf8.elementsEqual(keyID.utf8) ?? false }
+        guard named.isEmpty else { return named }
+        return candidates.filter { $0.keyID == nil }
     }
 }
 

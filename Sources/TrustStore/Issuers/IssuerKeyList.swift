@@ -9,12 +9,15 @@ package struct SkippedIssuerKey: Sendable, Equatable, Record {
 
     /// The reason may quote the issuer's text, so it is shortened and limited to printable ASCII.
     package init(_ reason: String, isForOtherUse: Bool = false) {
-        let bytes: [UInt8] = reason.utf8.prefix(Self.reasonBytesMax).map { (0x20..<0x7F).contains($0) ? $0 : 0x3F }
+        let bytes: [UInt8] = reason.utf8.prefix(Self.reasonBytesMax).map { byte in
+            Self.printableASCII.contains(byte) ? byte : UInt8(ascii: "?")
+        }
         self.reason = bytes.isEmpty ? "no reason was given" : String(decoding: bytes, as: UTF8.self)
         self.isForOtherUse = isForOtherUse
     }
 
     private static let reasonBytesMax: Int = 300
+    private static let printableASCII: Range<UInt8> = 0x20..<0x7F
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("reason", &reason, .text)
@@ -27,6 +30,8 @@ package struct IssuerKeyList: Sendable, Equatable {
     package private(set) var keys: [IssuerKey] = []
     package private(set) var skipped: [SkippedIssuerKey] = []
 
+    private static let quotedKeyIDLengthMax: Int = 64
+
     /// A key that the log would reject is skipped, so that it does not block the other keys.
     package init(_ published: [IssuerKey], skipped others: [SkippedIssuerKey] = []) {
         for key in published {
@@ -34,24 +39,34 @@ package struct IssuerKeyList: Sendable, Equatable {
                 try key.checkFields()
                 keys.append(key)
             } catch {
-                skipped.append(SkippedIssuerKey("key \((key.keyID ?? "").prefix(64)): \(error.message)"))
+                let keyID = (key.keyID ?? "").prefix(Self.quotedKeyIDLengthMax)
+                skipped.append(SkippedIssuerKey("key \(keyID): \(error.message)"))
             }
         }
-        skipped += others.filter { !$0.isForOtherUse } + others.filter(\.isForOtherUse)
+        // Keys for other uses come last, so they are the first to be summarized.
+        skipped += others.filter { !$0.isForOtherUse }
+        skipped += others.filter(\.isForOtherUse)
+        summarizeExcessSkippedKeys()
+    }
+
+    /// If too many keys were skipped, replaces the last ones with one entry that counts them.
+    private mutating func summarizeExcessSkippedKeys() {
         guard skipped.count > StateLimits.issuerSkippedKeysMax else { return }
-        let rest: ArraySlice<SkippedIssuerKey> = skipped.dropFirst(StateLimits.issuerSkippedKeysMax - 1)
-        let summary = SkippedIssuerKey(
-            "\(rest.count) more keys", isForOtherUse: rest.allSatisfy(\.isForOtherUse))
-        skipped = skipped.dropLast(rest.count) + [summary]
+        let excess: ArraySlice<SkippedIssuerKey> = skipped.dropFirst(StateLimits.issuerSkippedKeysMax - 1)
+        let summary = SkippedIssuerKey("\(excess.count) more keys", isForOtherUse: excess.allSatisfy(\.isForOtherUse))
+        skipped = skipped.dropLast(excess.count) + [summary]
     }
 
     /// The list without the fields that older members cannot decode, if the cluster may still have such members.
     package func storable(atFeatureLevel level: Int64) -> IssuerKeyList {
         guard level < Feature.issuerExtensions.level else { return self }
-        // Keys that differ only in their thumbprints become equal, and older members reject a token with two candidates.
+        // Keys that differ only in their thumbprints become equal, and older members reject a token with two
+        // candidates.
         var plain: [IssuerKey] = []
-        for key in keys.map({ IssuerKey(keyID: $0.keyID, algorithm: $0.algorithm, publicKey: $0.publicKey) })
-        where !plain.contains(key) { plain.append(key) }
+        for key in keys {
+            let withoutThumbprints = IssuerKey(keyID: key.keyID, algorithm: key.algorithm, publicKey: key.publicKey)
+            if !plain.contains(withoutThumbprints) { plain.append(withoutThumbprints) }
+        }
         return IssuerKeyList(plain)
     }
 }

@@ -1,7 +1,9 @@
 import HashTreeCollections
 package import Raft
 
+/// An external issuer whose tokens the cluster accepts, with its keys and the rules that grant access to its tokens.
 package struct IssuerRecord: Sendable, Equatable {
+    /// The current configuration and keys. They have the same fields as the change that adds an issuer.
     var settings = NewIssuer()
     var ruleIndex = IssuerRuleIndex([])
     /// A token that matches no rule gets no access.
@@ -75,6 +77,7 @@ extension TrustState {
 }
 
 extension Step {
+    /// Returns the issuer with this name, or rejects the command.
     func issuer(_ name: String) throws(CommandRefusal) -> IssuerRecord {
         guard let record = state.issuers[name] else {
             throw CommandRefusal(.issuerUnknown, "there is no issuer \"\(name)\"")

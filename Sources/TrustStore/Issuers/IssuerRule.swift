@@ -26,8 +26,15 @@ package struct IssuerRule: Sendable, Equatable {
         self.projects = projects
     }
 
+    /// Whether the claims satisfy all conditions. A rule without conditions matches no token.
     package func matches(_ claims: JSONObject) -> Bool {
         !match.isEmpty && match.allSatisfy { $0.matches(claims, version: version) }
+    }
+
+    /// Whether this rule applies to all projects of `other`.
+    func coversProjects(of other: IssuerRule) -> Bool {
+        if projects.isEmpty { return true }
+        return !other.projects.isEmpty && Set(other.projects).isSubset(of: projects)
     }
 
     /// The rule as it is stored when it is added to this cluster now.

@@ -2,20 +2,38 @@ import JOSE
 
 /// An issuer's rules, prepared so that a token's claims are read once and not once per rule.
 ///
-/// Patterns without a wildcard are found by hashing each value of the claim. The result equals that of `IssuerRule.matches`.
+/// Patterns without a wildcard are found by hashing each value of the claim. The result equals that of
+/// `IssuerRule.matches`. The number of a claim or a condition is its position in `claims` or `conditions`.
 struct IssuerRuleIndex: Sendable, Equatable {
-    /// A claim that at least one condition reads.
+    /// A claim that at least one condition reads. Rules of different versions read a claim differently, so each version
+    /// has its own entry.
     private struct Claim: Sendable {
+        /// The first condition on this claim. It is used to read the claim, and its patterns are ignored.
         let match: ClaimMatch
         let path: ClaimPath?
         let version: Int64
-        /// The numbers of the conditions that each exact value meets. The key is bytes, because `String` ignores Unicode normalization.
+        /// The numbers of the conditions that each exact value meets. The key is bytes, because `String` ignores
+        /// Unicode normalization.
         var conditionsByValue: [[UInt8]: [Int]] = [:]
     }
 
+    /// One `ClaimMatch` of a rule. Its patterns without a wildcard are in `Claim.conditionsByValue`.
     private struct Condition: Sendable {
-        let claim: Int
-        var wildcards: [(pattern: ClaimPattern, hasSpace: Bool)] = []
+        let claimNumber: Int
+        var wildcards: [WildcardPattern] = []
+    }
+
+    private struct WildcardPattern: Sendable {
+        let pattern: ClaimPattern
+        /// A pattern with a space is compared with whole values, and not with their words.
+        let hasSpace: Bool
+    }
+
+    /// The contents of one claim in a token.
+    private struct ClaimTexts {
+        let values: [String]
+        /// Equal to `values` unless the claim is compared word by word.
+        let words: [String]
     }
 
     let rules: [IssuerRule]
@@ -26,61 +44,77 @@ struct IssuerRuleIndex: Sendable, Equatable {
 
     init(_ rules: [IssuerRule]) {
         self.rules = rules
+        // The keys are the rule's version and the bytes of the claim's name.
         var claimNumbers: [Int64: [[UInt8]: Int]] = [:]
         for rule in rules {
             conditionsOfRule.append(conditions.count..<conditions.count + rule.match.count)
             for match in rule.match {
-                let name: [UInt8] = Array(match.claim.utf8)
-                let number: Int = claimNumbers[rule.version]?[name] ?? claims.count
-                if number == claims.count {
-                    claimNumbers[rule.version, default: [:]][name] = number
+                let name = Array(match.claim.utf8)
+                let claimNumber: Int
+                if let existing = claimNumbers[rule.version]?[name] {
+                    claimNumber = existing
+                } else {
+                    claimNumber = claims.count
+                    claimNumbers[rule.version, default: [:]][name] = claimNumber
                     claims.append(Claim(match: match, path: ClaimPath(match.claim), version: rule.version))
                 }
-                addCondition(match.patterns, onClaim: number)
+                addCondition(match.patterns, onClaim: claimNumber)
             }
         }
     }
 
-    private mutating func addCondition(_ patterns: [String], onClaim number: Int) {
-        var condition = Condition(claim: number)
+    private mutating func addCondition(_ patterns: [String], onClaim claimNumber: Int) {
+        let conditionNumber = conditions.count
+        var condition = Condition(claimNumber: claimNumber)
         for pattern in patterns {
-            if pattern.utf8.contains(UInt8(ascii: "*")) {
-                condition.wildcards.append((ClaimPattern(pattern), Self.hasSpace(pattern)))
+            if ClaimPattern.hasWildcard(pattern) {
+                let wildcard = WildcardPattern(pattern: ClaimPattern(pattern), hasSpace: ClaimMatch.hasSpace(pattern))
+                condition.wildcards.append(wildcard)
             } else {
-                claims[number].conditionsByValue[Array(pattern.utf8), default: []].append(conditions.count)
+                claims[claimNumber].conditionsByValue[Array(pattern.utf8), default: []].append(conditionNumber)
             }
         }
         conditions.append(condition)
     }
 
-    /// The rules that match, in their order.
+    /// The rules that match a token's claims, in their order.
     func rules(matching object: JSONObject) -> [IssuerRule] {
-        var isMet = [Bool](repeating: false, count: conditions.count)
-        var texts: [(values: [String], words: [String])] = []
+        var isMetExactly = [Bool](repeating: false, count: conditions.count)
+        var textsByClaim: [ClaimTexts] = []
         for claim in claims {
-            let found: JSON? =
-                claim.version == 1 ? claim.path?.value(in: object) : claim.path?.find(claim.match.claim, in: object)
-            let values: [String] = found.map(ClaimPattern.texts) ?? []
-            let words: [String]? = claim.match.words(of: values, in: object, version: claim.version)
-            texts.append((values, words ?? values))
+            let values = claim.match.values(at: claim.path, in: object, version: claim.version)
+            let words = claim.match.words(of: values, in: object, version: claim.version)
+            textsByClaim.append(ClaimTexts(values: values, words: words ?? values))
             guard !claim.conditionsByValue.isEmpty else { continue }
-            for text in words.map({ $0 + values.filter(Self.hasSpace) }) ?? values {
-                for number in claim.conditionsByValue[Array(text.utf8)] ?? [] { isMet[number] = true }
+            for text in Self.exactCandidates(values: values, words: words) {
+                for number in claim.conditionsByValue[Array(text.utf8)] ?? [] { isMetExactly[number] = true }
             }
         }
-        func meets(_ number: Int) -> Bool {
-            isMet[number]
-                || conditions[number].wildcards.contains { wildcard in
-                    let (values, words) = texts[conditions[number].claim]
-                    return (wildcard.hasSpace ? values : words).contains { wildcard.pattern.matches($0) }
-                }
+
+        var matching: [IssuerRule] = []
+        for position in rules.indices where !conditionsOfRule[position].isEmpty {
+            let meetsAllConditions = conditionsOfRule[position].allSatisfy { number in
+                isMetExactly[number] || Self.matchesWildcard(of: conditions[number], in: textsByClaim)
+            }
+            if meetsAllConditions { matching.append(rules[position]) }
         }
-        return rules.indices.filter { !conditionsOfRule[$0].isEmpty && conditionsOfRule[$0].allSatisfy(meets) }.map {
-            rules[$0]
-        }
+        return matching
     }
 
-    private static func hasSpace(_ text: String) -> Bool { text.utf8.contains(UInt8(ascii: " ")) }
+    /// The strings that a pattern without a wildcard can equal. If the claim is compared word by word, these are the
+    /// words, and the whole values for patterns with a space.
+    private static func exactCandidates(values: [String], words: [String]?) -> [String] {
+        guard let words else { return values }
+        return words + values.filter(ClaimMatch.hasSpace)
+    }
+
+    private static func matchesWildcard(of condition: Condition, in textsByClaim: [ClaimTexts]) -> Bool {
+        condition.wildcards.contains { wildcard in
+            let texts = textsByClaim[condition.claimNumber]
+            let candidates = wildcard.hasSpace ? texts.values : texts.words
+            return candidates.contains { wildcard.pattern.matches($0) }
+        }
+    }
 
     static func == (first: IssuerRuleIndex, second: IssuerRuleIndex) -> Bool { first.rules == second.rules }
 }

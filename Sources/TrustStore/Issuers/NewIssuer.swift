@@ -19,7 +19,7 @@ package struct NewIssuer: AppliedChange {
 
     /// The prefix of the subjects of its tokens: `NAME:SUB`.
     package var name = ""
-    /// The exact `iss`.
+    /// The exact `iss` claim of its tokens.
     package var issuer = ""
     /// A token's `aud` must contain one of these.
     package var audiences: [String] = []
@@ -38,9 +38,11 @@ package struct NewIssuer: AppliedChange {
     package var discoveryURL: String?
     /// The scopes that a sign-in requests. Nil means the default scopes.
     package var loginScopes: [String]?
+    /// The published keys that are not used to verify tokens.
     package var skippedKeys: [SkippedIssuerKey] = []
-    /// The claims that replace a missing `aud` and a missing `sub`.
+    /// The claim that replaces a missing `aud`.
     package var audienceClaim: String?
+    /// The claim that replaces a missing `sub`.
     package var subjectClaim: String?
 
     init() {}
@@ -97,18 +99,20 @@ package struct NewIssuer: AppliedChange {
         if let other = step.state.issuer(of: issuer) {
             throw CommandRefusal(.issuerExists, "tokens of \(issuer) are those of the issuer \"\(other.name)\" already")
         }
-        let cluster = try step.cluster()
-        guard ![cluster.issuer, cluster.foundingIssuer].contains(issuer),
-            !cluster.formerIssuers.contains(where: { $0.issuer == issuer })
-        else {
+        guard !isIssuer(of: try step.cluster()) else {
             throw .invalid("issuer", "must not be the cluster itself")
         }
         try step.checkRoom(step.state.issuers.count, below: StateLimits.issuersMax, "issuers")
-        step.put(
-            IssuerRecord(
-                settings: self, fetchedAt: keys.isEmpty ? nil : step.now, createdAt: step.now, createdBy: step.author,
-                trace: step.trace, sourceVersion: step.index,
-                version: step.index, narrowedVersion: step.index))
+        let record = IssuerRecord(
+            settings: self, fetchedAt: keys.isEmpty ? nil : step.now, createdAt: step.now, createdBy: step.author,
+            trace: step.trace, sourceVersion: step.index, version: step.index, narrowedVersion: step.index)
+        step.put(record)
         return step.done(name)
+    }
+
+    /// Whether the cluster uses or has used this `iss` for its own tokens.
+    private func isIssuer(of cluster: ClusterRecord) -> Bool {
+        if issuer == cluster.issuer || issuer == cluster.foundingIssuer { return true }
+        return cluster.formerIssuers.contains { $0.issuer == issuer }
     }
 }

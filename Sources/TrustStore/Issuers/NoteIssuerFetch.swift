@@ -6,6 +6,7 @@ package struct NoteIssuerFetch: AppliedChange {
     var facts: ChangeFacts { .neutral }
 
     package var issuer = ""
+    /// `IssuerRecord.sourceVersion` and `IssuerFetch.asked` when the fetch began.
     package var sourceVersion = LogIndex.zero
     package var asked = LogIndex.zero
     /// Nil if the fetch succeeded.
@@ -30,7 +31,8 @@ package struct NoteIssuerFetch: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", issuer) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        step.put(try step.fetched(issuer, sourceVersion, asked, fault: fault))
+        let record = try step.issuerAfterFetch(issuer, sourceVersion: sourceVersion, asked: asked, fault: fault)
+        step.put(record)
         return step.done(issuer)
     }
 }

@@ -22,7 +22,8 @@ package struct RemoveIssuer: AppliedChange, ConditionalChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("issuers", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        try checkVersion(try step.issuer(name).version)
+        let record = try step.issuer(name)
+        try checkVersion(record.version)
         step.remove(IssuerRecord.self, name)
         return step.done(name)
     }

@@ -1,3 +1,4 @@
+/// Removes a rule. Tokens that were derived from the issuer's tokens before this change are then rejected.
 package struct RemoveIssuerRule: AppliedChange {
     static let kind = ChangeKind("remove_issuer_rule", event: "issuer-updated", since: 2)
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .recorded(.issuer)) }

@@ -1,6 +1,7 @@
 /// Issuer names that would make the issuer or its users look like another principal.
 ///
-/// The API checks these names when an issuer is added. The log does not, because it must still apply entries of earlier versions.
+/// The API checks these names when an issuer is added. The log does not, because it must still apply entries of
+/// earlier versions.
 package enum ReservedIssuerNames {
     /// Explains the conflict, or returns nil if the name is not reserved.
     package static func conflict(of name: String) -> String? {

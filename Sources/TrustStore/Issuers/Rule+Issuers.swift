@@ -1,22 +1,32 @@
+// The rules for the fields of issuers. A rule whose name ends in `OrNone` also accepts an empty value.
+
 extension Rule<String> {
     static var issuerName: Self {
         Self { (value, field) throws(CommandRefusal) in
             guard IssuerName.isValid(value) else { throw .invalid(field, IssuerName.rule) }
         }
     }
+
     static var issuerNameOrNone: Self {
-        Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try issuerName.check(value, field) } }
+        Self { (value, field) throws(CommandRefusal) in
+            if !value.isEmpty { try issuerName.check(value, field) }
+        }
     }
+
     /// A StringOrURI (RFC 7519 §2), because not every `iss` is a URL.
     static var issuer: Self {
         Self { (value, field) throws(CommandRefusal) in
             try Check.key(value, field, bytesMax: StateLimits.issuerBytesMax)
         }
     }
+
     /// Checks only the length and the characters. The proposer validates the URL syntax.
     static var address: Self { issuer }
+
     static var addressOrNone: Self {
-        Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try address.check(value, field) } }
+        Self { (value, field) throws(CommandRefusal) in
+            if !value.isEmpty { try address.check(value, field) }
+        }
     }
 
     static var claim: Self {
@@ -39,7 +49,9 @@ extension Rule<String> {
     }
 
     static var substituteClaimOrNone: Self {
-        Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try substituteClaim.check(value, field) } }
+        Self { (value, field) throws(CommandRefusal) in
+            if !value.isEmpty { try substituteClaim.check(value, field) }
+        }
     }
 }
 
@@ -67,7 +79,8 @@ extension Rule<[String]> {
 
 extension Rule<[[UInt8]]> {
     static var issuerAuthoritiesOrNone: Self {
-        Self { (value, field) throws(CommandRefusal) in if !value.isEmpty { try issuerAuthorities.check(value, field) }
+        Self { (value, field) throws(CommandRefusal) in
+            if !value.isEmpty { try issuerAuthorities.check(value, field) }
         }
     }
 
@@ -116,6 +129,8 @@ extension Rule<[IssuerKey]> {
     }
 
     static var issuerKeysOrNone: Self {
-        Self { (values, field) throws(CommandRefusal) in if !values.isEmpty { try issuerKeys.check(values, field) } }
+        Self { (values, field) throws(CommandRefusal) in
+            if !values.isEmpty { try issuerKeys.check(values, field) }
+        }
     }
 }

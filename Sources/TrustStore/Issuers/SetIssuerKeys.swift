@@ -38,7 +38,7 @@ package struct SetIssuerKeys: AppliedChange {
     func summarize(to writer: inout RecordWriter) { writer.put("key_ids", keys.compactMap(\.keyID)) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        var record = try step.fetched(issuer, sourceVersion, asked, fault: nil)
+        var record = try step.issuerAfterFetch(issuer, sourceVersion: sourceVersion, asked: asked, fault: nil)
         // Keep the version if the keys are unchanged, so that cached signature checks stay valid.
         if record.keys != keys { record.version = step.index }
         record.keys = keys
