@@ -7,8 +7,12 @@ package struct LastUse: Equatable, Sendable {
     /// The last use of a client's previous secret.
     package var previousSecretDay: UTCDay?
 
-    /// False if tracking began after `start`, because the cluster cannot know about earlier uses.
+    /// Whether the credential is known to be unused on `start` and later. This is false if tracking began after
+    /// `start`, because the cluster cannot know about earlier uses.
     package func isUnused(since start: UTCDay) -> Bool {
-        trackedSince <= start && [day, previousSecretDay].allSatisfy { $0.map { $0 < start } ?? true }
+        guard trackedSince <= start else { return false }
+        if let day, day >= start { return false }
+        if let previousSecretDay, previousSecretDay >= start { return false }
+        return true
     }
 }

@@ -25,10 +25,10 @@ package struct NoteUse: AppliedChange {
     }
 
     package var credentials: [UsedCredential] {
-        let all: [(UsedCredential.Kind, [String])] = [
-            (.token, tokens), (.certificate, certificates), (.clientSecret, clientSecrets),
-        ]
-        return all.flatMap { kind, ids in ids.map { UsedCredential(kind, $0) } }
+        var credentials = tokens.map { UsedCredential(.token, $0) }
+        credentials += certificates.map { UsedCredential(.certificate, $0) }
+        credentials += clientSecrets.map { UsedCredential(.clientSecret, $0) }
+        return credentials
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -46,29 +46,41 @@ package struct NoteUse: AppliedChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("access") }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let day: UTCDay = min(day, UTCDay(containing: step.now))
+        // A day in the future would hide every use until then.
+        let day = min(day, UTCDay(containing: step.now))
         for credential in credentials where credential.isNews(on: day, in: step.state) {
             switch credential.kind {
-            case .token:
-                guard case (var record, let secret)? = credential.token(in: step.state) else { continue }
-                record.lastUsedOn = max(day, record.lastUsedOn ?? day)
-                if let secret { record.token.apiKey?.previousSecrets[secret].lastUsedOn = day }
-                step.putKeepingVersion(record)
-            case .certificate:
-                guard var record: TrustedCertificateRecord = step.state.certificateEntry(everNamed: credential.id)
-                else { continue }
-                record.lastUsedOn = day
-                step.putKeepingVersion(record)
-            case .clientSecret:
-                guard var record: OAuthClientRecord = step.state.oauthClients[credential.recordID] else { continue }
-                if let secret: Int = credential.previousSecret(of: record) {
-                    record.formerSecrets[secret].lastUsedOn = day
-                } else {
-                    record.lastUsedOn = day
-                }
-                step.putKeepingVersion(record)
+            case .token: noteUse(ofToken: credential, on: day, in: &step)
+            case .certificate: noteUse(ofCertificate: credential, on: day, in: &step)
+            case .clientSecret: noteUse(ofClientSecret: credential, on: day, in: &step)
             }
         }
         return step.done("")
+    }
+
+    /// The use of a replaced secret also counts as a use of its API key.
+    private func noteUse(ofToken credential: UsedCredential, on day: UTCDay, in step: inout Step) {
+        guard var used = credential.token(in: step.state) else { return }
+        used.record.lastUsedOn = max(day, used.record.lastUsedOn ?? day)
+        if let position = used.previousSecretPosition {
+            used.record.token.apiKey?.previousSecrets[position].lastUsedOn = day
+        }
+        step.putKeepingVersion(used.record)
+    }
+
+    private func noteUse(ofCertificate credential: UsedCredential, on day: UTCDay, in step: inout Step) {
+        guard var record = step.state.certificateEntry(everNamed: credential.id) else { return }
+        record.lastUsedOn = day
+        step.putKeepingVersion(record)
+    }
+
+    private func noteUse(ofClientSecret credential: UsedCredential, on day: UTCDay, in step: inout Step) {
+        guard var record = step.state.oauthClients[credential.recordID] else { return }
+        if let position = credential.previousSecretPosition(in: record) {
+            record.formerSecrets[position].lastUsedOn = day
+        } else {
+            record.lastUsedOn = day
+        }
+        step.putKeepingVersion(record)
     }
 }

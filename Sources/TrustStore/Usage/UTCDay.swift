@@ -4,6 +4,7 @@ import Notation
 /// A calendar day in UTC, from 1970 to 9999.
 package struct UTCDay: Hashable, Comparable, Sendable, CustomStringConvertible {
     package static let seconds: Int64 = 86_400
+    private static let textLength: Int = 10
 
     package let daysSince1970: Int64
 
@@ -16,10 +17,11 @@ package struct UTCDay: Hashable, Comparable, Sendable, CustomStringConvertible {
         self.init(containing: time)
     }
 
-    /// Unix seconds.
+    /// The first second of the day, in Unix seconds.
     package var start: Int64 { daysSince1970 * Self.seconds }
 
-    package var description: String { String(RFC3339.text(start).prefix(10)) }
+    /// The day as `YYYY-MM-DD`.
+    package var description: String { String(RFC3339.text(start).prefix(Self.textLength)) }
 
     package static func < (first: UTCDay, second: UTCDay) -> Bool { first.daysSince1970 < second.daysSince1970 }
 }

@@ -20,16 +20,19 @@ package struct UseTracking: Sendable {
 
     package func lastUse(of client: OAuthClientRecord) -> LastUse {
         var use: LastUse = lastUse(client.lastUsedOn, createdAt: client.secretSince)
-        use.previousSecretDay = current(client.formerSecrets.compactMap(\.lastUsedOn).max())
+        use.previousSecretDay = withinPeriod(client.formerSecrets.compactMap(\.lastUsedOn).max())
         return use
     }
 
     private func lastUse(_ day: UTCDay?, createdAt: Int64) -> LastUse {
-        LastUse(day: current(day), trackedSince: max(start, UTCDay(containing: createdAt)))
+        LastUse(day: withinPeriod(day), trackedSince: max(start, UTCDay(containing: createdAt)))
     }
 
-    /// A day from an earlier period may not be the last use, because uses between the periods are unknown.
-    private func current(_ day: UTCDay?) -> UTCDay? { day.flatMap { $0 < start ? nil : $0 } }
+    /// Drops a day from an earlier period. It may not be the last use, because uses between the periods are unknown.
+    private func withinPeriod(_ day: UTCDay?) -> UTCDay? {
+        guard let day, day >= start else { return nil }
+        return day
+    }
 }
 
 /// When tracking was last restarted.
@@ -54,25 +57,34 @@ extension TrustState {
 }
 
 extension Step {
-    /// Called when uses may have been missed until now.
+    /// Starts a new period of tracking. Call it when uses may have been missed until now.
     mutating func restartUseTracking() {
         if state.tracksUse { put(UseTrackingRecord(seconds: now)) }
     }
 
-    /// Called when the log's time is set back. A day in the future would hide every use until then.
+    /// Sets each token's, certificate's and client's `lastUsedOn` to today if it is in the future. Call it when the
+    /// log's time is set back, because a day in the future would hide every use until then.
     mutating func redateUses() {
         if state.tracksUse, state.useTrackingStartedAt > now { restartUseTracking() }
         let today = UTCDay(containing: now)
-        func isAhead(_ day: UTCDay?) -> Bool { day.map { $0 > today } ?? false }
-        for var record in state.namedTokens.values.filter({ isAhead($0.lastUsedOn) }).sorted(by: { $0.id < $1.id }) {
+        func isAhead(_ day: UTCDay?) -> Bool {
+            guard let day else { return false }
+            return day > today
+        }
+
+        // The records are sorted, because the order of a hash map differs between processes.
+        let tokens = state.namedTokens.values.filter { isAhead($0.lastUsedOn) }
+        for var record in tokens.sorted(by: { $0.id < $1.id }) {
             record.lastUsedOn = today
             putKeepingVersion(record)
         }
-        for var record in state.certificates.values.filter({ isAhead($0.lastUsedOn) }).sorted(by: { $0.key < $1.key }) {
+        let certificates = state.certificates.values.filter { isAhead($0.lastUsedOn) }
+        for var record in certificates.sorted(by: { $0.key < $1.key }) {
             record.lastUsedOn = today
             putKeepingVersion(record)
         }
-        for var record in state.oauthClients.values.filter({ isAhead($0.lastUsedOn) }).sorted(by: { $0.key < $1.key }) {
+        let clients = state.oauthClients.values.filter { isAhead($0.lastUsedOn) }
+        for var record in clients.sorted(by: { $0.key < $1.key }) {
             record.lastUsedOn = today
             putKeepingVersion(record)
         }

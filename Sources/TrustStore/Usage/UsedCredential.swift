@@ -10,6 +10,16 @@ package struct UsedCredential: Hashable, Sendable {
         case clientSecret = 3
     }
 
+    /// A stored token that was used.
+    struct UsedToken {
+        var record: NamedTokenRecord
+        /// The position of the replaced secret of an API key that was used, if any.
+        let previousSecretPosition: Int?
+    }
+
+    /// The number of bytes of a client secret's hash that form its `TAG`.
+    private static let tagByteCount: Int = 8
+
     package let kind: Kind
     /// A token's `jti`, the first fingerprint of a certificate's entry, or `ID:TAG` for a client secret or for a
     /// replaced secret of an API key.
@@ -22,7 +32,8 @@ package struct UsedCredential: Hashable, Sendable {
 
     /// The secret is identified by its hash, because it can be rotated before its use reaches the log.
     package init(client: String, secretHash: [UInt8]) {
-        self.init(.clientSecret, "\(client):\(Hex.encode(Array(secretHash.prefix(8))))")
+        let tag = Hex.encode(Array(secretHash.prefix(Self.tagByteCount)))
+        self.init(.clientSecret, "\(client):\(tag)")
     }
 
     package init(apiKey id: String, previousSecret hash: APIKeyHash) { self.init(.token, "\(id):\(hash.tokenID)") }
@@ -30,45 +41,55 @@ package struct UsedCredential: Hashable, Sendable {
     /// Whether the log accepts the ID.
     package var isWellFormed: Bool { (try? Check.key(id, "id")) != nil }
 
+    /// The `ID` of an `id` of the form `ID:TAG`.
     var recordID: String { String(id.prefix { $0 != ":" }) }
 
     /// Whether the credential is stored, and the state knows of no use on `day` or later.
     package func isNews(on day: UTCDay, in state: borrowing TrustState) -> Bool {
-        let known: UTCDay?
+        let lastUsedOn: UTCDay?
         switch kind {
         case .token:
-            guard let (record, secret) = token(in: state) else { return false }
-            known = secret.map { record.apiKey?.previousSecrets[$0].lastUsedOn } ?? record.lastUsedOn
+            guard let used = token(in: state) else { return false }
+            if let position = used.previousSecretPosition {
+                lastUsedOn = used.record.apiKey?.previousSecrets[position].lastUsedOn
+            } else {
+                lastUsedOn = used.record.lastUsedOn
+            }
         case .certificate:
-            guard let record: TrustedCertificateRecord = state.certificateEntry(everNamed: id) else { return false }
-            known = record.lastUsedOn
+            guard let record = state.certificateEntry(everNamed: id) else { return false }
+            lastUsedOn = record.lastUsedOn
         case .clientSecret:
-            guard let record: OAuthClientRecord = state.oauthClients[recordID] else { return false }
-            let secret: Int? = previousSecret(of: record)
-            guard isCurrentSecret(of: record) || secret != nil else { return false }
-            known = secret.map { record.formerSecrets[$0].lastUsedOn } ?? record.lastUsedOn
+            guard let record = state.oauthClients[recordID] else { return false }
+            if isCurrentSecret(of: record) {
+                lastUsedOn = record.lastUsedOn
+            } else if let position = previousSecretPosition(in: record) {
+                lastUsedOn = record.formerSecrets[position].lastUsedOn
+            } else {
+                return false
+            }
         }
-        return known.map { $0 < day } ?? true
+        guard let lastUsedOn else { return true }
+        return lastUsedOn < day
     }
 
     private func isCurrentSecret(of client: OAuthClientRecord) -> Bool {
         self == UsedCredential(client: client.id, secretHash: client.secretHash)
     }
 
-    func previousSecret(of client: OAuthClientRecord) -> Int? {
-        isCurrentSecret(of: client)
-            ? nil : client.formerSecrets.firstIndex { self == UsedCredential(client: client.id, secretHash: $0.hash) }
+    /// The position of this secret among the client's replaced secrets. Nil for the current secret or an unknown one.
+    func previousSecretPosition(in client: OAuthClientRecord) -> Int? {
+        guard !isCurrentSecret(of: client) else { return nil }
+        return client.formerSecrets.firstIndex { self == UsedCredential(client: client.id, secretHash: $0.hash) }
     }
 
-    /// The token's record, and the position of the replaced secret that was used, if any.
-    func token(in state: borrowing TrustState) -> (record: NamedTokenRecord, secret: Int?)? {
-        if let record: NamedTokenRecord = state.namedTokens[id] { return (record, nil) }
-        guard state.supports(.severalPreviousSecrets), let record: NamedTokenRecord = state.namedTokens[recordID],
-            let key = record.apiKey
-        else { return nil }
-        return (
-            record,
-            key.previousSecrets.firstIndex { self == UsedCredential(apiKey: record.id, previousSecret: $0.hash) }
-        )
+    /// Finds the token by its `jti`, or the API key by the `ID:TAG` of a replaced secret.
+    func token(in state: borrowing TrustState) -> UsedToken? {
+        if let record = state.namedTokens[id] { return UsedToken(record: record, previousSecretPosition: nil) }
+        guard state.supports(.severalPreviousSecrets) else { return nil }
+        guard let record = state.namedTokens[recordID], let key = record.apiKey else { return nil }
+        let position = key.previousSecrets.firstIndex { secret in
+            self == UsedCredential(apiKey: record.id, previousSecret: secret.hash)
+        }
+        return UsedToken(record: record, previousSecretPosition: position)
     }
 }
