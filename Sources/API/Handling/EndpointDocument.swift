@@ -10,6 +10,8 @@ struct EndpointDocument: Sendable {
     /// The permission with which a role opens the route too. The handler must apply the role's limits through `RoleAccess`.
     var role: RoleRequirement?
     var availability: Availability = []
+    /// Whether `POST /1.0/rehearsals` may run the handler. It must have no effect other than through `Member.propose`.
+    var canBeRehearsed: Bool = false
     /// The JSON of a successful response: the envelope's `metadata` under `/1.0`, and the whole body elsewhere.
     var result: Schema
     var summary: String

@@ -78,7 +78,7 @@ enum IssuerEndpoints {
         .delete(
             path + "/{name}",
             EndpointDocument(
-                id: "deleteIssuer", tag: .issuers, access: .admin, result: .empty,
+                id: "deleteIssuer", tag: .issuers, access: .admin, canBeRehearsed: true, result: .empty,
                 summary: "Remove an issuer. Its tokens, and tokens derived from them, are rejected from then on",
                 statuses: [200, 412])
         ) {
@@ -124,13 +124,13 @@ enum IssuerEndpoints {
     ]
 
     private static let creation = EndpointDocument(
-        id: "createIssuer", tag: .issuers, access: .admin, result: IssuerFields.schema,
+        id: "createIssuer", tag: .issuers, access: .admin, canBeRehearsed: true, result: IssuerFields.schema,
         summary:
             "Trust an external issuer. Its tokens have no scopes until a rule grants some. The member that handles the request fetches the issuer's keys first",
         statuses: [201, 400, 409])
 
     private static let change = EndpointDocument(
-        id: "updateIssuer", tag: .issuers, access: .admin, result: IssuerFields.schema,
+        id: "updateIssuer", tag: .issuers, access: .admin, canBeRehearsed: true, result: IssuerFields.schema,
         summary: "Update an issuer. Its name and its iss cannot be changed", statuses: [200, 412])
 
     private static let addition = EndpointDocument(

@@ -44,6 +44,8 @@ extension MemberDriver {
     nonisolated func propose(
         _ change: any Change, by actor: TrustStore.Actor, requestID: RequestID, timeout: Duration
     ) async throws(ProposeError) -> Committed {
+        // Every change passes through here, so no mistake in a route can put a rehearsed change into the log.
+        guard Rehearsal.current == nil else { throw .refused(Rehearsal.unsupportedChange) }
         let proposal = TrustStore.Proposal(
             requestID: requestID, proposedAfter: shared.view.index, actor: actor, change: change)
         let encoded = proposal.encode()

@@ -85,16 +85,16 @@ enum AuthorityEndpoints {
     }
 
     private static let creation = EndpointDocument(
-        id: "createAuthority", tag: .authorities, access: .admin, result: .nullable(AuthorityWarningFields.schema),
+        id: "createAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .nullable(AuthorityWarningFields.schema),
         summary: "Trust a client CA. Any client that presents a certificate issued by it is trusted",
         statuses: [201])
 
     private static let change = EndpointDocument(
-        id: "updateAuthority", tag: .authorities, access: .admin, result: AuthorityFields.schema,
+        id: "updateAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: AuthorityFields.schema,
         summary: "Update the given fields of a trusted CA. Its certificate and type cannot be changed", statuses: [200, 412])
 
     private static let removal = EndpointDocument(
-        id: "deleteAuthority", tag: .authorities, access: .admin, result: .empty,
+        id: "deleteAuthority", tag: .authorities, access: .admin, canBeRehearsed: true, result: .empty,
         summary: "Remove a trusted CA and its CRL. Every member stops trusting it within max_staleness, and certificates that the CRL revoked stay revoked. The request fails if any client would gain access: because another CA would trust it with more rights or without a CRL, because this CA constrains another CA, or because this CA's CRL is overdue",
         query: [EndpointDocument.Parameter(name: "force", schema: .values(["true", "false"]), summary: "Set to true to remove the CA even if clients would gain access.")], statuses: [200, 409, 412])
 

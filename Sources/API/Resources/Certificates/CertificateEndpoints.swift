@@ -44,7 +44,7 @@ enum CertificateEndpoints {
             try await CertificateUpdate(exchange: exchange).changeCertificate(body, isWhole: false)
         },
         .delete("/1.0/certificates/{fingerprint}", EndpointDocument(
-            id: "deleteCertificate", tag: .certificates, access: .admin, role: .certificates, result: .empty,
+            id: "deleteCertificate", tag: .certificates, access: .admin, role: .certificates, canBeRehearsed: true, result: .empty,
             summary: "Remove a certificate from the trust store on every member", statuses: [200, 412])) {
             (exchange) async throws(Problem) in
             let record = try await CertificateUpdate(exchange: exchange).entryOfPath()
@@ -66,7 +66,7 @@ enum CertificateEndpoints {
         statuses: [200, 400, 409])
 
     private static let creation = EndpointDocument(
-        id: "createCertificate", tag: .certificates, access: .scopeOrProof(.admin, .addToken), role: .certificates, result: .nullable(OperationFields.schema),
+        id: "createCertificate", tag: .certificates, access: .scopeOrProof(.admin, .addToken), role: .certificates, canBeRehearsed: true, result: .nullable(OperationFields.schema),
         summary: "Trust a certificate, create an enrollment token (a certificate add token in Incus), or redeem one for the client certificate of the TLS connection",
         unknownMembers: .ignored, statuses: [201, 202])
 
@@ -76,6 +76,6 @@ enum CertificateEndpoints {
         unknownMembers: .ignored, statuses: [200, 412])
 
     private static let change = EndpointDocument(
-        id: "updateCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), result: .empty,
+        id: "updateCertificate", tag: .certificates, access: .scopeOrRestricted(.admin), canBeRehearsed: true, result: .empty,
         summary: "Update the given fields of a trust store entry", unknownMembers: .ignored, statuses: [200, 412])
 }

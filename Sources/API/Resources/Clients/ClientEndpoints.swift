@@ -107,7 +107,7 @@ enum ClientEndpoints {
         .delete(
             path + "/{id}",
             EndpointDocument(
-                id: "deleteClient", tag: .clients, access: .admin, result: .empty,
+                id: "deleteClient", tag: .clients, access: .admin, canBeRehearsed: true, result: .empty,
                 summary: "Delete an OAuth client. The tokens issued to it are rejected from then on",
                 statuses: [200, 412])
         ) {
@@ -120,13 +120,13 @@ enum ClientEndpoints {
     ]
 
     private static let creation = EndpointDocument(
-        id: "createClient", tag: .clients, access: .admin, result: OAuthClientSecretFields.schema,
+        id: "createClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientSecretFields.schema,
         summary:
             "Create an OAuth client that authenticates with an ID and a secret. The secret is returned only in this response and is not stored",
         statuses: [201, 409])
 
     private static let change = EndpointDocument(
-        id: "updateClient", tag: .clients, access: .admin, result: OAuthClientFields.schema,
+        id: "updateClient", tag: .clients, access: .admin, canBeRehearsed: true, result: OAuthClientFields.schema,
         summary:
             "Update an OAuth client. Existing tokens with a scope or an audience that the client no longer has are rejected",
         statuses: [200, 412])

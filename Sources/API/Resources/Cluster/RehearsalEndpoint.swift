@@ -22,13 +22,6 @@ enum RehearsalEndpoint {
             "Check a sequence of configuration changes without making them. The member fetches the keys of issuers, as it does for the real requests"
     )
 
-    /// These operations have no effect other than through `Member.propose`.
-    private static let operations: Set<String> = [
-        "updateSettings", "createRole", "updateRole", "deleteRole", "createIssuer", "updateIssuer", "deleteIssuer",
-        "createCertificate", "updateCertificate", "deleteCertificate", "createAuthority", "updateAuthority",
-        "deleteAuthority", "createClient", "updateClient", "deleteClient",
-    ]
-
     private static func steps(of request: Body<RehearsalRequestFields>) throws(Problem) -> [Body<RehearsalStepFields>] {
         try request.steps.enumerated().map { (position, json) throws(Problem) in
             do throws(JSONFieldError) { return try Body(request: json, path: "steps[\(position)]") } catch {
@@ -90,7 +83,7 @@ enum RehearsalEndpoint {
         guard let method = HTTPRequest.Method(step.method),
             let route = try? EndpointTable.all.route(
                 method, path: step.target.split(separator: "/").map(String.init), inClear: false),
-            operations.contains(route.endpoint.document.id)
+            route.endpoint.document.canBeRehearsed
         else {
             throw step.problem(
                 \.target,

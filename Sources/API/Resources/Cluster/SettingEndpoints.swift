@@ -39,7 +39,7 @@ enum SettingEndpoints {
     }
 
     private static let change = EndpointDocument(
-        id: "updateSettings", tag: .cluster, access: .admin, result: schema,
+        id: "updateSettings", tag: .cluster, access: .admin, canBeRehearsed: true, result: schema,
         summary:
             "Update the given settings atomically. With If-Match set to the ETag from a GET, the request fails if the settings have changed since",
         body: properties(Schema.Property.optional), statuses: [200, 412])

@@ -200,12 +200,12 @@ enum RoleEndpoints {
         summary: "Get a role")
 
     private static let creation = EndpointDocument(
-        id: "createRole", tag: .roles, access: .admin, result: StoredRoleFields.schema,
+        id: "createRole", tag: .roles, access: .admin, canBeRehearsed: true, result: StoredRoleFields.schema,
         summary: "Create a role. The request is rejected while a client or an issuer rule has the scope role:NAME",
         statuses: [201, 409])
 
     private static let update = EndpointDocument(
-        id: "updateRole", tag: .roles, access: .admin, result: StoredRoleFields.schema,
+        id: "updateRole", tag: .roles, access: .admin, canBeRehearsed: true, result: StoredRoleFields.schema,
         summary: "Replace the given limits of a role. Tokens that it issued are rejected if they exceed the new limits",
         statuses: [200, 409, 412])
 
@@ -214,7 +214,7 @@ enum RoleEndpoints {
         summary: "Count the stored credentials that updating or deleting a role would invalidate. Nothing is changed")
 
     private static let deletion = EndpointDocument(
-        id: "deleteRole", tag: .roles, access: .admin, result: RemovedRoleFields.schema,
+        id: "deleteRole", tag: .roles, access: .admin, canBeRehearsed: true, result: RemovedRoleFields.schema,
         summary:
             "Delete a role. The tokens that it issued are rejected from then on, and its certificates stay trusted",
         statuses: [200, 412])
