@@ -61,6 +61,7 @@ extension Record {
 
 // MARK: - Field visitors
 
+/// Fills the fields of one record from a JSON object.
 struct FieldReader: FieldVisitor {
     private(set) var reader: JSONObjectReader
     /// The first error. No fields are read after it.
@@ -74,7 +75,9 @@ struct FieldReader: FieldVisitor {
             value = absent
             return
         }
-        do throws(JSONFieldError) { value = try Value.read(field.name, max: field.max, from: &reader) } catch {
+        do throws(JSONFieldError) {
+            value = try Value.read(field.name, max: field.max, from: &reader)
+        } catch {
             self.error = error
         }
     }
@@ -87,7 +90,9 @@ struct FieldReader: FieldVisitor {
 
 /// Collects the JSON members of one record. Absent values are omitted.
 struct RecordWriter: FieldVisitor {
-    private static let usualCount = 8
+    private static let usualCount: Int = 8
+    /// The maximum number of token IDs in an audit summary. The log entry contains all of them.
+    private static let tokenIDsShownMax: Int = 16
 
     private(set) var members: [JSONObject.Member] = []
 
@@ -101,8 +106,15 @@ struct RecordWriter: FieldVisitor {
     mutating func put(_ name: String, _ value: some FieldValue) {
         if let stored = value.stored { members.append(JSONObject.Member(name: name, value: stored)) }
     }
+
+    /// Summarizes a change to many tokens with their number and the first IDs.
+    mutating func putTokenIDs(_ ids: [String]) {
+        put("count", Int64(ids.count))
+        put("token_ids", Array(ids.prefix(Self.tokenIDsShownMax)))
+    }
 }
 
+/// Checks the rule of each field, and then the rules of the whole record. Nested records are checked too.
 struct FieldChecker: FieldVisitor {
     /// The first rule violation.
     private(set) var refusal: CommandRefusal?
@@ -129,7 +141,11 @@ struct FieldSummary: FieldVisitor {
     let entersLists = false
 
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value) {
-        if let name = field.shown.name(of: field.name) { writer.put(name, value) } else { value.visitInside(&self) }
+        if let name = field.shown.name(of: field.name) {
+            writer.put(name, value)
+        } else {
+            value.visitInside(&self)
+        }
     }
 }
 
@@ -138,7 +154,10 @@ struct LevelFinder: FieldVisitor {
     private(set) var level: Int64
 
     mutating func visit<Value: FieldValue>(_ field: Field<Value>, _ value: inout Value) {
-        if field.level > level, field.absent != value, value.stored != nil { level = field.level }
+        if field.level > level {
+            let isPresent: Bool = field.absent != value && value.stored != nil
+            if isPresent { level = field.level }
+        }
         value.visitInside(&self)
     }
 }

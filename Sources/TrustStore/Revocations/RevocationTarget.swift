@@ -97,6 +97,15 @@ package enum RevocationTarget: Sendable, Hashable {
         }
     }
 
+    /// Whether the target has a cutoff, and a token that was issued in this second falls under it.
+    func covers(issueTime: Int64) -> Bool {
+        guard let before else { return false }
+        return issueTime <= before
+    }
+
+    /// Whether this target includes every token of another target with the same name.
+    func includes(_ other: RevocationTarget) -> Bool { (before ?? .max) >= (other.before ?? .max) }
+
     /// A revoked token is never accepted again, so only revocations of subjects, certificates and CAs can be undone.
     package var canBeWithdrawn: Bool {
         switch self {
@@ -110,65 +119,71 @@ extension RevocationTarget: Record {
     init() { self = .everything(before: 0) }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
-        var kind = kind
-        visit("kind", &kind)
-        switch kind {
+        var flat = FlatTarget(self)
+        visit("kind", &flat.kind)
+        switch flat.kind {
         case .subject:
-            var subject = ""
-            var before = before ?? 0
-            if case .subject(let known, _) = self { subject = known }
-            visit("subject", &subject, .text)
-            visit("before", &before, .time)
-            self = .subject(subject, before: before)
+            visit("subject", &flat.subject, .text)
+            visit("before", &flat.before, .time)
+            self = .subject(flat.subject, before: flat.before)
         case .certificate:
-            var fingerprint = ""
-            if case .certificate(let known) = self { fingerprint = known }
-            visit("fingerprint", &fingerprint, .fingerprint)
-            self = .certificate(fingerprint: fingerprint)
+            visit("fingerprint", &flat.fingerprint, .fingerprint)
+            self = .certificate(fingerprint: flat.fingerprint)
         case .key:
-            var kid = ""
-            if case .key(let known) = self { kid = known }
-            visit("kid", &kid, .key)
-            self = .key(kid: kid)
+            visit("kid", &flat.kid, .key)
+            self = .key(kid: flat.kid)
         case .everything:
-            var before = before ?? 0
-            visit("before", &before, .time)
-            self = .everything(before: before)
+            visit("before", &flat.before, .time)
+            self = .everything(before: flat.before)
         case .issuer:
-            var name = ""
-            var before = before ?? 0
-            if case .issuer(let known, _) = self { name = known }
-            visit("issuer", &name, .issuerName)
-            visit("before", &before, .time)
-            self = .issuer(name, before: before)
+            visit("issuer", &flat.issuer, .issuerName)
+            visit("before", &flat.before, .time)
+            self = .issuer(flat.issuer, before: flat.before)
         case .session:
-            var id = ""
-            var issuer = ""
-            var until = Int64(0)
-            if case .session(let known, let name, let end) = self {
-                id = known
-                issuer = name
-                until = end
-            }
-            visit("issuer", &issuer, .issuerName)
-            visit("session", &id, .text)
-            visit("until", &until)
-            self = .session(id, issuer: issuer, until: until)
+            visit("issuer", &flat.issuer, .issuerName)
+            visit("session", &flat.session, .text)
+            visit("until", &flat.until)
+            self = .session(flat.session, issuer: flat.issuer, until: flat.until)
         case .formerCertificate:
-            var fingerprint = ""
-            var until = Int64(0)
-            if case .formerCertificate(let known, let end) = self {
-                fingerprint = known
-                until = end
-            }
-            visit("fingerprint", &fingerprint, .fingerprint)
-            visit("until", &until)
-            self = .formerCertificate(fingerprint: fingerprint, until: until)
+            visit("fingerprint", &flat.fingerprint, .fingerprint)
+            visit("until", &flat.until)
+            self = .formerCertificate(fingerprint: flat.fingerprint, until: flat.until)
         case .formerAuthority:
-            var name = ""
-            if case .formerAuthority(let known) = self { name = known }
-            visit("name", &name, .key)
-            self = .formerAuthority(name: name)
+            visit("name", &flat.authorityName, .key)
+            self = .formerAuthority(name: flat.authorityName)
+        }
+    }
+
+    /// The payloads of all cases as variables, because a visitor cannot modify the payload of an enum in place.
+    private struct FlatTarget {
+        var kind: Kind
+        var subject: String = ""
+        var fingerprint: String = ""
+        var kid: String = ""
+        var issuer: String = ""
+        var session: String = ""
+        var authorityName: String = ""
+        var before: Int64
+        var until: Int64 = 0
+
+        init(_ target: RevocationTarget) {
+            kind = target.kind
+            before = target.before ?? 0
+            switch target {
+            case .subject(let subject, _): self.subject = subject
+            case .certificate(let fingerprint): self.fingerprint = fingerprint
+            case .key(let kid): self.kid = kid
+            case .everything: break
+            case .issuer(let issuer, _): self.issuer = issuer
+            case .session(let session, let issuer, let until):
+                self.session = session
+                self.issuer = issuer
+                self.until = until
+            case .formerCertificate(let fingerprint, let until):
+                self.fingerprint = fingerprint
+                self.until = until
+            case .formerAuthority(let name): authorityName = name
+            }
         }
     }
 }

@@ -51,6 +51,11 @@ extension RoleRecord: TableRow {
 
 extension TrustState {
     package func role(named name: String) -> RoleRecord? { roles.values.first { $0.name == name } }
+
+    func role(withID id: String) throws(CommandRefusal) -> RoleRecord {
+        guard let role: RoleRecord = roles[id] else { throw CommandRefusal(.roleUnknown) }
+        return role
+    }
 }
 
 extension Rule<String> {

@@ -7,6 +7,6 @@ package enum ClientAudiences {
 }
 
 extension TrustState {
-    /// Whether a missing list allows only the cluster itself.
+    /// Whether a client without a list of audiences gets tokens only for the cluster itself.
     package var requiresClientAudiences: Bool { cluster?.settings.clientAudiences == ClusterSettings.audienceRequired }
 }

@@ -6,12 +6,12 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
     package private(set) var id: String = ""
     /// The subject before the edit, for the audit log.
     package private(set) var subject: String = ""
-    /// Corrects an import.
+    /// Replaces the subject, to correct a key that was imported with the wrong one.
     package var newSubject: String?
     package var name: String?
     package var scopes: [String]?
     package var audiences: [String]?
-    /// A JSON object. No bytes remove the metadata.
+    /// A JSON object. An empty array removes the metadata.
     package var metadata: [UInt8]?
     package var lastFour: String?
     package var expiresAt: Int64?
@@ -40,64 +40,92 @@ package struct APIKeyEdit: Sendable, Equatable, Record {
         visit("role_id", &roleID, shown: true)
     }
 
-    /// Whether the edit can let the key do something new. Services can base decisions on the metadata.
+    /// Whether the key could do something as `new` that it could not do as `old`.
     static func widens(_ old: NamedTokenRecord, to new: NamedTokenRecord) -> Bool {
-        let isEnabled: Bool = old.apiKey?.disabled != nil && new.apiKey?.disabled == nil
-        let hasNewAudience: Bool = (new.audiences ?? []).contains { name in
-            old.audiences?.contains { $0.hasSameBytes(as: name) } != true
+        let becomesEnabled: Bool = old.apiKey?.disabled != nil && new.apiKey?.disabled == nil
+        let livesLonger: Bool = new.expiresAt > old.expiresAt
+        let gainsScope: Bool = old.scopes.lacksAny(of: new.scopes)
+        let oldAudiences: [String] = old.audiences ?? []
+        let gainsAudience: Bool = (new.audiences ?? []).contains { audience in
+            !oldAudiences.contains { $0.hasSameBytes(as: audience) }
         }
-        return isEnabled || hasNewAudience || new.expiresAt > old.expiresAt
-            || !new.scopes.allSatisfy(old.scopes.contains)
-            || new.apiKey?.metadata != old.apiKey?.metadata || new.roleID != old.roleID
-            || !new.subject.hasSameBytes(as: old.subject)
+        // Services can base decisions on the metadata, so any change to it counts.
+        let changesMetadata: Bool = new.apiKey?.metadata != old.apiKey?.metadata
+        let changesOwner: Bool = new.roleID != old.roleID || !new.subject.hasSameBytes(as: old.subject)
+        return becomesEnabled || livesLonger || gainsScope || gainsAudience || changesMetadata || changesOwner
     }
 
     /// Throws if the log would reject the edit from an administrator.
     package func check(in state: TrustState) throws(CommandRefusal) {
-        _ = try result(in: state, hold: Hold(), caller: IssuanceTrace())
+        _ = try editedRecord(in: state, hold: Hold(), caller: IssuanceTrace())
     }
 
-    fileprivate func result(in state: TrustState, hold: Hold, caller: IssuanceTrace) throws(CommandRefusal)
-        -> NamedTokenRecord
-    {
-        guard let old: NamedTokenRecord = state.namedTokens[id], var key: StoredAPIKey = old.apiKey else {
+    /// Returns the key's record after the edit, or throws the reason for rejecting the edit.
+    ///
+    /// - Parameters:
+    ///   - hold: The hold to store if the edit disables the key.
+    ///   - caller: The trace of the caller. A key that gains access becomes a descendant of the caller.
+    func editedRecord(
+        in state: TrustState, hold: Hold, caller: IssuanceTrace
+    ) throws(CommandRefusal) -> NamedTokenRecord {
+        guard let old: NamedTokenRecord = state.namedTokens[id], let oldKey: StoredAPIKey = old.apiKey else {
             throw CommandRefusal(.apiKeyUnknown)
         }
         guard !state.isRevoked(apiKey: old) else { throw CommandRefusal(.apiKeyRevoked) }
         if let newSubject, state.broadRevocations[RevocationTarget.name(ofSubject: newSubject)] != nil {
             throw CommandRefusal(.apiKeySubjectRevoked)
         }
-        if let metadata { key.metadata = metadata.isEmpty ? nil : metadata }
-        key.lastFour = lastFour ?? key.lastFour
-        if isDisabled == false { key.holds = [] }
-        // An administrator takes over a role's hold, so that the role can no longer lift it.
-        if isDisabled == true, key.disabled.map({ $0.roleID != nil && hold.roleID == nil }) ?? true {
-            key.holds = [hold]
-        }
-        var new: NamedTokenRecord = old
-        new.token.name = name ?? old.name
-        new.token.subject = newSubject ?? old.subject
-        new.token.apiKey = key
-        new.token.scopes = scopes ?? old.scopes
-        new.token.audiences = audiences ?? old.audiences
-        new.token.expiresAt = expiresAt ?? old.expiresAt
-        if let roleID { new.roleID = roleID.isEmpty ? nil : roleID }
-        try key.checkWhole()
-        try StoredAPIKey.checkGrant(scopes: new.scopes, audiences: new.audiences ?? [])
-        let secondsMax: Int64 = state.settings.apiKeySecondsMax
-        guard secondsMax == 0 || new.expiresAt <= max(old.expiresAt, old.issuedAt + secondsMax) else {
-            throw CommandRefusal(.apiKeyLifetime)
-        }
 
-        func checkRole(_ record: NamedTokenRecord) throws(CommandRefusal) {
-            try record.roleID.map(state.role(withID:))?.checkToken(record)
+        let newKey: StoredAPIKey = applied(to: oldKey, hold: hold)
+        var new: NamedTokenRecord = applied(to: old, key: newKey)
+        try newKey.checkWhole()
+        try StoredAPIKey.checkGrant(scopes: new.scopes, audiences: new.audiences ?? [])
+        try Self.checkExpiry(new.expiresAt, of: old, secondsMax: state.settings.apiKeySecondsMax)
+
+        // A key that exceeds a narrowed role works again once it fits, so even a narrowing edit can give it access.
+        let beginsToFitRole: Bool = !state.fitsRole(old) && state.fitsRole(new)
+        if beginsToFitRole || Self.widens(old, to: new) {
+            try state.checkRole(of: new)
+            try new.descend(from: caller)
         }
-        // A key that exceeds a narrowed role works again once it fits.
-        let beginsToFit: Bool = (try? checkRole(old)) == nil && (try? checkRole(new)) != nil
-        guard beginsToFit || Self.widens(old, to: new) else { return new }
-        try checkRole(new)
-        try new.descend(from: caller)
         return new
+    }
+
+    private func applied(to old: StoredAPIKey, hold: Hold) -> StoredAPIKey {
+        var key: StoredAPIKey = old
+        if let metadata { key.metadata = metadata.isEmpty ? nil : metadata }
+        if let lastFour { key.lastFour = lastFour }
+        if let isDisabled { key.holds = isDisabled ? [Self.prevailingHold(old.disabled, adding: hold)] : [] }
+        return key
+    }
+
+    private func applied(to old: NamedTokenRecord, key: StoredAPIKey) -> NamedTokenRecord {
+        var record: NamedTokenRecord = old
+        record.token.apiKey = key
+        if let name { record.token.name = name }
+        if let newSubject { record.token.subject = newSubject }
+        if let scopes { record.token.scopes = scopes }
+        if let audiences { record.token.audiences = audiences }
+        if let expiresAt { record.token.expiresAt = expiresAt }
+        if let roleID { record.roleID = roleID.isEmpty ? nil : roleID }
+        return record
+    }
+
+    /// A disabled key keeps its first hold, except that an administrator's hold replaces that of a role. The role can
+    /// then no longer enable the key.
+    private static func prevailingHold(_ current: Hold?, adding new: Hold) -> Hold {
+        guard let current else { return new }
+        let overridesRole: Bool = new.isByAdministrator && !current.isByAdministrator
+        return overridesRole ? new : current
+    }
+
+    /// A key that already lives longer than `secondsMax` may keep its expiry. Zero means that there is no limit.
+    private static func checkExpiry(
+        _ expiresAt: Int64, of old: NamedTokenRecord, secondsMax: Int64
+    ) throws(CommandRefusal) {
+        guard secondsMax != 0 else { return }
+        let latestExpiry: Int64 = max(old.expiresAt, old.issuedAt + secondsMax)
+        guard expiresAt <= latestExpiry else { throw CommandRefusal(.apiKeyLifetime) }
     }
 }
 
@@ -119,7 +147,9 @@ package struct EditAPIKeys: AppliedChange {
 
     /// Divides the edits among changes that each fit into one log entry.
     package static func parts(of edits: [APIKeyEdit]) -> [EditAPIKeys] {
-        ImportAPIKeys.batches(of: edits) { RecordEncoder.encode($0).count + 1 }.map { EditAPIKeys($0) }
+        // A comma follows each encoded edit.
+        let batches: [[APIKeyEdit]] = ImportAPIKeys.batches(of: edits) { RecordEncoder.encode($0).count + 1 }
+        return batches.map { EditAPIKeys($0) }
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -127,8 +157,12 @@ package struct EditAPIKeys: AppliedChange {
         visit("reason", &reason, .text, shown: true)
     }
 
+    /// The audit log shows the new values of a single edit, but only the IDs of several edits.
     func summarize(to writer: inout RecordWriter) {
-        guard edits.count == 1 else { return ForgetRevocations.summarize(edits.map(\.id), to: &writer) }
+        guard edits.count == 1 else {
+            writer.putTokenIDs(edits.map(\.id))
+            return
+        }
         var edit: APIKeyEdit = edits[0]
         var summary = FieldSummary(writer: writer)
         edit.fields(&summary)
@@ -139,8 +173,9 @@ package struct EditAPIKeys: AppliedChange {
     private func narrows(from before: TrustState, to after: TrustState) -> Bool {
         edits.contains { edit in
             guard let old = before.namedTokens[edit.id], let new = after.namedTokens[edit.id] else { return false }
+            let lostAccess: Bool = APIKeyEdit.widens(new, to: old)
             // A key that was widened may since have been revoked as a descendant of its editor.
-            return APIKeyEdit.widens(new, to: old) || after.revocation(covering: new.trace) != nil
+            return lostAccess || after.revocation(covering: new.trace) != nil
         }
     }
 
@@ -150,15 +185,19 @@ package struct EditAPIKeys: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for edit in edits {
-            step.put(try edit.result(in: step.state, hold: step.hold(reason: reason), caller: step.trace))
+            let record = try edit.editedRecord(in: step.state, hold: step.hold(reason: reason), caller: step.trace)
+            step.put(record)
         }
         return step.done("")
     }
 }
 
 extension TrustState {
-    func role(withID id: String) throws(CommandRefusal) -> RoleRecord {
-        guard let role: RoleRecord = roles[id] else { throw CommandRefusal(.roleUnknown) }
-        return role
+    /// Throws if the token exceeds the limits of its role, or if that role was removed. A token without a role passes.
+    fileprivate func checkRole(of token: NamedTokenRecord) throws(CommandRefusal) {
+        guard let roleID: String = token.roleID else { return }
+        try role(withID: roleID).checkToken(token)
     }
+
+    fileprivate func fitsRole(_ token: NamedTokenRecord) -> Bool { (try? checkRole(of: token)) != nil }
 }

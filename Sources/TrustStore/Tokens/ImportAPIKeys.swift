@@ -6,6 +6,7 @@ package struct ImportAPIKeys: AppliedChange {
     var facts: ChangeFacts { .neutral }
     var recordsTrace: Bool { true }
 
+    /// One key to import. It contains the hash of the secret, never the secret itself.
     package struct Key: Sendable, Equatable, Record {
         package internal(set) var secret = StoredAPIKey()
         package internal(set) var name: String = ""
@@ -48,10 +49,27 @@ package struct ImportAPIKeys: AppliedChange {
             guard secret.isNew else { throw .invalid("previous", "must be empty") }
         }
 
-        /// At least the length of the encoded key. Escaping can double a text.
-        fileprivate var byteCount: Int {
-            let texts: Int = (scopes + audiences + [name, subject]).reduce(0) { $0 + 2 * $1.utf8.count + 3 }
-            return 240 + texts + 2 * (secret.metadata?.count ?? 0)
+        /// An allowance for the field names, the hash and the other fields of a fixed size.
+        private static let fixedBytesMax: Int = 240
+
+        /// An upper estimate of the length of the encoded key.
+        fileprivate var encodedBytesMax: Int {
+            var total: Int = Self.fixedBytesMax + 2 * (secret.metadata?.count ?? 0)
+            for text in scopes + audiences + [name, subject] {
+                // Escaping can double a string. Two quotes and a comma surround it.
+                total += 2 * text.utf8.count + 3
+            }
+            return total
+        }
+
+        /// The stored form of the key. Its issue time is the time of the import.
+        fileprivate func token(importedAt now: Int64) -> RecordToken {
+            var token = RecordToken(
+                id: hash.tokenID, name: name, subject: subject, scopes: scopes, keyID: "", issuedAt: now,
+                expiresAt: expiresAt)
+            token.audiences = audiences
+            token.apiKey = secret
+            return token
         }
     }
 
@@ -73,7 +91,7 @@ package struct ImportAPIKeys: AppliedChange {
 
     /// Divides the keys among changes that each fit into one log entry.
     package static func parts(of keys: [Key], roleID: String? = nil) -> [ImportAPIKeys] {
-        batches(of: keys, size: \.byteCount).map { batch in
+        batches(of: keys, size: \.encodedBytesMax).map { batch in
             var part = ImportAPIKeys()
             part.keys = batch
             part.roleID = roleID
@@ -81,17 +99,23 @@ package struct ImportAPIKeys: AppliedChange {
         }
     }
 
+    /// Divides the elements, in order, into batches of at most `countMax` elements and `bytesMax` bytes.
     static func batches<Element>(of elements: [Element], size: (Element) -> Int) -> [[Element]] {
         var batches: [[Element]] = []
-        var byteCount: Int = 0
+        var batch: [Element] = []
+        var batchBytes: Int = 0
         for element in elements {
-            byteCount += size(element)
-            if batches.last?.count ?? countMax == countMax || byteCount > bytesMax {
-                batches.append([])
-                byteCount = size(element)
+            let elementBytes: Int = size(element)
+            let fits: Bool = batch.count < countMax && batchBytes + elementBytes <= bytesMax
+            if !fits, !batch.isEmpty {
+                batches.append(batch)
+                batch = []
+                batchBytes = 0
             }
-            batches[batches.count - 1].append(element)
+            batch.append(element)
+            batchBytes += elementBytes
         }
+        if !batch.isEmpty { batches.append(batch) }
         return batches
     }
 
@@ -100,19 +124,25 @@ package struct ImportAPIKeys: AppliedChange {
         result.id.split(separator: " ").compactMap { Int($0) }
     }
 
-    /// An imported key may be older than any revocation of its subject, so every such revocation covers it.
+    /// Decides what an import at `now` does with the key.
     package static func outcome(of key: Key, in state: TrustState, at now: Int64) -> Outcome {
         let stored: NamedTokenRecord? = state.apiKey(withHash: key.hash) ?? state.namedTokens[key.hash.tokenID]
-        if state.revokedTokens.contains(stored?.id ?? key.hash.tokenID) { return .revoked }
+        let id: String = stored?.id ?? key.hash.tokenID
+        if state.revokedTokens.contains(id) { return .revoked }
         if let stored {
-            // The outcomes are stored, and earlier versions count such a key as already stored.
-            return state.supports(.revokedImportOutcomes) && state.isRevoked(apiKey: stored) ? .revoked : .alreadyStored
+            // The outcomes are replicated, and earlier versions count a key under a broader revocation as already stored.
+            let isRevoked: Bool = state.supports(.revokedImportOutcomes) && state.isRevoked(apiKey: stored)
+            return isRevoked ? .revoked : .alreadyStored
         }
         if key.expiresAt <= now { return .expired }
-        guard !state.broadRevocations.isEmpty else { return .imported }
-        let everythingUntil: Int64 = state.revocationOfEverything(forAPIKey: true)?.target.before ?? -1
-        let isSubjectRevoked: Bool = state.broadRevocations[RevocationTarget.name(ofSubject: key.subject)] != nil
-        return isSubjectRevoked || now <= everythingUntil ? .revoked : .imported
+        return isBroadlyRevoked(key, in: state, at: now) ? .revoked : .imported
+    }
+
+    private static func isBroadlyRevoked(_ key: Key, in state: TrustState, at now: Int64) -> Bool {
+        guard !state.broadRevocations.isEmpty else { return false }
+        // An imported key may be older than any revocation of its subject, so every such revocation covers it.
+        if state.broadRevocations[RevocationTarget.name(ofSubject: key.subject)] != nil { return true }
+        return state.revocationOfEverything(forAPIKey: true)?.target.covers(issueTime: now) == true
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
@@ -128,10 +158,11 @@ package struct ImportAPIKeys: AppliedChange {
         }
     }
 
-    func summarize(to writer: inout RecordWriter) { ForgetRevocations.summarize(keys.map(\.hash.tokenID), to: &writer) }
+    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(keys.map(\.hash.tokenID)) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens") }
 
+    /// The result's ID holds the number of keys with each outcome. `counts(in:)` reads it.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var counts = [Int](repeating: 0, count: Outcome.allCases.count)
         let role: RoleRecord? = try roleID.map(step.state.role(withID:))
@@ -141,14 +172,10 @@ package struct ImportAPIKeys: AppliedChange {
             guard outcome == .imported else { continue }
             try key.check(against: role, at: step.now)
             try step.makeRoomForToken()
-            var token = RecordToken(
-                id: key.hash.tokenID, name: key.name, subject: key.subject, scopes: key.scopes, keyID: "",
-                issuedAt: step.now, expiresAt: key.expiresAt)
-            token.audiences = key.audiences
-            token.apiKey = key.secret
-            step.put(
-                NamedTokenRecord(
-                    token: token, createdAt: step.now, createdBy: step.author, trace: step.trace, roleID: roleID))
+            let record = NamedTokenRecord(
+                token: key.token(importedAt: step.now), createdAt: step.now, createdBy: step.author, trace: step.trace,
+                roleID: roleID)
+            step.put(record)
         }
         return step.done(counts.map(String.init).joined(separator: " "))
     }

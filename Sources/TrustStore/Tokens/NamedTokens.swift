@@ -26,7 +26,7 @@ package struct RecordToken: AppliedChange {
     /// Set if the token is an API key. It then has no signing key, and `keyID` is empty.
     package var apiKey: StoredAPIKey?
 
-    fileprivate static let originClaimsBytesMax = 16_384
+    static let originClaimsBytesMax: Int = 16_384
 
     init() {}
 
@@ -61,9 +61,10 @@ package struct RecordToken: AppliedChange {
     func checkWhole() throws(CommandRefusal) {
         guard let apiKey else { return }
         try StoredAPIKey.checkGrant(scopes: scopes, audiences: audiences ?? [])
-        guard id == apiKey.hash.tokenID, keyID.isEmpty, certificateFingerprint == nil, originClaims == nil,
-            apiKey.isNew
-        else { throw .invalid("api_key", "does not fit the other fields") }
+        let hasFieldsOfJWT: Bool = !keyID.isEmpty || certificateFingerprint != nil || originClaims != nil
+        guard id == apiKey.hash.tokenID, !hasFieldsOfJWT, apiKey.isNew else {
+            throw .invalid("api_key", "does not fit the other fields")
+        }
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("tokens", id) }
@@ -72,18 +73,24 @@ package struct RecordToken: AppliedChange {
         guard step.state.namedTokens[id] == nil else {
             throw CommandRefusal(.namedTokenExists, "a token with this id is recorded")
         }
-        let isImported = step.state.supports(.nodeTokenRecords) && step.state.importedKeys[keyID] != nil
-        guard apiKey != nil || isImported || step.state.signingKeys[keyID] != nil else {
+        let isSigned: Bool = apiKey == nil
+        if isSigned, !hasKnownSigner(in: step.state) {
             throw CommandRefusal(.signingKeyUnknown, "the key that signed the token is not in the cluster any more")
         }
         try step.makeRoomForToken(isAdministrator: scopes.contains("admin"))
+
+        var record = NamedTokenRecord(
+            token: self, createdAt: step.now, createdBy: step.author, trace: step.trace, roleID: step.roleID)
         // A signed token gets a status list index that no other token has ever had.
-        step.put(
-            NamedTokenRecord(
-                token: self, createdAt: step.now, createdBy: step.author, trace: step.trace,
-                statusIndex: apiKey == nil ? step.state.statusIndexesUsed : 0, roleID: step.roleID))
-        if apiKey == nil { step.putMeta { $0.statusIndexesUsed += 1 } }
+        if isSigned { record.statusIndex = step.state.statusIndexesUsed }
+        step.put(record)
+        if isSigned { step.putMeta { $0.statusIndexesUsed += 1 } }
         return step.done(id)
+    }
+
+    private func hasKnownSigner(in state: TrustState) -> Bool {
+        let isImportedKey: Bool = state.supports(.nodeTokenRecords) && state.importedKeys[keyID] != nil
+        return isImportedKey || state.signingKeys[keyID] != nil
     }
 }
 
@@ -95,13 +102,14 @@ extension Step {
             let expired = state.namedTokens.records(.expiry, in: .min...now).prefix(state.tokenRemovalsMax)
             for id in expired.map(\.id).sorted() { removeToken(id) }
         }
-        let reserve: Int =
-            isAdministrator && state.supports(.administratorTokenReserve) ? StateLimits.adminTokensReserved : 0
+        let mayUseReserve: Bool = isAdministrator && state.supports(.administratorTokenReserve)
+        let reserve: Int = mayUseReserve ? StateLimits.adminTokensReserved : 0
         try checkRoom(state.namedTokens.count, below: limit + reserve, "named tokens")
     }
 }
 
 extension TrustState {
+    /// The capacity of the token table, without the reserve for administrators.
     package var namedTokensMax: Int {
         supports(.apiKeys) ? StateLimits.namedTokensMax : StateLimits.earlierNamedTokensMax
     }
@@ -110,9 +118,10 @@ extension TrustState {
     var tokenRemovalsMax: Int { supports(.apiKeys) ? 2_000 : .max }
 }
 
-/// A token that was given a name when it was issued, so that it can be listed and revoked. The token itself is not
-/// stored.
+/// An API key, or a token that was given a name when it was issued, so that it can be listed and revoked. The token
+/// itself is not stored.
 package struct NamedTokenRecord: Sendable, Equatable {
+    /// The token's own fields, in the form of the change that stores them.
     var token = RecordToken()
     package var createdAt: Int64 = 0
     package var createdBy = ""
@@ -196,6 +205,7 @@ package struct RemoveNamedToken: AppliedChange {
         ])
     }
 
+    /// Only a token with the admin scope or a role's scope leaves a record behind.
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         guard let token = state.namedTokens[id], token.scopes.contains(where: RoleScope.isNeverDelegated) else {
             return nil

@@ -9,8 +9,12 @@ package enum OAuthClientID {
     package static func of(random digits: String) -> String { prefix + digits }
 
     package static func isValid(_ text: String) -> Bool {
-        text.utf8.count == prefix.utf8.count + 2 * randomByteCount && text.utf8.starts(with: prefix.utf8)
-            && Fingerprint.isPrefix(String(text.dropFirst(prefix.count)))
+        let digitCount: Int = 2 * randomByteCount
+        guard text.utf8.count == prefix.utf8.count + digitCount, text.utf8.starts(with: prefix.utf8) else {
+            return false
+        }
+        // The random part has the same hexadecimal digits as a fingerprint.
+        return Fingerprint.isPrefix(String(text.dropFirst(prefix.count)))
     }
 }
 
@@ -70,10 +74,12 @@ package struct NewOAuthClient: AppliedChange {
     }
 }
 
+/// A stored OAuth client, with the hashes of its current secret and of those that rotations replaced.
 package struct OAuthClientRecord: Sendable, Equatable {
     /// A replaced secret that remains valid during an overlap period.
     package struct FormerSecret: Sendable, Equatable, Record {
         package var hash: [UInt8] = []
+        /// The secret is rejected from this second on.
         package var goodUntil: Int64 = 0
         package var lastUsedOn: UTCDay?
 
@@ -84,9 +90,11 @@ package struct OAuthClientRecord: Sendable, Equatable {
         }
     }
 
+    /// The client's own fields, in the form of the change that creates it.
     var client = NewOAuthClient()
     /// Newest first. Below feature level 5, there is at most one.
     package var formerSecrets: [FormerSecret] = []
+    /// When the current secret was set.
     package var secretSince: Int64 = 0
     /// The last use of the current secret. Updating this does not change `version`.
     package var lastUsedOn: UTCDay?
@@ -117,11 +125,13 @@ extension OAuthClientRecord: TableRow {
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         client.fields(&visit)
+        // The newest replaced secret has its own field, because members below feature level 5 store only that one.
         var newest: FormerSecret? = formerSecrets.first
         var earlier: [FormerSecret] = Array(formerSecrets.dropFirst())
         visit("former_secret", &newest)
         visit("earlier_secrets", &earlier, absent: [], max: StateLimits.previousSecretsMax)
-        formerSecrets = [newest].compactMap(\.self) + earlier
+        formerSecrets = earlier
+        if let newest { formerSecrets.insert(newest, at: 0) }
         visit("secret_since", &secretSince)
         visit("last_used_on", &lastUsedOn)
         visit("created_at", &createdAt)
@@ -136,7 +146,8 @@ extension OAuthClientRecord: TableRow {
 package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("change_oauth_client", event: "client-updated", since: 2)
     var facts: ChangeFacts {
-        ChangeFacts(access: secret == nil ? .edited(narrows: narrows) : .removed, trust: .recorded(.client))
+        let access: ChangeFacts.Access = secret == nil ? .edited(narrows: narrows) : .removed
+        return ChangeFacts(access: access, trust: .recorded(.client))
     }
 
     /// A new secret, and how long the previous secret remains valid.
@@ -191,59 +202,71 @@ package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
             || new.exchangeFrom != old.exchangeFrom
     }
 
+    /// A restore repeats a rotation, without its overlap. Changes to other fields are lost.
     func repetition(in state: TrustState) -> Repetition {
         guard let secret else { return Repetition(lost: self) }
-        var edit: ChangeOAuthClient = self
-        edit.secret = nil
-        edit.expectedVersion = nil
         let rotation = ChangeOAuthClient(id: id, secret: NewSecret(hash: secret.hash, formerSeconds: 0))
-        return Repetition(changes: [rotation], lost: edit == ChangeOAuthClient(id: id) ? nil : edit)
+        var remainder: ChangeOAuthClient = self
+        remainder.secret = nil
+        remainder.expectedVersion = nil
+        let isRotationOnly: Bool = remainder == ChangeOAuthClient(id: id)
+        return Repetition(changes: [rotation], lost: isRotationOnly ? nil : remainder)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
     var recordsTrace: Bool { secret != nil }
 
-    /// A rotation follows the same rules as `RotateAPIKey`.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard var record = step.state.oauthClients[id] else { throw RemoveOAuthClient.isNoClient }
+        var record: OAuthClientRecord = try step.oauthClient(withID: id)
         try checkVersion(record.version)
-        record.previousNames = PreviousNames.updated(
-            record.previousNames, renaming: record.name, to: name ?? record.name, in: step.state)
-        record.client.name = name ?? record.name
-        record.client.scopes = scopes ?? record.scopes
+        if let name {
+            record.previousNames = PreviousNames.updated(
+                record.previousNames, renaming: record.name, to: name, in: step.state)
+            record.client.name = name
+        }
+        if let scopes { record.client.scopes = scopes }
         if let audiences { record.client.audiences = audiences.isEmpty ? nil : audiences }
         if let exchangeFrom { record.client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
         try record.client.checkWhole()
-        if let secret {
-            let now: Int64 = step.now
-            var previous: [OAuthClientRecord.FormerSecret] = [
-                .init(hash: record.secretHash, goodUntil: now + secret.formerSeconds, lastUsedOn: record.lastUsedOn)
-            ]
-            if step.state.supports(.severalPreviousSecrets) {
-                previous += record.formerSecrets.filter { now < $0.goodUntil }
-            }
-            record.formerSecrets = secret.formerSeconds == 0 ? [] : previous
-            guard record.formerSecrets.count <= StateLimits.previousSecretsMax else {
-                throw CommandRefusal(.overlapsFull)
-            }
-            record.lastUsedOn = nil
-            record.client.secretHash = secret.hash
-            record.secretSince = step.now
-            // The caller knows the new secret. The previous principals matter only while the old secret is valid.
-            record.trace = record.formerSecrets.isEmpty ? step.trace : record.trace.merging(step.trace)
-            guard record.trace.steps.count <= IssuanceTrace.stepsMax else {
-                throw CommandRefusal(
-                    .limitReached,
-                    "too many principals have known this client's secrets; rotate once without an overlap")
-            }
-        }
+        if let secret { try Self.rotate(&record, to: secret, in: step) }
         record.version = step.index
         step.put(record)
         return step.done(id)
     }
+
+    /// A rotation follows the same rules as `RotateAPIKey`.
+    private static func rotate(
+        _ record: inout OAuthClientRecord, to secret: NewSecret, in step: Step
+    ) throws(CommandRefusal) {
+        record.formerSecrets = formerSecrets(of: record, overlapSeconds: secret.formerSeconds, in: step)
+        guard record.formerSecrets.count <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
+        record.lastUsedOn = nil
+        record.client.secretHash = secret.hash
+        record.secretSince = step.now
+
+        // The caller knows the new secret. The previous principals matter only while the old secret is valid.
+        record.trace = record.formerSecrets.isEmpty ? step.trace : record.trace.merging(step.trace)
+        guard record.trace.steps.count <= IssuanceTrace.stepsMax else {
+            throw CommandRefusal(
+                .limitReached, "too many principals have known this client's secrets; rotate once without an overlap")
+        }
+    }
+
+    /// The secrets that stay valid after a rotation, newest first.
+    private static func formerSecrets(
+        of record: OAuthClientRecord, overlapSeconds: Int64, in step: Step
+    ) -> [OAuthClientRecord.FormerSecret] {
+        guard overlapSeconds != 0 else { return [] }
+        let now: Int64 = step.now
+        let replaced = OAuthClientRecord.FormerSecret(
+            hash: record.secretHash, goodUntil: now + overlapSeconds, lastUsedOn: record.lastUsedOn)
+        guard step.state.supports(.severalPreviousSecrets) else { return [replaced] }
+        return [replaced] + record.formerSecrets.filter { now < $0.goodUntil }
+    }
 }
 
+/// Deletes an OAuth client. Its tokens are rejected from then on.
 package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     static let kind = ChangeKind("remove_oauth_client", event: "client-deleted", since: 2)
     var facts: ChangeFacts { .removal }
@@ -262,6 +285,7 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
 
     func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveOAuthClient(id: id)]) }
 
+    /// Only a client with the admin scope or a role's scope leaves a record behind.
     func remnant(in state: TrustState) -> TrustChangeRecord? {
         guard let client = state.oauthClients[id] else { return nil }
         if client.scopes.contains("admin") {
@@ -274,11 +298,18 @@ package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
     func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        guard let record = step.state.oauthClients[id] else { throw Self.isNoClient }
+        let record: OAuthClientRecord = try step.oauthClient(withID: id)
         try checkVersion(record.version)
         step.remove(OAuthClientRecord.self, id)
         return step.done(id)
     }
+}
 
-    static let isNoClient = CommandRefusal(.clientUnknown, "there is no client with this id")
+extension Step {
+    func oauthClient(withID id: String) throws(CommandRefusal) -> OAuthClientRecord {
+        guard let record: OAuthClientRecord = state.oauthClients[id] else {
+            throw CommandRefusal(.clientUnknown, "there is no client with this id")
+        }
+        return record
+    }
 }

@@ -1,6 +1,9 @@
 import HashTreeCollections
 
-/// Gives an API key a new secret. With an overlap, earlier overlaps continue. Without one, all earlier secrets end.
+/// Gives an API key a new secret.
+///
+/// With an overlap, the replaced secret stays valid for that long, and the overlaps of earlier rotations continue.
+/// Without an overlap, all earlier secrets are rejected immediately.
 package struct RotateAPIKey: AppliedChange {
     static let kind = ChangeKind("rotate_api_key", event: "token-rotated", since: Feature.apiKeys.level)
     var facts: ChangeFacts { .removal }
@@ -36,6 +39,7 @@ package struct RotateAPIKey: AppliedChange {
 
     mutating func nameSubject(in state: TrustState) { keySubject = state.namedTokens[id]?.subject }
 
+    /// A restore repeats the rotation without its overlap.
     func repetition(in state: TrustState) -> Repetition {
         Repetition(changes: [RotateAPIKey(id: id, hash: hash, prefix: prefix, lastFour: lastFour, overlapSeconds: 0)])
     }
@@ -47,21 +51,11 @@ package struct RotateAPIKey: AppliedChange {
         guard var record: NamedTokenRecord = step.state.namedTokens[id], var key: StoredAPIKey = record.apiKey else {
             throw CommandRefusal(.apiKeyUnknown)
         }
-        // A newer step of the same principal would move the trace out of a revocation that covers it.
-        guard !step.state.revokedTokens.contains(id), step.state.revocation(covering: record.trace) == nil,
-            step.now < record.expiresAt
-        else { throw CommandRefusal(.apiKeyEnded) }
+        guard !Self.hasEnded(record, in: step) else { throw CommandRefusal(.apiKeyEnded) }
         guard step.state.apiKey(withHash: hash) == nil else { throw .invalid("hash", "belongs to a stored key") }
         // The caller learns the new secret, so the key also descends from the caller.
         try record.descend(from: step.trace)
-        var previous: [StoredAPIKey.PreviousSecret] = [
-            .init(hash: key.hash, expiresAt: min(step.now + overlapSeconds, record.expiresAt))
-        ]
-        if step.state.supports(.severalPreviousSecrets) {
-            previous[0].lastFour = key.lastFour
-            previous += record.previousSecrets(at: step.now)
-        }
-        key.previousSecrets = overlapSeconds == 0 ? [] : previous
+        key.previousSecrets = previousSecrets(replacing: key, of: record, in: step)
         guard key.previousSecrets.count <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
         key.hash = hash
         key.prefix = prefix
@@ -69,5 +63,26 @@ package struct RotateAPIKey: AppliedChange {
         record.token.apiKey = key
         step.put(record)
         return step.done(id)
+    }
+
+    /// Whether the key has expired, or is revoked by its ID or as a descendant.
+    private static func hasEnded(_ record: NamedTokenRecord, in step: Step) -> Bool {
+        if step.state.revokedTokens.contains(record.id) { return true }
+        // A rotation adds the caller to the trace. A newer step of the same principal would move the trace out of a
+        // revocation that covers it.
+        if step.state.revocation(covering: record.trace) != nil { return true }
+        return record.expiresAt <= step.now
+    }
+
+    /// The secrets that stay valid after the rotation, newest first.
+    private func previousSecrets(
+        replacing key: StoredAPIKey, of record: NamedTokenRecord, in step: Step
+    ) -> [StoredAPIKey.PreviousSecret] {
+        guard overlapSeconds != 0 else { return [] }
+        let overlapEndsAt: Int64 = min(step.now + overlapSeconds, record.expiresAt)
+        var replaced = StoredAPIKey.PreviousSecret(hash: key.hash, expiresAt: overlapEndsAt)
+        guard step.state.supports(.severalPreviousSecrets) else { return [replaced] }
+        replaced.lastFour = key.lastFour
+        return [replaced] + record.previousSecrets(at: step.now)
     }
 }

@@ -25,9 +25,9 @@ package struct StoredAPIKey: Sendable, Equatable {
     package static let neverExpiresAt: Int64 = RFC3339.secondsMax
 
     package internal(set) var hash = APIKeyHash()
-    /// Nil for an imported key.
+    /// The visible start of the secret. Nil for an imported key that was never rotated.
     package internal(set) var prefix: String?
-    /// Nil for an imported key whose file did not have them.
+    /// The last four characters of the secret. Nil for an imported key whose file did not have them.
     package internal(set) var lastFour: String?
     /// A JSON object.
     package internal(set) var metadata: [UInt8]?
@@ -35,7 +35,7 @@ package struct StoredAPIKey: Sendable, Equatable {
     package internal(set) var previousSecrets: [PreviousSecret] = []
     /// True if the key was imported by its SHA-512 hash.
     package var isSHA512: Bool = false
-    /// At most one element. An empty array is cheaper to copy than an optional.
+    /// The hold of a disabled key. There is at most one element. An empty array is cheaper to copy than an optional.
     var holds: [Hold] = []
 
     init() {}
@@ -47,14 +47,16 @@ package struct StoredAPIKey: Sendable, Equatable {
         self.metadata = metadata
     }
 
+    /// Who disabled the key. Nil while the key is enabled.
     package var disabled: Hold? { holds.first }
+    /// Whether the key has no replaced secrets and is not disabled. A key must be created or imported in this state.
     var isNew: Bool { previousSecrets.isEmpty && holds.isEmpty }
 
     package func hasSecret(endingIn text: String) -> Bool {
         lastFour == text || previousSecrets.contains { $0.lastFour == text }
     }
 
-    /// Whether the scope would open Credence's own API, which a key never does.
+    /// Whether the scope grants access to Credence's own API. An API key never has such a scope.
     package static func isForbidden(scope: String) -> Bool {
         ["read", "write", "sign", "admin"].contains(scope) || RoleScope.isRole(scope)
     }
@@ -78,9 +80,9 @@ extension StoredAPIKey: Record {
         visit("disabled", &holds, absent: [], max: 1, since: 5)
     }
 
-    /// A proposer's record never passes through the decoder, which has the same limit.
+    /// The decoder enforces the same limit, but a record that a proposer builds does not pass through the decoder.
     func checkWhole() throws(CommandRefusal) {
-        guard metadata?.count ?? 0 <= Self.metadataBytesMax else {
+        if let metadata, metadata.count > Self.metadataBytesMax {
             throw .invalid("metadata", "must be at most \(Self.metadataBytesMax) bytes")
         }
     }
@@ -89,10 +91,14 @@ extension StoredAPIKey: Record {
 extension TrustState {
     /// The API key that has or had a secret with this hash. The caller decides whether that secret is still valid.
     package func apiKey(withHash hash: APIKeyHash) -> NamedTokenRecord? {
+        // The hash of a key's first secret determines its ID.
         if let record: NamedTokenRecord = namedTokens[hash.tokenID], record.apiKey != nil { return record }
+
+        // Secrets from rotations are in an index. Testing it first costs much less than building an empty list.
         guard namedTokens.has(.secret, in: hash.rank...hash.rank) else { return nil }
         return namedTokens.records(.secret, in: hash.rank...hash.rank).first { record in
-            record.apiKey?.hash == hash || record.apiKey?.previousSecrets.contains { $0.hash == hash } == true
+            guard let key: StoredAPIKey = record.apiKey else { return false }
+            return key.hash == hash || key.previousSecrets.contains { $0.hash == hash }
         }
     }
 
@@ -101,11 +107,17 @@ extension TrustState {
 
     /// Whether a revocation covers the API key, or its role has been removed.
     package func isRevoked(apiKey key: NamedTokenRecord) -> Bool {
+        if revokedTokens.contains(key.id) { return true }
+        if revocation(covering: key.trace) != nil { return true }
+        if let roleID: String = key.roleID, !roles.keys.contains(roleID) { return true }
+
         let ofSubject: BroadRevocationRecord? = broadRevocations[RevocationTarget.name(ofSubject: key.subject)]
-        return revokedTokens.contains(key.id) || revocation(covering: key.trace) != nil
-            || key.roleID.map(roles.keys.contains) == false
-            || [ofSubject, revocationOfEverything(forAPIKey: true)].contains { key.issuedAt <= $0?.target.before ?? -1 }
-            || broadRevocations[RevocationTarget.name(ofCertificate: key.subject)] != nil
+        if let ofSubject, ofSubject.target.covers(issueTime: key.issuedAt) { return true }
+        let ofEverything: BroadRevocationRecord? = revocationOfEverything(forAPIKey: true)
+        if let ofEverything, ofEverything.target.covers(issueTime: key.issuedAt) { return true }
+
+        // The key's subject can be the fingerprint of a revoked certificate.
+        return broadRevocations[RevocationTarget.name(ofCertificate: key.subject)] != nil
     }
 }
 
@@ -119,7 +131,7 @@ extension NamedTokenRecord {
         }
     }
 
-    /// Makes the key a descendant of a caller, so that a revocation of that caller's descendants ends it.
+    /// Makes the key a descendant of a caller, so that a revocation of that caller's descendants covers it.
     mutating func descend(from caller: IssuanceTrace) throws(CommandRefusal) {
         trace = trace.merging(caller)
         guard trace.steps.count <= IssuanceTrace.stepsMax else { throw CommandRefusal(.apiKeyTraceFull) }
@@ -127,13 +139,14 @@ extension NamedTokenRecord {
 }
 
 extension Step {
-    /// Called when the cluster's time is set back and all tokens are revoked. A key has no signing key that is retired
-    /// then, so it would become valid again once the time passed its issue time.
+    /// Moves future issue times back to now. Call it when the cluster's time is set back and all tokens are revoked.
+    ///
+    /// A JWT from the future is rejected because its signing key is retired. An API key has no signing key, so it would
+    /// become valid again once the time passed its issue time.
     mutating func redateAPIKeys() {
         let now: Int64 = now
-        for var record in state.namedTokens.values.filter({ $0.apiKey != nil && $0.issuedAt > now })
-            .sorted(by: { $0.id < $1.id })
-        {
+        let futureKeys: [NamedTokenRecord] = state.namedTokens.values.filter { $0.apiKey != nil && $0.issuedAt > now }
+        for var record in futureKeys.sorted(by: { $0.id < $1.id }) {
             record.token.issuedAt = now
             put(record)
         }

@@ -8,6 +8,8 @@ package struct Hold: Sendable, Equatable, Record {
     package var roleID: String?
     package var reason: String?
 
+    var isByAdministrator: Bool { roleID == nil }
+
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("created_at", &createdAt)
         visit("created_by", &createdBy)
@@ -19,21 +21,22 @@ package struct Hold: Sendable, Equatable, Record {
 /// While this record exists, all tokens and API keys of the subject are rejected, whenever they were issued.
 package struct SuspensionRecord: Sendable, Equatable, TableRow {
     static let countMax: Int = 400_000
-    /// The roles that can suspend one subject at the same time.
+    /// The maximum number of roles that can suspend one subject at the same time.
     static let rolesMax: Int = 16
     static let collection = StateCollection("suspensions")
     static var table: WritableKeyPath<TrustState, TreeDictionary<String, Self>>? { \.suspensions }
     static let indexes: [TableIndex<Self>] = [byKey, byRole]
     static let byKey = TableIndex<Self>("suspensions by key") { _ in IndexRank(0) }
+    /// A suspension counts in the share of the role that has its oldest hold.
     static let byRole = TableIndex<Self>("suspensions by role") { $0.holds.first?.roleID.map(IndexRank.init(hashing:)) }
 
     package var subject: String = ""
-    /// One for each role, and one for the administrators.
+    /// Oldest first. There is at most one hold for each role, and one for all administrators.
     package var holds: [Hold] = []
 
     var key: String { RevocationTarget.name(ofSubject: subject) }
-    /// The hold that is the hardest to lift.
-    package var hold: Hold { holds.first { $0.roleID == nil } ?? holds.first ?? Hold() }
+    /// The hold that is the hardest to lift: that of an administrator, or else the oldest one.
+    package var hold: Hold { holds.first(where: \.isByAdministrator) ?? holds.first ?? Hold() }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
         visit("subject", &subject)
@@ -41,13 +44,11 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
     }
 }
 
+/// Adds a hold of the acting role, or of the administrators, to a subject. Repeating it changes nothing.
 package struct SuspendSubject: AppliedChange {
     static let kind = ChangeKind("suspend_subject", event: "subject-suspended", since: 5)
-    var facts: ChangeFacts {
-        ChangeFacts(
-            access: .edited { $0.suspension(of: subject) == nil && $1.suspension(of: subject) != nil },
-            trust: .unchanged)
-    }
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
+
     private(set) var subject: String = ""
     private var reason: String?
 
@@ -63,6 +64,10 @@ package struct SuspendSubject: AppliedChange {
         visit("reason", &reason, .text, shown: true)
     }
 
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        before.suspension(of: subject) == nil && after.suspension(of: subject) != nil
+    }
+
     func repetition(in state: TrustState) -> Repetition { .implied }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("subjects/suspended") }
@@ -70,11 +75,12 @@ package struct SuspendSubject: AppliedChange {
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var record: SuspensionRecord = step.state.suspension(of: subject) ?? SuspensionRecord(subject: subject)
         let hold: Hold = step.hold(reason: reason)
-        guard !record.holds.contains(where: { $0.roleID == hold.roleID }) else { return step.done("") }
+        let isAlreadyHeld: Bool = record.holds.contains { $0.roleID == hold.roleID }
+        guard !isAlreadyHeld else { return step.done("") }
         if record.holds.isEmpty {
             try step.checkRoom(step.state.suspensions.count, below: SuspensionRecord.countMax, "suspended subjects")
         }
-        if hold.roleID != nil {
+        if !hold.isByAdministrator {
             try step.checkRoom(record.holds.count, below: SuspensionRecord.rolesMax, "suspensions of this subject")
         }
         record.holds.append(hold)
@@ -106,14 +112,22 @@ package struct ResumeSubject: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         guard var record: SuspensionRecord = step.state.suspension(of: subject) else { return step.done("") }
-        let roleID: String? = step.roleID
-        record.holds.removeAll { roleID == nil || $0.roleID == roleID }
-        if record.holds.isEmpty { step.remove(SuspensionRecord.self, record.key) } else { step.put(record) }
+        if let roleID: String = step.roleID {
+            record.holds.removeAll { $0.roleID == roleID }
+        } else {
+            record.holds = []
+        }
+        if record.holds.isEmpty {
+            step.remove(SuspensionRecord.self, record.key)
+        } else {
+            step.put(record)
+        }
         return step.done("")
     }
 }
 
 extension Step {
+    /// A hold in the name of this command's actor.
     func hold(reason: String?) -> Hold { Hold(createdAt: now, createdBy: author, roleID: roleID, reason: reason) }
 }
 
