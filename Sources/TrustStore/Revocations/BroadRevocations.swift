@@ -9,7 +9,7 @@ package struct BroadRevocationRecord: Sendable, Equatable {
     package var createdBy = ""
     /// The index of the log entry that created the revocation.
     package var index = LogIndex.zero
-    /// See `StackedRevocations`.
+    /// True while another revocation of the same subject is stored under the subject's key. See `StackedRevocations`.
     var isCovered: Bool = false
     /// The role in whose share the revocation counts.
     package var roleID: String?
@@ -41,11 +41,14 @@ extension TrustState {
     package func revocationOfEverything(forAPIKey isAPIKey: Bool) -> BroadRevocationRecord? {
         guard var record = broadRevocations[RevocationTarget.nameOfEverything] else { return nil }
         guard isAPIKey, let before = record.apiKeysBefore else { return record }
+        let keepsAllAPIKeys: Bool = before == 0
+        guard !keepsAllAPIKeys else { return nil }
         record.target = .everything(before: before)
-        return before == 0 ? nil : record
+        return record
     }
 }
 
+/// Revokes a subject, a certificate, a key, an issuer, a session or all tokens. `RevokeToken` revokes a single token.
 package struct Revoke: AppliedChange {
     static let kind = ChangeKind("revoke", event: "revocation-created")
     var facts: ChangeFacts { .removal }
@@ -79,9 +82,7 @@ package struct Revoke: AppliedChange {
         self.reason = reason
     }
 
-    /// The kinds of target that a caller can request.
-    private enum Kind: String, FieldValue { case subject, certificate, key, everything, issuer, session }
-
+    /// The target as it is stored when the change is applied at `now`.
     func target(at now: Int64) -> RevocationTarget {
         switch target {
         case .subject(let subject, let before): .subject(subject, before: before ?? now)
@@ -104,54 +105,11 @@ package struct Revoke: AppliedChange {
     }
 
     mutating func fields(_ visit: inout some FieldVisitor) {
-        var kind: Kind
-        var subject: String?
-        var fingerprint: String?
-        var kid: String?
-        var issuer: String?
-        var session: String?
-        var before: Int64?
-        switch target {
-        case .subject(let name, let time):
-            kind = .subject
-            subject = name
-            before = time
-        case .certificate(let name):
-            kind = .certificate
-            fingerprint = name
-        case .key(let name):
-            kind = .key
-            kid = name
-        case .everything(let time):
-            kind = .everything
-            before = time
-        case .issuer(let name, let time):
-            kind = .issuer
-            issuer = name
-            before = time
-        case .session(let id, let name):
-            kind = .session
-            session = id
-            issuer = name
-        }
-        visit("kind", &kind)
-        if kind == .subject { visit("subject", &subject, .text, shown: true) }
-        if kind == .certificate { visit("fingerprint", &fingerprint, .fingerprint, shown: true) }
-        if kind == .key { visit("kid", &kid, .key, shown: "key_id") }
-        if kind == .issuer || kind == .session { visit("issuer", &issuer, .issuerName, shown: true, since: 2) }
-        if kind == .session { visit("session", &session, .text, shown: true, since: 2) }
-        if kind == .subject || kind == .everything || kind == .issuer { visit("before", &before, .time, shown: true) }
+        var flat = FlatTarget(target)
+        flat.fields(&visit)
         visit("reason", &reason, .text, shown: true)
-        if kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false, since: 5) }
-        target =
-            switch kind {
-            case .subject: .subject(subject ?? "", before: before)
-            case .certificate: .certificate(fingerprint: fingerprint ?? "")
-            case .key: .key(kid: kid ?? "")
-            case .everything: .everything(before: before)
-            case .issuer: .issuer(issuer ?? "", before: before)
-            case .session: .session(session ?? "", issuer: issuer ?? "")
-            }
+        if flat.kind == .everything { visit("keeps_api_keys", &keepsAPIKeys, absent: false, since: 5) }
+        target = flat.target
     }
 
     func checkWhole() throws(CommandRefusal) { try target(at: 0).checkFields() }
@@ -168,60 +126,146 @@ package struct Revoke: AppliedChange {
     /// Each target has at most one revocation, except for subjects. A second revocation that covers nothing more
     /// returns the first one, which has been in effect since its own entry.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let target = target(at: step.now)
-        if let before = target.before, before > step.now + Self.aheadSecondsMax {
-            throw .invalid(
-                "before",
-                "must be at most \(Self.aheadSecondsMax) s in the future: tokens not yet issued are not revoked")
+        let target: RevocationTarget = target(at: step.now)
+        try Self.check(target, in: step)
+        switch target {
+        case .everything(let before):
+            return try revokeEverything(before: before, &step)
+        case .key(let kid):
+            try Self.removeOrRetireKey(kid, &step)
+        case .session:
+            // At higher feature levels, the leader removes expired session revocations.
+            if !step.state.supports(.signOutLimits) { step.forgetEndedSessions() }
+        case .subject, .certificate, .issuer, .formerCertificate, .formerAuthority:
+            break
         }
-        switch self.target {
-        case .issuer(let name, _), .session(_, let name): _ = try step.issuer(name)
-        case .subject, .certificate, .key, .everything: break
-        }
-        // At higher feature levels, the leader removes expired session revocations.
-        if case .session = target, !step.state.supports(.signOutLimits) { step.forgetEndedSessions() }
-        // Remove or retire the key even if it is already revoked, so that the state always matches the revocation.
-        if case .key(let kid) = target, step.state.supports(.removedSecrets),
-            step.state.importedKeys[kid] != nil
-        {
-            _ = try RemoveImportedKey(id: kid).apply(to: &step)
-            if step.state.signingKeys[kid] != nil {
-                _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step)
-            }
-        } else if case .key(let kid) = target,
-            step.state.broadRevocations[target.name] == nil || step.state.signingKeys[kid] != nil
-        {
-            _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step)
-        }
-        if case .everything(let before) = target { return try revokeEverything(before: before, &step) }
-        if let stacked = step.stackRevocation(of: target, reason: reason) { return stacked }
-        if let earlier = step.state.broadRevocations[target.name],
-            earlier.target.before ?? .max >= target.before ?? .max
-        {
+
+        if let stacked: CommandResult = step.stackRevocation(of: target, reason: reason) { return stacked }
+        if let earlier = step.state.broadRevocations[target.name], earlier.target.includes(target) {
             return CommandResult(id: earlier.id, index: earlier.index)
         }
         try step.putRevocation(of: target, reason: reason)
         return step.done(String(step.index.rawValue))
     }
 
+    /// Rejects a cutoff that is too far in the future, and an issuer that does not exist.
+    private static func check(_ target: RevocationTarget, in step: Step) throws(CommandRefusal) {
+        if let before = target.before, before > step.now + Self.aheadSecondsMax {
+            throw .invalid(
+                "before",
+                "must be at most \(Self.aheadSecondsMax) s in the future: tokens not yet issued are not revoked")
+        }
+        switch target {
+        case .issuer(let name, _), .session(_, let name, _): _ = try step.issuer(name)
+        case .subject, .certificate, .key, .everything, .formerCertificate, .formerAuthority: break
+        }
+    }
+
+    /// Runs even if the key is already revoked, so that the state always matches the revocation.
+    private static func removeOrRetireKey(_ kid: String, _ step: inout Step) throws(CommandRefusal) {
+        let removesImportedKey: Bool = step.state.supports(.removedSecrets) && step.state.importedKeys[kid] != nil
+        if removesImportedKey { _ = try RemoveImportedKey(id: kid).apply(to: &step) }
+
+        let isSigningKey: Bool = step.state.signingKeys[kid] != nil
+        let isAlreadyRevoked: Bool = step.state.broadRevocations[RevocationTarget.key(kid: kid).name] != nil
+        let isUnknown: Bool = !isSigningKey && !removesImportedKey && !isAlreadyRevoked
+        // For an unknown key, `RetireSigningKey` supplies the rejection.
+        if isSigningKey || isUnknown { _ = try RetireSigningKey(kid: kid, retiringSeconds: 0).apply(to: &step) }
+    }
+
     /// Neither the cutoff for JWTs nor the one for API keys ever moves back.
     private func revokeEverything(before: Int64, _ step: inout Step) throws(CommandRefusal) -> CommandResult {
         let earlier: BroadRevocationRecord? = step.state.revocationOfEverything(forAPIKey: false)
-        let earlierForKeys: Int64 = step.state.revocationOfEverything(forAPIKey: true)?.target.before ?? 0
-        let forJWTs: Int64 = max(earlier?.target.before ?? 0, before)
-        let forKeys: Int64 = keepsAPIKeys ? earlierForKeys : max(earlierForKeys, before)
-        if let earlier, earlier.target.before == forJWTs, earlierForKeys == forKeys {
+        let earlierKeyCutoff: Int64 = step.state.revocationOfEverything(forAPIKey: true)?.target.before ?? 0
+        let jwtCutoff: Int64 = max(earlier?.target.before ?? 0, before)
+        let keyCutoff: Int64 = keepsAPIKeys ? earlierKeyCutoff : max(earlierKeyCutoff, before)
+        if let earlier, earlier.target.before == jwtCutoff, earlierKeyCutoff == keyCutoff {
             return CommandResult(id: earlier.id, index: earlier.index)
         }
         // Tokens of the cluster's own imported key have no issue time. The key is therefore deleted, and its
         // replacement is newer than the revocation.
-        if let own = step.state.clusterImportedKey { step.remove(ImportedKeyRecord.self, own.id) }
-        try step.putRevocation(of: .everything(before: forJWTs), reason: reason)
-        if forKeys < forJWTs, var record = step.state.revocationOfEverything(forAPIKey: false) {
-            record.apiKeysBefore = forKeys
+        if let clusterKey = step.state.clusterImportedKey { step.remove(ImportedKeyRecord.self, clusterKey.id) }
+        try step.putRevocation(of: .everything(before: jwtCutoff), reason: reason)
+        if keyCutoff < jwtCutoff, var record = step.state.revocationOfEverything(forAPIKey: false) {
+            record.apiKeysBefore = keyCutoff
             step.put(record)
         }
         return step.done(String(step.index.rawValue))
+    }
+}
+
+extension Revoke {
+    /// The target as it appears in the log: a kind, and the fields of that kind.
+    fileprivate struct FlatTarget {
+        /// The kinds of target that a caller can request.
+        enum Kind: String, FieldValue { case subject, certificate, key, everything, issuer, session }
+
+        var kind: Kind
+        var subject: String?
+        var fingerprint: String?
+        var kid: String?
+        var issuer: String?
+        var session: String?
+        var before: Int64?
+
+        init(_ target: Target) {
+            switch target {
+            case .subject(let subject, let before):
+                kind = .subject
+                self.subject = subject
+                self.before = before
+            case .certificate(let fingerprint):
+                kind = .certificate
+                self.fingerprint = fingerprint
+            case .key(let kid):
+                kind = .key
+                self.kid = kid
+            case .everything(let before):
+                kind = .everything
+                self.before = before
+            case .issuer(let issuer, let before):
+                kind = .issuer
+                self.issuer = issuer
+                self.before = before
+            case .session(let session, let issuer):
+                kind = .session
+                self.session = session
+                self.issuer = issuer
+            }
+        }
+
+        /// A missing string becomes empty, which `Revoke.checkWhole` then rejects.
+        var target: Target {
+            switch kind {
+            case .subject: .subject(subject ?? "", before: before)
+            case .certificate: .certificate(fingerprint: fingerprint ?? "")
+            case .key: .key(kid: kid ?? "")
+            case .everything: .everything(before: before)
+            case .issuer: .issuer(issuer ?? "", before: before)
+            case .session: .session(session ?? "", issuer: issuer ?? "")
+            }
+        }
+
+        mutating func fields(_ visit: inout some FieldVisitor) {
+            visit("kind", &kind)
+            switch kind {
+            case .subject:
+                visit("subject", &subject, .text, shown: true)
+                visit("before", &before, .time, shown: true)
+            case .certificate:
+                visit("fingerprint", &fingerprint, .fingerprint, shown: true)
+            case .key:
+                visit("kid", &kid, .key, shown: "key_id")
+            case .everything:
+                visit("before", &before, .time, shown: true)
+            case .issuer:
+                visit("issuer", &issuer, .issuerName, shown: true, since: 2)
+                visit("before", &before, .time, shown: true)
+            case .session:
+                visit("issuer", &issuer, .issuerName, shown: true, since: 2)
+                visit("session", &session, .text, shown: true, since: 2)
+            }
+        }
     }
 }
 
@@ -270,15 +314,16 @@ extension Step {
         removeAll(in: BroadRevocationRecord.sessionsByEnd, below: now)
     }
 
-    mutating func putRevocation(of target: RevocationTarget, reason: String? = nil, roleID owner: String? = nil)
-        throws(CommandRefusal)
-    {
+    /// Stores a revocation, in place of any earlier one with the same name. Only a new name needs room in the table.
+    ///
+    /// - Parameter owner: The role in whose share the revocation counts. The default is the acting role.
+    mutating func putRevocation(
+        of target: RevocationTarget, reason: String? = nil, roleID owner: String? = nil
+    ) throws(CommandRefusal) {
         if state.broadRevocations[target.name] == nil {
             let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
-            try checkRoom(
-                state.broadRevocations.count,
-                below: mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax,
-                "revocations of subjects, keys and certificates")
+            let limit: Int = mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax
+            try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")
         }
         put(
             BroadRevocationRecord(

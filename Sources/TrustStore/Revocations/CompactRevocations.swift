@@ -25,50 +25,54 @@ struct CompactRevocations: Sendable, Sequence {
     init(_ elements: [Element], hashes: [UInt64]) {
         while listsCount * Self.listLengthMax < elements.count { listsCount *= 2 }
         var lengths = [Int](repeating: 0, count: listsCount)
-        for hash in hashes { lengths[place(hash)] += 1 }
+        for hash in hashes { lengths[listNumber(hash)] += 1 }
         var filled = [[Element]](repeating: [], count: listsCount)
-        for place in filled.indices { filled[place].reserveCapacity(lengths[place]) }
+        for number in filled.indices { filled[number].reserveCapacity(lengths[number]) }
+
         // The filter avoids the search for a duplicate ID for nearly all elements.
         var seen = RevocationFilter(twice: elements.count)
         for (element, hash) in zip(elements, hashes) {
             if seen.mayContain(hash) {
-                _ = Self.put(element, into: &filled[place(hash)])
+                _ = Self.put(element, into: &filled[listNumber(hash)])
             } else {
                 seen.insert(hash)
-                filled[place(hash)].append(element)
+                filled[listNumber(hash)].append(element)
             }
         }
         count = filled.reduce(0) { $0 + $1.count }
-        for (place, list) in filled.enumerated() where !list.isEmpty { lists[place] = list }
+        for (number, list) in filled.enumerated() where !list.isEmpty { lists[number] = list }
     }
 
     subscript(id: CompactTokenID) -> CompactRevocation? {
-        lists[place(RevocationKey.hash(id))]?.first { $0.key == id }?.value
+        lists[listNumber(RevocationKey.hash(id))]?.first { $0.key == id }?.value
     }
 
     /// - Parameter hash: The hash of the ID's key.
     mutating func put(_ entry: CompactRevocation, for id: CompactTokenID, hash: UInt64) {
-        if count == listsCount * Self.listLengthMax { split() }
-        if Self.put((id, entry), into: &lists[place(hash), default: []]) { count += 1 }
+        if count == listsCount * Self.listLengthMax { doubleLists() }
+        let isNew: Bool = Self.put((id, entry), into: &lists[listNumber(hash), default: []])
+        if isNew { count += 1 }
     }
 
     mutating func remove(_ id: CompactTokenID) {
-        let place = place(RevocationKey.hash(id))
-        guard var list = lists[place], let position = list.firstIndex(where: { $0.key == id }) else { return }
+        let number: Int = listNumber(RevocationKey.hash(id))
+        guard var list = lists[number], let position = list.firstIndex(where: { $0.key == id }) else { return }
         list.remove(at: position)
-        lists[place] = list.isEmpty ? nil : list
+        lists[number] = list.isEmpty ? nil : list
         count -= 1
     }
 
-    /// There is at most one, unless several revocations have the same place.
+    /// The elements at a position. There is at most one, unless several revocations have the same place.
     func elements(at position: CompactPosition) -> [Element] {
-        stride(from: position.listBits & (listsCount - 1), to: listsCount, by: 1 << CompactPosition.listBitsCount)
-            .flatMap { lists[$0]?.filter(position.isOf) ?? [] }
+        // A position has only the low bits of the hash, so every list whose number ends with those bits is searched.
+        let firstList: Int = position.listBits & (listsCount - 1)
+        let candidates = stride(from: firstList, to: listsCount, by: 1 << CompactPosition.listBitsCount)
+        return candidates.flatMap { lists[$0]?.filter(position.isOf) ?? [] }
     }
 
     func makeIterator() -> FlattenSequence<[[Element]]>.Iterator { Array(lists.values).joined().makeIterator() }
 
-    private func place(_ hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (listsCount - 1) }
+    private func listNumber(_ hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (listsCount - 1) }
 
     /// - Returns: Whether the element's ID was not yet in the list.
     private static func put(_ element: Element, into list: inout [Element]) -> Bool {
@@ -82,14 +86,15 @@ struct CompactRevocations: Sendable, Sequence {
         return true
     }
 
-    private mutating func split() {
-        let former = listsCount
+    /// Splits each list in two by the next bit of the hash.
+    private mutating func doubleLists() {
+        let previousCount: Int = listsCount
         listsCount *= 2
-        for lower in 0..<former {
-            guard var list = lists.removeValue(forKey: lower) else { continue }
-            let middle = list.partition { place(RevocationKey.hash($0.key)) != lower }
-            lists[lower] = Array(list[..<middle])
-            lists[lower + former] = Array(list[middle...])
+        for number in 0..<previousCount {
+            guard var list = lists.removeValue(forKey: number) else { continue }
+            let firstMoved: Int = list.partition { listNumber(RevocationKey.hash($0.key)) != number }
+            lists[number] = Array(list[..<firstMoved])
+            lists[number + previousCount] = Array(list[firstMoved...])
         }
     }
 }

@@ -10,7 +10,8 @@ struct RevocationRow {
     let reason: Range<Int>?
     let createdBy: Range<Int>
     let expiresAt: Int64?
-    let createdAt, index: Int64
+    let createdAt: Int64
+    let index: Int64
     let ordinal: UInt16
     /// The bytes between the ID and the ordinal. They are the same in the rows of tokens that were revoked in one
     /// batch.
@@ -40,25 +41,27 @@ struct RevocationRow {
         self.createdBy = createdBy
         self.index = index
         shared = tokenID.upperBound..<text.position
-        guard let ordinal = Self.ordinal(endingAfter: &text, row) else { return nil }
+        guard let ordinal = Self.readOrdinalAndEnd(&text, row) else { return nil }
         self.ordinal = ordinal
     }
 
-    /// Returns nil unless the row has this token ID and the same `shared` bytes as another row.
+    /// The ordinal of a row. Returns nil unless the row has this token ID and the same `shared` bytes as another row.
     ///
     /// - Parameter tokenID: The ID in base64url.
     static func ordinal(of row: Span<UInt8>, tokenID: Span<UInt8>, shared: Span<UInt8>) -> UInt16? {
         var text = PlainRecordText()
         guard text.skip(#"{"token_id":""#, row), text.skip(tokenID, row), text.skip(shared, row) else { return nil }
-        return ordinal(endingAfter: &text, row)
+        return readOrdinalAndEnd(&text, row)
     }
 
-    private static func ordinal(endingAfter text: inout PlainRecordText, _ row: Span<UInt8>) -> UInt16? {
+    /// Reads the rest of the row. An ordinal of zero is omitted there. Returns nil if anything else follows.
+    private static func readOrdinalAndEnd(_ text: inout PlainRecordText, _ row: Span<UInt8>) -> UInt16? {
         var ordinal: UInt16 = 0
         if text.skip(#","ordinal":"#, row) {
             guard let number = text.number(row).flatMap(UInt16.init(exactly:)), number > 0 else { return nil }
             ordinal = number
         }
-        return text.skip("}", row) && text.position == row.count ? ordinal : nil
+        guard text.skip("}", row), text.position == row.count else { return nil }
+        return ordinal
     }
 }

@@ -38,6 +38,7 @@ extension RevocationRecord: Row {
     }
 }
 
+/// Revokes one token by its ID.
 package struct RevokeToken: AppliedChange {
     static let kind = ChangeKind("revoke_token", event: "token-revoked")
     var facts: ChangeFacts { .removal }
@@ -86,13 +87,13 @@ package struct RevokeToken: AppliedChange {
             step.prolong(earlier, until: expiresAt)
             return CommandResult(id: earlier.id, index: earlier.index)
         }
-        try step.revoke(tokenID, expiresAt, reason)
+        try step.revokeToken(tokenID, expiresAt: expiresAt, reason: reason)
         step.assignRevocation(ofToken: tokenID, issuedThrough: originRoleID)
         return step.done(String(step.index.rawValue))
     }
 }
 
-/// Many tokens revoked in one entry, for one reason.
+/// Revokes many tokens in one log entry, for one reason.
 package struct RevokeTokens: AppliedChange {
     static let kind = ChangeKind("revoke_tokens", event: "tokens-revoked")
     var facts: ChangeFacts { .removal }
@@ -140,7 +141,7 @@ package struct RevokeTokens: AppliedChange {
     }
 
     func summarize(to writer: inout RecordWriter) {
-        ForgetRevocations.summarize(tokens.map(\.id), to: &writer)
+        writer.putTokenIDs(tokens.map(\.id))
         writer.put("reason", reason)
     }
 
@@ -151,6 +152,8 @@ package struct RevokeTokens: AppliedChange {
     func tokenSubjects(in state: TrustState) -> [String] { tokens.compactMap { state.namedTokens[$0.id]?.subject } }
 
     /// Revokes all tokens, or none if there is no room. Tokens that are already revoked keep their first revocation.
+    ///
+    /// The result's ID is the number of tokens that were newly revoked.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var ordinal: UInt16 = 0
         for token in tokens {
@@ -158,7 +161,7 @@ package struct RevokeTokens: AppliedChange {
                 step.prolong(earlier, until: token.expiresAt)
                 continue
             }
-            try step.revoke(token.id, token.expiresAt, reason, ordinal)
+            try step.revokeToken(token.id, expiresAt: token.expiresAt, reason: reason, ordinal: ordinal)
             step.assignRevocation(ofToken: token.id, issuedThrough: nil)
             ordinal += 1
         }
@@ -171,8 +174,6 @@ package struct ForgetRevocations: AppliedChange {
     static let kind = ChangeKind("forget_revocations", event: "revocations-forgotten")
     var facts: ChangeFacts { .removal }
 
-    /// The maximum number of IDs in the audit summary. The log entry contains all of them.
-    private static let idsShownMax = 16
     /// How far a member's clock may be behind the last timestamp that it applied. See `TokenClock` in Tokens.
     static let endedSecondsMin: Int64 = 60
 
@@ -186,12 +187,7 @@ package struct ForgetRevocations: AppliedChange {
         visit("token_ids", &tokenIDs, .keys(1...RevokeTokens.countMax), max: RevokeTokens.countMax)
     }
 
-    func summarize(to writer: inout RecordWriter) { Self.summarize(tokenIDs, to: &writer) }
-
-    static func summarize(_ ids: [String], to writer: inout RecordWriter) {
-        writer.put("count", Int64(ids.count))
-        writer.put("token_ids", Array(ids.prefix(idsShownMax)))
-    }
+    func summarize(to writer: inout RecordWriter) { writer.putTokenIDs(tokenIDs) }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
@@ -199,9 +195,9 @@ package struct ForgetRevocations: AppliedChange {
     /// `endedSecondsMin` of clock skew. Other IDs are ignored, so a delayed retry is harmless.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         for id in tokenIDs {
-            guard let record = step.state.revokedTokens[id], let end = record.expiresAt,
-                end < step.now - Self.endedSecondsMin
-            else { continue }
+            guard let record = step.state.revokedTokens[id], let expiresAt = record.expiresAt else { continue }
+            let hasExpiredEverywhere: Bool = expiresAt < step.now - Self.endedSecondsMin
+            guard hasExpiredEverywhere else { continue }
             step.remove(record)
             if step.state.roleID(ofRevokedToken: id) != nil { step.remove(RoleRevocationRecord.self, id) }
         }
@@ -210,31 +206,34 @@ package struct ForgetRevocations: AppliedChange {
 }
 
 extension Step {
-    fileprivate mutating func revoke(_ tokenID: String, _ expiresAt: Int64?, _ reason: String?, _ ordinal: UInt16 = 0)
-        throws(CommandRefusal)
-    {
+    mutating func revokeToken(
+        _ tokenID: String, expiresAt: Int64?, reason: String?, ordinal: UInt16 = 0
+    ) throws(CommandRefusal) {
         try checkRoom(state.revokedTokens.count, below: StateLimits.revocationsMax, "revocations")
-        put(
-            RevocationRecord(
-                tokenID: tokenID, reason: reason, expiresAt: end(of: tokenID, said: expiresAt),
-                createdAt: now, createdBy: author,
-                index: index, ordinal: ordinal), origin: RowOrigin(index: index, isNew: true))
+        let record = RevocationRecord(
+            tokenID: tokenID, reason: reason, expiresAt: revocationExpiry(ofToken: tokenID, requested: expiresAt),
+            createdAt: now, createdBy: author, index: index, ordinal: ordinal)
+        put(record, origin: RowOrigin(index: index, isNew: true))
     }
 
     /// Extends a revocation. If the first caller gave too early an expiry, pruning would make the token valid again.
-    fileprivate mutating func prolong(_ earlier: RevocationRecord, until expiresAt: Int64?) {
+    mutating func prolong(_ earlier: RevocationRecord, until expiresAt: Int64?) {
         var record = earlier
-        record.expiresAt = end(of: earlier.tokenID, said: expiresAt)
-        guard state.correctsTokenEnds, record.expiresAt ?? .max > earlier.expiresAt ?? .max else { return }
+        record.expiresAt = revocationExpiry(ofToken: earlier.tokenID, requested: expiresAt)
+        let lastsLonger: Bool = (record.expiresAt ?? .max) > (earlier.expiresAt ?? .max)
+        guard state.correctsTokenEnds, lastsLonger else { return }
         put(record, origin: RowOrigin(index: earlier.index, isNew: false))
     }
 
-    private func end(of tokenID: String, said: Int64?) -> Int64? {
-        guard let token: NamedTokenRecord = state.namedTokens[tokenID] else { return said }
+    /// The time after which the revocation may be pruned. Nil keeps it permanently.
+    ///
+    /// - Parameter requested: The token's expiry according to the caller.
+    private func revocationExpiry(ofToken tokenID: String, requested: Int64?) -> Int64? {
+        guard let stored: NamedTokenRecord = state.namedTokens[tokenID] else { return requested }
         // The revocation of a key is permanent, because an import could store the key again with a later expiry.
-        guard token.apiKey == nil else { return nil }
-        let known: Int64 = token.expiresAt
-        return state.correctsTokenEnds ? max(said ?? known, known) : said ?? known
+        guard stored.apiKey == nil else { return nil }
+        guard let requested else { return stored.expiresAt }
+        return state.correctsTokenEnds ? max(requested, stored.expiresAt) : requested
     }
 }
 

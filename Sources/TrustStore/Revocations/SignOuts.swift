@@ -20,17 +20,18 @@ package enum SignOuts {
 
     /// The name of the issuer, if the record is the logout of a subject.
     static func issuer(of record: BroadRevocationRecord) -> String? {
-        guard case .subject(let subject, _) = record.target, let name = IssuerName.prefix(ofSubject: subject),
-            record.createdBy == name, record.reason == reason(issuer: name)
-        else { return nil }
-        return name
+        guard case .subject(let subject, _) = record.target, let name = IssuerName.prefix(ofSubject: subject) else {
+            return nil
+        }
+        let isLogout: Bool = record.createdBy == name && record.reason == reason(issuer: name)
+        return isLogout ? name : nil
     }
 
     /// Whether a stored revocation already rejects every token that `target` names.
     package static func isCovered(_ target: Revoke.Target, in state: TrustState, at now: Int64) -> Bool {
         let wanted = Revoke(target, reason: nil).target(at: now)
         guard let stored = state.broadRevocations[wanted.name] else { return false }
-        return stored.target.before ?? .max >= wanted.before ?? .max
+        return stored.target.includes(wanted)
     }
 }
 
@@ -52,14 +53,16 @@ package struct ForgetBroadRevocations: AppliedChange {
 
     func subject(_ result: CommandResult?) -> Subject { Subject("revocations") }
 
+    /// Whether the change would remove anything at `now`.
     package static func isDue(in state: TrustState, at now: Int64) -> Bool {
-        (expired(in: state, at: now) + [oldLogouts(in: state, at: now)]).contains { $0.makeIterator().next() != nil }
+        let removable: [AnySequence<BroadRevocationRecord>] =
+            expired(in: state, at: now) + [oldLogouts(in: state, at: now)]
+        return removable.contains { $0.makeIterator().next() != nil }
     }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        for record in Self.oldest(of: Self.expired(in: step.state, at: step.now).joined()) {
-            step.remove(BroadRevocationRecord.self, record.key)
-        }
+        let expired = Self.oldest(of: Self.expired(in: step.state, at: step.now).joined())
+        for record in expired { step.remove(BroadRevocationRecord.self, record.key) }
         try replaceOldLogouts(&step)
         return step.done("")
     }
@@ -69,22 +72,31 @@ package struct ForgetBroadRevocations: AppliedChange {
         let old = Self.oldest(of: Self.oldLogouts(in: step.state, at: step.now))
         guard let issuer = old.first.flatMap(SignOuts.issuer) else { return }
         let logouts = old.filter { SignOuts.issuer(of: $0) == issuer }
-        // Covered ones come first, because removing another one changes their keys.
-        for record in logouts.filter(\.isCovered) + logouts.filter({ !$0.isCovered }) { step.removeRevocation(record) }
-        let latest = logouts.compactMap(\.target.before).reduce(0, max)
-        guard !SignOuts.isCovered(.issuer(issuer, before: latest), in: step.state, at: step.now) else { return }
-        try step.putRevocation(of: .issuer(issuer, before: latest), reason: "replaces old logouts")
+        // Covered revocations are removed first, because removing the one that covers them changes their keys.
+        for record in logouts where record.isCovered { step.removeRevocation(record) }
+        for record in logouts where !record.isCovered { step.removeRevocation(record) }
+
+        let latestCutoff: Int64 = logouts.compactMap(\.target.before).reduce(0, max)
+        guard !SignOuts.isCovered(.issuer(issuer, before: latestCutoff), in: step.state, at: step.now) else { return }
+        try step.putRevocation(of: .issuer(issuer, before: latestCutoff), reason: "replaces old logouts")
     }
 
+    /// The first `countMax` records in log order. The key breaks ties, so that every member selects the same ones.
     private static func oldest(of records: some Sequence<BroadRevocationRecord>) -> ArraySlice<BroadRevocationRecord> {
-        records.sorted { $0.index == $1.index ? $0.key < $1.key : $0.index < $1.index }.prefix(countMax)
+        let sorted: [BroadRevocationRecord] = records.sorted { left, right in
+            if left.index != right.index { return left.index < right.index }
+            return left.key < right.key
+        }
+        return sorted.prefix(countMax)
     }
 
     /// The margin covers the last token of a session, whose `iat` may be ahead of the time of the logout.
     private static func expired(in state: TrustState, at now: Int64) -> [AnySequence<BroadRevocationRecord>] {
-        [BroadRevocationRecord.sessionsByEnd, BroadRevocationRecord.formerCertificatesByEnd].map {
-            state.records($0, below: now - Revoke.aheadSecondsMax)
-        }
+        let cutoff: Int64 = now - Revoke.aheadSecondsMax
+        return [
+            state.records(BroadRevocationRecord.sessionsByEnd, below: cutoff),
+            state.records(BroadRevocationRecord.formerCertificatesByEnd, below: cutoff),
+        ]
     }
 
     private static func oldLogouts(in state: TrustState, at now: Int64) -> AnySequence<BroadRevocationRecord> {

@@ -15,7 +15,8 @@ enum StackedRevocations {
 
     /// The covered revocations of a target, with the earliest cutoff first.
     static func covered(_ name: String, in state: TrustState) -> [BroadRevocationRecord] {
-        state.records(coveredBySubject, at: IndexRank(hashing: name)).filter { $0.target.name == name }
+        state.records(coveredBySubject, at: IndexRank(hashing: name))
+            .filter { $0.target.name == name }
             .sorted { ($0.target.before ?? 0, $0.index) < ($1.target.before ?? 0, $1.index) }
     }
 
@@ -27,25 +28,31 @@ enum StackedRevocations {
 extension Step {
     /// Adds a further revocation of a subject. Returns nil if it does not stack, and the caller must store it.
     mutating func stackRevocation(of target: RevocationTarget, reason: String?) -> CommandResult? {
-        guard StackedRevocations.applies(to: target, in: state), var top = state.broadRevocations[target.name],
-            // A full table must not prevent a revocation that can replace the previous one.
-            state.broadRevocations.count < StateLimits.broadRevocationsMax
-        else { return nil }
+        guard StackedRevocations.applies(to: target, in: state) else { return nil }
+        guard var widest: BroadRevocationRecord = state.broadRevocations[target.name] else { return nil }
+        // A full table must not prevent a revocation that can replace the previous one.
+        guard state.broadRevocations.count < StateLimits.broadRevocationsMax else { return nil }
+
         var new = BroadRevocationRecord(
             target: target, reason: reason, createdAt: now, createdBy: author, index: index, roleID: roleID)
         // Users sign out daily, and only their latest logout matters.
-        if SignOuts.issuer(of: top) != nil, SignOuts.issuer(of: new) != nil { return nil }
-        let own: [BroadRevocationRecord] = (StackedRevocations.covered(target.name, in: state) + [top])
-            .filter { $0.createdBy == new.createdBy }
-        if let same = own.first(where: { $0.target == target && $0.reason == reason }) {
-            return CommandResult(id: same.id, index: same.index)
+        let areBothLogouts: Bool = SignOuts.issuer(of: widest) != nil && SignOuts.issuer(of: new) != nil
+        guard !areBothLogouts else { return nil }
+
+        let narrowestFirst: [BroadRevocationRecord] = StackedRevocations.covered(target.name, in: state) + [widest]
+        let bySameAuthor: [BroadRevocationRecord] = narrowestFirst.filter { $0.createdBy == new.createdBy }
+        if let duplicate = bySameAuthor.first(where: { $0.target == target && $0.reason == reason }) {
+            return CommandResult(id: duplicate.id, index: duplicate.index)
         }
-        if own.count >= StackedRevocations.countPerAuthorMax { remove(BroadRevocationRecord.self, own[0].key) }
-        if top.target.before ?? 0 >= target.before ?? 0 {
+        if bySameAuthor.count >= StackedRevocations.countPerAuthorMax {
+            remove(BroadRevocationRecord.self, bySameAuthor[0].key)
+        }
+
+        if widest.target.includes(target) {
             new.isCovered = true
         } else {
-            top.isCovered = true
-            put(top)
+            widest.isCovered = true
+            put(widest)
         }
         put(new)
         return done(new.id)
