@@ -1,6 +1,5 @@
 import Bodies
 import Cluster
-import Crypto
 import HTTP
 import HTTPTypes
 import JOSE
@@ -9,12 +8,14 @@ import TrustStore
 
 /// Predicts the result of configuration changes, by running their real endpoints on a copy of the state.
 enum RehearsalEndpoint {
-    static let all: [Endpoint] = [
-        Endpoint.post("/1.0/rehearsals", document, reading: RehearsalRequestFields.self) {
-            (exchange, request) async throws(Problem) in
-            .sync(try await rehearse(request, exchange).json)
-        }.acceptingLongBodies(RehearsalRequestFields.bytesMax)
-    ]
+    static let all: [Endpoint] = [endpoint]
+
+    private static let endpoint: Endpoint = Endpoint.post(
+        "/1.0/rehearsals", document, reading: RehearsalRequestFields.self
+    ) {
+        (exchange, request) async throws(Problem) in
+        .sync(try await rehearse(request, exchange).json)
+    }.acceptingLongBodies(RehearsalRequestFields.bytesMax)
 
     private static let document = EndpointDocument(
         id: "rehearseChanges", tag: .cluster, access: .admin, result: RehearsalFields.schema,
@@ -55,7 +56,7 @@ enum RehearsalEndpoint {
                 failure.error = problem.message
                 failure.certificateRevoked = refusal == .certificateRevoked
                 failures.append(failure)
-            } else if let caller = caller(of: exchange, in: rehearsal.view.tokens), caller.holds(.admin) {
+            } else if let caller = administrator(of: exchange, in: rehearsal.view.tokens) {
                 result.authSources = CallerSources.describe(caller, in: rehearsal.view.state)
             } else {
                 result.lockoutStep = Int64(position)
@@ -111,31 +112,11 @@ enum RehearsalEndpoint {
         }
     }
 
-    /// Authenticates the caller's credential against a rehearsed state, without caches. Returns nil if it is rejected.
-    private static func caller(of exchange: Exchange, in view: TokenView) -> Caller? {
-        let connection: ConnectionInfo = exchange.request.connection
-        let now: Int64 = exchange.member.time.roughSeconds
-        switch exchange.caller {
-        case .operatingSystemUser: return exchange.caller
-        case .certificate(_, nil):
-            guard let certificate = connection.clientCertificate else { return nil }
-            let record: TrustedCertificateRecord? =
-                view.state.certificateEntry(presented: certificate.fingerprint) == nil
-                ? try? CertificateVerifier.vouched(
-                    certificate, sent: connection.intermediates, in: view, now: now, paths: nil)
-                : try? CertificateVerifier.entry(of: certificate, in: view, now: now)
-            return record.flatMap { $0.type == .client ? .certificate($0, token: nil) : nil }
-        case .token, .certificate:
-            guard let endpoint = all.first, let issuer = view.state.cluster?.issuer,
-                let token = try? BearerToken.bytes(exchange.request.head, exchange.query, endpoint.tokenPlacement)
-            else { return nil }
-            var expectation = Expectation(clientCertificateThumbprint: connection.clientCertificate?.fingerprint)
-            expectation.audience = .namedIfAny(issuer)
-            let verdict: Verdict = TokenVerifier.verify(
-                token.span, in: view, now: now, expecting: expectation, cache: nil)
-            guard case .accepted(let accepted) = verdict else { return nil }
-            return .token(accepted)
-        case .untrusted, .client, .metrics, .roleHolder: return nil
-        }
+    /// Who the caller would be in a rehearsed state. Nil if that is not an administrator.
+    private static func administrator(of exchange: Exchange, in view: TokenView) -> Caller? {
+        let checker = RehearsalChecker(
+            view: view, ownUserID: exchange.settings.ownUserID, now: exchange.member.time.roughSeconds)
+        let caller: Caller = checker.caller(of: exchange.request, query: exchange.query, to: endpoint)
+        return caller.holds(.admin) ? caller : nil
     }
 }

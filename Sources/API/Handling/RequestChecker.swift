@@ -1,0 +1,60 @@
+import Cluster
+import Crypto
+import EventLoop
+import Logging
+import Tokens
+import TrustStore
+
+/// Checks the credentials of a real request. It requires a fresh state, uses the request loop's caches, records each
+/// use and counts the verdicts.
+struct RequestChecker: CredentialChecker {
+    let handler: APIHandler
+    let memberView: MemberView
+    /// Whether the route also accepts a caller when the member is stale.
+    let acceptsStaleState: Bool
+    /// False when the token of an open stream is checked again.
+    let countsToken: Bool
+
+    var view: TokenView { memberView.tokens }
+    var ownUserID: UInt32 { handler.settings.ownUserID }
+
+    func verdict(on token: [UInt8], expecting expectation: Expectation) -> Verdict {
+        let verdict: Verdict = handler.member.authenticate(
+            token.span, in: memberView, expecting: expectation, cache: handler.workspace.value.signatures,
+            asLastKnown: acceptsStaleState)
+        if countsToken { handler.settings.counters.judged(verdict) }
+        return verdict
+    }
+
+    func entry(for certificate: Certificate, sent: [Certificate]) throws(RejectionReason) -> TrustedCertificateRecord {
+        do throws(RejectionReason) {
+            return try handler.member.authenticate(
+                certificate, sent: sent, in: memberView, paths: handler.workspace.value.paths,
+                asLastKnown: acceptsStaleState)
+        } catch {
+            handler.settings.counters.judged(.rejected(error))
+            if !error.isOfMember { logRejection(of: certificate, sent: sent, error) }
+            throw error
+        }
+    }
+
+    func client(with credentials: ClientCredentials) throws(RejectionReason) -> OAuthClientRecord {
+        do throws(RejectionReason) {
+            return try handler.member.authenticate(client: credentials.id, secret: credentials.secret, in: memberView)
+        } catch {
+            handler.settings.counters.judged(.rejected(error))
+            throw error
+        }
+    }
+
+    /// The client learns no reason, so the log has it, in the words of `credence trust explain`.
+    private func logRejection(of certificate: Certificate, sent: [Certificate], _ reason: RejectionReason) {
+        let now: Int64 = handler.member.time.roughSeconds
+        guard handler.workspace.value.strangersTold.isNews(certificate.fingerprint, at: now) else { return }
+        let cause: String =
+            CertificateExplainer.refusal(of: certificate, sent: sent, in: view, now: now) ?? reason.rawValue
+        handler.logger.info(
+            "rejected a client certificate",
+            metadata: ["fingerprint": "\(certificate.fingerprint)", "reason": "\(reason.rawValue)", "why": "\(cause)"])
+    }
+}
