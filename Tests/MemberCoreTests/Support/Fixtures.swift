@@ -1,4 +1,5 @@
 import Instants
+import JOSE
 import Raft
 import Testing
 import TrustStore
