@@ -2,16 +2,19 @@
 ///
 /// On a full disk, appended entries wait and are not acknowledged. Essential writes still use space that the shell
 /// reserves for them, so members can keep electing leaders and confirming that their state is up to date.
+///
+/// E is the election timeout, and the shell is the code that performs the I/O for this core.
 extension RaftCore {
     /// True if a write has been pending for more than E/2. Later writes cannot be expected to complete soon.
-    var isDiskStuck: Bool {
-        disk.oldestAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks / 2)
-    }
+    var isDiskStuck: Bool { oldestWriteTicks > stuckAfterTicks }
 
     /// True if a write has been pending for more than E, which an operator should know.
-    package var isDiskSlow: Bool {
-        disk.oldestAge(at: clock.now, whenFull: isDiskFull) > UInt64(settings.electionTicks)
-    }
+    package var isDiskSlow: Bool { oldestWriteTicks > UInt64(settings.electionTicks) }
+
+    /// The age of the oldest pending write.
+    private var oldestWriteTicks: UInt64 { disk.oldestAge(at: clock.now, whenFull: isDiskFull) }
+
+    private var stuckAfterTicks: UInt64 { UInt64(settings.electionTicks / 2) }
 
     /// Discards entries that could not be written, as a crash would. Call this before sending a term, a vote or the
     /// last log position. The withheld acknowledgements are discarded too, and the leader resends the entries. Entries
@@ -50,9 +53,10 @@ extension RaftCore {
     mutating func handOverToWriter() {
         guard waitsForSpace || isOutpaced, transfer == nil, clock.now >= reign.handOverDueAt else { return }
         let wanted: LogIndex = waitsForSpace ? lastIndex : max(commitIndex, disk.durable.next)
-        let writers = reign.peers.filter {
-            $0.isVoter && $0.match >= wanted && $0.isProvenActive(at: clock.now, within: settings.electionTicks)
-                && !$0.heals(at: clock.now, patience: healingPatience)
+        let writers = reign.peers.filter { peer in
+            guard peer.isVoter, peer.match >= wanted else { return false }
+            let isActive = peer.isProvenActive(at: clock.now, within: settings.electionTicks)
+            return isActive && !peer.heals(at: clock.now, patience: healingPatience)
         }
         guard let writer = writers.max(by: { $0.match < $1.match }) else { return }
         // Reads are rejected during a transfer, so a failed transfer is not retried immediately.
@@ -64,24 +68,32 @@ extension RaftCore {
     private static let outpacingFactor: UInt64 = 8
 
     /// True if this leader's disk is stuck, and a majority could work without it.
-    ///
-    /// The evidence is an entry that the others have just committed, and that was proposed after this disk had become stuck.
-    /// An earlier entry proves nothing, because shared storage may have stalled between their writes and this leader's.
     private var isOutpaced: Bool {
         guard isDiskStuck else { return false }
-        let overdue: UInt64 = disk.oldestAge(at: clock.now, whenFull: isDiskFull) - UInt64(settings.electionTicks / 2)
-        if let age: UInt64 = disk.age(ofWriting: commitIndex, at: clock.now), age * Self.outpacingFactor < overdue {
-            return true
+        return othersCommitFaster || quorumWaitsForOwnDisk
+    }
+
+    /// True if the others have just committed an entry that was proposed after this disk had become stuck. An earlier
+    /// entry proves nothing, because shared storage may have stalled between their writes and this leader's.
+    ///
+    /// The disk must be stuck.
+    private var othersCommitFaster: Bool {
+        let stuckTicks: UInt64 = oldestWriteTicks - stuckAfterTicks
+        guard let entryAge: UInt64 = disk.age(ofWriting: commitIndex, at: clock.now) else { return false }
+        return entryAge * Self.outpacingFactor < stuckTicks
+    }
+
+    /// True if nothing commits only because a necessary voter waits for older entries from this leader's disk.
+    private var quorumWaitsForOwnDisk: Bool {
+        // This is the index that the other voters could commit if the waiting ones received everything.
+        let attainable: UInt64 = quorumValue(own: 0) { peer in
+            let waitsForLoad = peer.load != nil
+            let waitsForSnapshot = peer.phase == .snapshotting && peer.transfer?.offered == nil
+            guard waitsForLoad || waitsForSnapshot else { return peer.match.rawValue }
+            let isActive = peer.isProvenActive(at: clock.now, within: settings.electionTicks)
+            return isActive ? lastIndex.rawValue : peer.match.rawValue
         }
-        // Nothing commits while a necessary voter waits for older entries from the stuck disk.
-        let reachable: UInt64 = quorumValue(own: 0) { peer in
-            let waitsForLeader: Bool =
-                peer.load != nil || (peer.phase == .snapshotting && peer.transfer?.offered == nil)
-            return
-                (waitsForLeader && peer.isProvenActive(at: clock.now, within: settings.electionTicks)
-                ? lastIndex : peer.match).rawValue
-        }
-        return obstacleToWriting == .majorityCannotWrite && reachable == lastIndex.rawValue
+        return obstacleToWriting == .majorityCannotWrite && attainable == lastIndex.rawValue
     }
 
     /// True if there is no space for the entries at the end of the log. This leader's first entry does not count,
@@ -93,6 +105,7 @@ extension RaftCore {
     var obstacleToWriting: ProposalRejection? {
         if isDiskFull, disk.durable < lastIndex { return .diskFull }
         let patience = UInt64(2 * settings.electionTicks)
-        return commitIndex < lastIndex && clock.now - reign.progressAt > patience ? .majorityCannotWrite : nil
+        let isCommitOverdue = commitIndex < lastIndex && clock.now - reign.progressAt > patience
+        return isCommitOverdue ? .majorityCannotWrite : nil
     }
 }

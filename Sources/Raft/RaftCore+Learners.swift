@@ -1,13 +1,14 @@
 /// Replication to members that do not vote (docs/consensus.md §7). There may be hundreds, so the leader sends them
-/// committed entries and little else.
+/// committed entries and little else. A slot is the position of a peer in `reign.peers`.
 extension RaftCore {
     /// Returns the last index that may be sent to this peer. A learner's log does not count toward a quorum, so it
     /// needs no entries that could still be truncated.
     func feedEnd(of slot: Int) -> LogIndex { reign.peers[slot].isVoter ? lastIndex : commitIndex }
 
+    /// Returns true if another append may be in flight to this peer.
     func hasRoom(_ slot: Int) -> Bool {
-        reign.peers[slot].hasRoom(
-            inflightMax: reign.peers[slot].isVoter ? settings.maxInflight : settings.maxLearnerInflight)
+        let inflightMax = reign.peers[slot].isVoter ? settings.maxInflight : settings.maxLearnerInflight
+        return reign.peers[slot].hasRoom(inflightMax: inflightMax)
     }
 
     /// True for a new learner if replaying the log would cost it more than loading the state.
@@ -31,8 +32,8 @@ extension RaftCore {
         for slot in reign.peers.indices where !reign.peers[slot].isVoter {
             let peer = reign.peers[slot]
             let holdsAll = peer.match >= max(commitIndex, configurations.current.index)
-            guard !holdsAll || !peer.isAtRest || clock.now >= peer.heartbeatDueAt else { continue }
-            sendHeartbeat(to: slot)
+            let isIdle = holdsAll && peer.isAtRest
+            if !isIdle || clock.now >= peer.heartbeatDueAt { sendHeartbeat(to: slot) }
         }
     }
 
