@@ -4,7 +4,7 @@ package import Instants
 package struct Throttle: Sendable {
     package let period: Duration
     private let waitsFirst: Bool
-    private var last: MonotonicInstant?
+    private var periodStart: MonotonicInstant?
 
     /// - Parameter waitsFirst: If true, the first action is admitted one period after the first call, not immediately.
     package init(_ period: Duration, waitsFirst: Bool = false) {
@@ -14,11 +14,15 @@ package struct Throttle: Sendable {
 
     /// Starts the next period when it returns true. Missed periods do not accumulate.
     package mutating func admits(_ now: MonotonicInstant) -> Bool {
-        if let last, now - last < period { return false }
-        defer { last = now }
-        return last != nil || !waitsFirst
+        guard let periodStart else {
+            self.periodStart = now
+            return !waitsFirst
+        }
+        guard now - periodStart >= period else { return false }
+        self.periodStart = now
+        return true
     }
 
     /// Restores the initial state.
-    package mutating func reset() { last = nil }
+    package mutating func reset() { periodStart = nil }
 }

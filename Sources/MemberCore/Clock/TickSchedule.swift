@@ -1,5 +1,5 @@
 /// Decides how often the driver's timer fires. A replica takes no part in elections, so its timer fires less often, and
-/// each firing counts as several Raft ticks.
+/// each firing, or turn, counts as several Raft ticks.
 struct TickSchedule {
     private static let replicaTicksPerTurn = 10
     private static let beatsPerTurn = 4
@@ -10,8 +10,8 @@ struct TickSchedule {
     /// Sets the timer. `time` is the cluster's time in milliseconds.
     func schedule(time: Int64?, _ context: MemberContext, _ effects: inout Effects) {
         let period = context.setup.tick * ticksPerTurn
-        effects.append(
-            .scheduleTicks(first: context.isReplica ? Self.delay(near: period, at: time) : period, period: period))
+        let firstDelay = context.isReplica ? Self.delay(near: period, at: time) : period
+        effects.append(.scheduleTicks(first: firstDelay, period: period))
     }
 
     /// Resets the timer if this member has become a replica or a voter.
@@ -26,7 +26,10 @@ struct TickSchedule {
     /// so that a voter wakes once for many reports.
     static func delay(near period: Duration, at time: Int64?) -> Duration {
         guard let time else { return period }
-        let beat = max(1, Int64(period / .milliseconds(beatsPerTurn)))
-        return period - .milliseconds((time + beat / 2) % beat - beat / 2)
+        let beatMilliseconds = max(1, Int64(period / .milliseconds(beatsPerTurn)))
+        let halfBeat = beatMilliseconds / 2
+        // This is negative if the nearest beat is still ahead.
+        let sinceNearestBeat = (time + halfBeat) % beatMilliseconds - halfBeat
+        return period - .milliseconds(sinceNearestBeat)
     }
 }

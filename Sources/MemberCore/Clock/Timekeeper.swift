@@ -40,7 +40,7 @@ struct Timekeeper {
         } else if !wasKnown, clock.isKnown, !isStarting {
             effects.logNotice("the clocks agree again")
         }
-        warn(ofError: error(ofWall: wall, at: context.now), of: context.id, context, &effects)
+        warn(ofError: clock.error(ofWall: wall, at: context.now), of: context.id, context, &effects)
         return hasDiverged || hasJumped
     }
 
@@ -75,17 +75,15 @@ struct Timekeeper {
 
     // MARK: - Clock errors
 
-    /// Returns how many milliseconds a wall clock is ahead of the cluster's time, or nil if that time is unknown.
-    func error(ofWall wall: Int64, at instant: MonotonicInstant) -> Int64? {
-        clock.now(at: instant).map { wall.subtractingSaturating($0) }
-    }
-
     /// Returns the error of the sender's clock. A delayed report makes that clock look slow, so the cluster's time in the
     /// report is used if it is earlier than this member's.
     func error(in received: ReceivedReport) -> Int64? {
         guard let time = clock.now(at: received.at) else { return nil }
         let wall = received.report.wallClockMilliseconds
-        return wall.subtractingSaturating(min(time, max(wall, received.report.clusterTimeMilliseconds ?? time)))
+        let senderTime = received.report.clusterTimeMilliseconds ?? time
+        // The allowance for a delay never makes a slow clock appear to be ahead.
+        let reference = min(time, max(wall, senderTime))
+        return wall.subtractingSaturating(reference)
     }
 
     private mutating func warn(
@@ -106,6 +104,7 @@ extension Int64 {
     /// Subtracts without trapping, because a peer can report any value for its clock.
     func subtractingSaturating(_ other: Int64) -> Int64 {
         let (difference, overflow) = subtractingReportingOverflow(other)
-        return overflow ? (self < 0 ? .min : .max) : difference
+        guard overflow else { return difference }
+        return self < 0 ? .min : .max
     }
 }

@@ -16,8 +16,9 @@ struct StatusBuilder {
     func build() -> ClusterStatus {
         let transfers = raft.peers.filter { $0.snapshot != nil }
         let members = context.state.members.values.map { member in
-            member.id == context.id
-                ? ownStatus(member) : peerStatus(member, snapshot: transfers.first { $0.id == member.id }?.snapshot)
+            if member.id == context.id { return ownStatus(member) }
+            let transfer = transfers.first { $0.id == member.id }
+            return peerStatus(member, snapshot: transfer?.snapshot)
         }
         return ClusterStatus(
             leader: raft.leader, term: raft.term, commitIndex: raft.commitIndex, appliedIndex: context.appliedIndex,
@@ -36,7 +37,7 @@ struct StatusBuilder {
             appliedIndex: context.appliedIndex, snapshot: raft.incomingSnapshot, lag: lag(context.appliedIndex),
             ageMilliseconds: freshness.ageMilliseconds.map { UInt64(clamping: $0) }, version: context.setup.version,
             clockSkewMilliseconds: 0,
-            clockErrorMilliseconds: clockError(context.clocks.wallMilliseconds, at: context.now),
+            clockErrorMilliseconds: clock.error(ofWall: context.clocks.wallMilliseconds, at: context.now),
             addresses: member.addresses, certificateExpiresAt: nil, lastContactMilliseconds: 0,
             hears: names(reports.reachableMembers(context)), judged: judged, useReportedAt: useReportedAt[member.id],
             trouble: MemberTrouble(context, isRecovering: raft.isRecovering))
@@ -53,7 +54,9 @@ struct StatusBuilder {
             lag: received.map { lag($0.report.appliedIndex) }, ageMilliseconds: received.flatMap(currentAge),
             version: received?.report.version,
             clockSkewMilliseconds: received.map { $0.report.wallClockMilliseconds.subtractingSaturating($0.wallClock) },
-            clockErrorMilliseconds: received.flatMap { clockError($0.report.wallClockMilliseconds, at: $0.at) },
+            clockErrorMilliseconds: received.flatMap {
+                clock.error(ofWall: $0.report.wallClockMilliseconds, at: $0.at)
+            },
             addresses: member.addresses, certificateExpiresAt: nil,
             lastContactMilliseconds: received.map { (context.now - $0.at).wholeMilliseconds },
             hears: connectivity.map { names($0.hears) }, judged: connectivity?.judged,
@@ -61,7 +64,8 @@ struct StatusBuilder {
     }
 
     private func role(of member: MemberRecord) -> MemberStatus.Role {
-        context.isVoter(member.id) ? .voter : member.isVerifier ? .verifier : .replica
+        if context.isVoter(member.id) { return .voter }
+        return member.isVerifier ? .verifier : .replica
     }
 
     private func lag(_ applied: LogIndex) -> UInt64 {
@@ -70,10 +74,6 @@ struct StatusBuilder {
 
     private func names(_ members: [MemberID]) -> [String] {
         members.compactMap { context.state.members[$0]?.name }.sorted()
-    }
-
-    private func clockError(_ wall: Int64, at instant: MonotonicInstant) -> Int64? {
-        clock.now(at: instant).map { wall.subtractingSaturating($0) }
     }
 
     /// Returns the reported age of a peer's state plus the time since the report.

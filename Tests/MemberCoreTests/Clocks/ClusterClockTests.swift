@@ -88,7 +88,7 @@ struct ClusterClockTests {
         clock.heard(wall: Self.start, time: Self.start + 3_000, from: MemberID(high: 0, low: 2), at: Self.instant(0))
         #expect(
             clock.latestIssueSeconds(at: Self.instant(4_900))
-                == (Self.start + 4_900 + 3_000 + ClusterClock.toldLagMilliseconds) / 1_000)
+                == (Self.start + 4_900 + 3_000 + ClusterClock.reportLagMilliseconds) / 1_000)
     }
 
     @Test(
