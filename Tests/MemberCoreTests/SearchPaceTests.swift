@@ -37,7 +37,7 @@ struct SearchPaceTests {
         let member = MemberID(high: 0, low: 0)
         let patience = BackoffFactor(amongMembers: 300)
         _ = pace.admitsChoice(by: member, with: patience, now: start)
-        pace.heardSomebody()
+        pace.contactRestored()
         let chosen = [60, 65].map { pace.admitsChoice(by: member, with: patience, now: start + .seconds($0)) }
         #expect(chosen == [false, true])
     }

@@ -23,16 +23,9 @@ struct Detours {
     /// Chooses the leader's routes, and returns the peers whose route has changed.
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         guard context.raft.isLeader, context.state.featureLevel >= Self.featureLevel else { return [] }
-        func isLinked(_ peer: MemberID) -> Bool {
-            guard reports.isReachable(peer, now: context.now) else { return false }
-            // A member with an old state may not list the leader, and may not recognize the voter of a detour.
-            return reports.connectivity(of: peer)?.hears.contains(context.id) != false
-                || reports.direct[peer]?.report.appliedIndex ?? .zero < context.state.members[context.id]?.joinedIndex
-                    ?? .zero
-        }
-        let voters: [MemberID] = context.otherVoters.filter(isLinked)
+        let voters: [MemberID] = context.otherVoters.filter { Self.isLinked($0, reports, context) }
         let previous: [MemberID: MemberID] = exchange(&routes, with: [:])
-        for peer in context.state.members.keys where peer != context.id && !isLinked(peer) {
+        for peer in context.state.members.keys where peer != context.id && !Self.isLinked(peer, reports, context) {
             routes[peer] = voters.first { reports.connectivity(of: $0)?.hears.contains(peer) == true }
         }
         let changed: [MemberID] = Set(previous.keys).union(routes.keys).filter { previous[$0] != routes[$0] }.sorted()
@@ -44,6 +37,18 @@ struct Detours {
         return changed
     }
 
+    /// Returns true if the direct link between this member and the peer works in both directions, as far as is known.
+    private static func isLinked(_ peer: MemberID, _ reports: ReportTable, _ context: MemberContext) -> Bool {
+        guard reports.isReachable(peer, now: context.now) else { return false }
+        guard let connectivity = reports.connectivity(of: peer) else { return true }
+        if connectivity.hears.contains(context.id) { return true }
+        // A member with an old state may not list the leader, and may not recognize the voter of a detour.
+        let appliedByPeer = reports.direct[peer]?.report.appliedIndex ?? .zero
+        let ownJoinIndex = context.state.members[context.id]?.joinedIndex ?? .zero
+        return appliedByPeer < ownJoinIndex
+    }
+
+    /// Ends a follower's detour to a peer whose message has arrived on the direct link.
     mutating func receivedDirectly(from peer: MemberID, _ context: MemberContext) {
         if !routes.isEmpty, !context.raft.isLeader { routes[peer] = nil }
     }
@@ -55,15 +60,15 @@ struct Detours {
         guard Self.mayDetour(message.body) else { return false }
         guard message.to == context.id else {
             // The sender must be the author, so a message takes at most two hops.
-            if message.from == peer, [message.from, message.to].contains(context.raft.leader) {
+            let involvesLeader = message.from == context.raft.leader || message.to == context.raft.leader
+            if message.from == peer, involvesLeader {
                 effects.send(.detoured(message), to: message.to)
             }
             return false
         }
         // Only a voter may speak for another member, and a verifier gains nothing by a detour.
-        guard context.isVoter(peer), let author: MemberRecord = context.state.members[message.from],
-            !author.isVerifier || VerifierFrame(.raft(message), term: context.raft.term) == .heard
-        else { return false }
+        guard context.isVoter(peer), let author = context.state.members[message.from] else { return false }
+        if author.isVerifier, VerifierFrame(.raft(message), term: context.raft.term) != .heard { return false }
         if !context.raft.isLeader { routes = [message.from: peer] }
         return true
     }

@@ -12,7 +12,7 @@ import TrustStore
 /// A method that returns true has changed the set of peers. The caller must then call `updatePeers`.
 struct Discovery {
     /// A member that a recovery left behind is not fenced, because the recovered member may be a copy at another address.
-    /// `SuccessorSearch` stops it if it is not.
+    /// If the recovered cluster does replace it, `SuccessorSearch` stops the member that was left behind.
     private static let leftBehindReason =
         "the cluster was recovered without this member (credence member recover); "
         + "remove its data with `credence member wipe`, and join again"
@@ -40,20 +40,26 @@ struct Discovery {
         let allowed = Set((own + introduced).map(\.id))
         addresses.retain(allowed)
         let extra = fallbackPeers.union(Self.joinPeers(context).map(\.id))
-        let neighbors = own.filter {
-            !context.isReplica || context.isVoter($0.id) || $0.id == context.raft.leader || extra.contains($0.id)
+        let neighbors = own.filter { peer in
+            guard context.isReplica else { return true }
+            return context.isVoter(peer.id) || peer.id == context.raft.leader || extra.contains(peer.id)
         }
         // A verifier is never dialed. It receives frames on the connections that it opens.
+        let dialed = (neighbors + introduced).filter { !context.isVerifier($0.id) }
         return PeerSet(
-            dial: (neighbors + introduced).filter { !context.isVerifier($0.id) }, allowed: allowed,
-            introducedKeys: Set(introduced.map(\.publicKey)), backoff: Self.backoff(context))
+            dial: dialed, allowed: allowed, introducedKeys: Set(introduced.map(\.publicKey)),
+            backoff: Self.backoff(context))
     }
 
     /// Returns the peer with this public key. Names and dates in certificates play no part.
     func peer(withKey key: [UInt8], _ context: MemberContext) -> Peer? {
         if let peer = Self.joinPeers(context).first(where: { $0.publicKey == key }) { return peer }
-        let member = context.state.member(publicKey: key).flatMap { Self.ownPeer($0.id, context) }
-        return member.flatMap { $0.publicKey == key ? $0 : nil } ?? introduced.first { $0.publicKey == key }
+        if let member = context.state.member(publicKey: key), let peer = Self.ownPeer(member.id, context),
+            peer.publicKey == key
+        {
+            return peer
+        }
+        return introduced.first { $0.publicKey == key }
     }
 
     /// Returns the response to a key that belongs to no peer.
@@ -95,7 +101,8 @@ struct Discovery {
     /// Handles a peer whose key a dial has found. A replica without a leader dials that peer too, because among hundreds
     /// of replicas it would rarely choose the one at its seed address.
     mutating func sawKey(of peer: MemberID, _ context: MemberContext) -> Bool {
-        context.isReplica && context.raft.leader == nil && fallbackPeers.insert(peer).inserted
+        guard context.isReplica, context.raft.leader == nil else { return false }
+        return fallbackPeers.insert(peer).inserted
     }
 
     /// Returns an encoded proposal that stores this member's addresses, if they have changed and an attempt is due.
@@ -117,7 +124,9 @@ struct Discovery {
     /// followed by the leader and the voters. If replicas connect only to voters, other replicas are left out.
     func roster(for requester: MemberID, isFresh: Bool, _ context: MemberContext) -> PeerRoster {
         func rank(_ member: MemberID) -> Int {
-            member == requester ? 0 : member == context.raft.leader ? 1 : context.isVoter(member) ? 2 : 3
+            if member == requester { return 0 }
+            if member == context.raft.leader { return 1 }
+            return context.isVoter(member) ? 2 : 3
         }
         let own = Peer(
             id: context.id, name: context.name(of: context.id), addresses: context.setup.own.addresses,
@@ -137,7 +146,8 @@ struct Discovery {
     mutating func search(isFresh: Bool, _ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects)
         -> Bool
     {
-        let before = (fallbackPeers, introduced)
+        let previousFallbackPeers = fallbackPeers
+        let previouslyIntroduced = introduced
         if context.appliedIndex >= introducedUntil { introduced = [] }
         if context.raft.leader != nil {
             pace = SearchPace()
@@ -147,7 +157,7 @@ struct Discovery {
             evaluateRosters(context, &effects)
             requestRosters(reports, context, &effects)
         }
-        return before != (fallbackPeers, introduced)
+        return fallbackPeers != previousFallbackPeers || introduced != previouslyIntroduced
     }
 
     private mutating func requestRosters(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) {
@@ -164,7 +174,7 @@ struct Discovery {
     /// responds, it tries a changing sample of the other replicas.
     private mutating func chooseFallbackPeers(canReachAnyPeer: Bool, _ context: MemberContext) {
         if canReachAnyPeer {
-            pace.heardSomebody()
+            pace.contactRestored()
             fallbackPeers.formUnion(introductions.named.filter { Self.ownPeer($0, context) != nil })
         } else if pace.admitsChoice(by: context.id, with: Self.backoff(context), now: context.now) {
             let replicas = Self.ownPeers(context).map(\.id).filter { !context.isVoter($0) && !context.isVerifier($0) }
@@ -173,17 +183,17 @@ struct Discovery {
     }
 
     private mutating func sample(_ peers: [MemberID]) -> [MemberID] {
-        Array(peers.sorted().shuffled(using: &random).prefix(Introductions.tellersMax))
+        Array(peers.sorted().shuffled(using: &random).prefix(Introductions.respondersMax))
     }
 
+    /// Adopts the addresses in the last round's rosters, and the new members on which the rosters agree.
     private mutating func evaluateRosters(_ context: MemberContext, _ effects: inout Effects) {
         let rosters = introductions.rosters.sorted { $0.key < $1.key }.map(\.value)
         for member in rosters.flatMap(\.members) where member.id != context.id {
             effects.append(.addAddresses(member.addresses, of: member.id))
         }
-        guard introductions.named.contains(where: { $0 != context.id && Self.ownPeer($0, context) == nil }) else {
-            return
-        }
+        let listsUnknownMember = introductions.named.contains { $0 != context.id && Self.ownPeer($0, context) == nil }
+        guard listsUnknownMember else { return }
         let listener = Introductions.Listener(
             id: context.id, publicKey: context.setup.own.publicKey, appliedIndex: context.appliedIndex,
             voters: context.raft.configuration.voters, peers: Self.ownPeers(context))

@@ -6,7 +6,7 @@ import Raft
 /// only if all qualified responders list it.
 struct Introductions {
     /// The maximum number of members that are queried in one round.
-    static let tellersMax = 8
+    static let respondersMax = 8
 
     /// The member that receives the rosters, and the peers that it already knows.
     struct Listener {
@@ -24,14 +24,15 @@ struct Introductions {
     /// The members that any roster lists, whether or not that roster is trusted.
     var named: Set<MemberID> { Set(rosters.values.flatMap { $0.members.map(\.id) }) }
 
-    mutating func ask(_ tellers: [MemberID]) {
+    /// Starts a new round, and discards the rosters of the previous one.
+    mutating func ask(_ responders: [MemberID]) {
         rosters = [:]
-        asked = Set(tellers)
+        asked = Set(responders)
     }
 
     /// Ignores unsolicited rosters.
-    mutating func heard(_ roster: PeerRoster, from teller: MemberID) {
-        if asked.contains(teller) { rosters[teller] = roster }
+    mutating func heard(_ roster: PeerRoster, from responder: MemberID) {
+        if asked.contains(responder) { rosters[responder] = roster }
     }
 
     /// Returns the members that the listener does not know yet and may accept from now on.
@@ -47,24 +48,28 @@ struct Introductions {
     ///
     /// All qualified responders must list a new member.
     func newcomers(to listener: Listener) -> [Peer] {
-        let known = Dictionary(listener.peers.map { ($0.id, $0.publicKey) }, uniquingKeysWith: { first, _ in first })
-        let sound = rosters.filter { teller, roster in
-            guard let key = known[teller] else { return false }
-            return roster.index >= listener.appliedIndex && roster.names(teller, withKey: key)
-                && roster.names(listener.id, withKey: listener.publicKey)
+        let knownKeys = Dictionary(
+            listener.peers.map { ($0.id, $0.publicKey) }, uniquingKeysWith: { first, _ in first })
+        let qualified = qualifiedRosters(for: listener, knownKeys: knownKeys)
+        guard let firstRoster = qualified.min(by: { $0.key < $1.key })?.value else { return [] }
+        let keysInUse = Set(knownKeys.values)
+        return firstRoster.members.filter { member in
+            let hasNewID = member.id != listener.id && knownKeys[member.id] == nil
+            let hasNewKey = member.publicKey != listener.publicKey && !keysInUse.contains(member.publicKey)
+            guard hasNewID, hasNewKey else { return false }
+            return qualified.values.allSatisfy { $0.names(member.id, withKey: member.publicKey) }
         }
-        var believed = sound.filter(\.value.isCurrent)
-        if believed.isEmpty {
-            let agreeing = listener.voters.count { $0 == listener.id || sound[$0] != nil }
-            guard agreeing > listener.voters.count / 2 else { return [] }
-            believed = sound
+    }
+
+    /// Returns the rosters of the responders that qualify by the rules of `newcomers(to:)`.
+    private func qualifiedRosters(for listener: Listener, knownKeys: [MemberID: [UInt8]]) -> [MemberID: PeerRoster] {
+        let plausible = rosters.filter { responder, roster in
+            guard let key = knownKeys[responder], roster.index >= listener.appliedIndex else { return false }
+            return roster.names(responder, withKey: key) && roster.names(listener.id, withKey: listener.publicKey)
         }
-        guard let first = believed.min(by: { $0.key < $1.key })?.value else { return [] }
-        let keys = Set(known.values)
-        return first.members.filter { member in
-            member.id != listener.id && known[member.id] == nil && member.publicKey != listener.publicKey
-                && !keys.contains(member.publicKey)
-                && believed.values.allSatisfy { $0.names(member.id, withKey: member.publicKey) }
-        }
+        let current = plausible.filter(\.value.isCurrent)
+        guard current.isEmpty else { return current }
+        let agreeingVoters = listener.voters.count { $0 == listener.id || plausible[$0] != nil }
+        return agreeingVoters > listener.voters.count / 2 ? plausible : [:]
     }
 }

@@ -1,62 +1,65 @@
-/// Where a peer may be found, and which place is tried next. Who answers there must prove the peer's key, so a wrong one costs
-/// no more than the time to try it.
+/// The addresses at which a peer may be reachable, and which of them is dialed next.
+///
+/// The process at an address must prove that it has the peer's key, so a wrong address costs only the time to try it.
 package struct PeerAddresses {
-    /// Besides the addresses that the cluster knows.
-    static let othersMax = 16
+    /// The number of addresses that are kept in addition to the stored ones.
+    static let alternativesMax = 16
 
-    private var known: [String]
-    /// The newest first.
-    private var others: [String] = []
+    /// The addresses that the cluster has for the peer.
+    private var stored: [String]
+    /// The peer's previous addresses and those that were added later, newest first.
+    private var alternatives: [String] = []
+    /// The seed addresses, at which any member may be listening.
     private let hints: [String]
-    private var turn = 0
+    /// The position of the next address. It keeps growing when the list wraps around.
+    private var position = 0
 
-    package init(_ known: [String], hints: [String]) {
-        self.known = known
+    package init(_ stored: [String], hints: [String]) {
+        self.stored = stored
         self.hints = hints
     }
 
-    private var all: [String] {
-        let named = known + others
-        return named + hints.filter { !named.contains($0) }
-    }
+    private var all: [String] { stored + alternatives + hints.filter(isOnlyHint) }
 
-    /// Nobody has said that this peer is there.
-    package func isOnlyHint(_ address: String) -> Bool { !known.contains(address) && !others.contains(address) }
+    /// Returns true if the address is not known to belong to this peer.
+    package func isOnlyHint(_ address: String) -> Bool { !stored.contains(address) && !alternatives.contains(address) }
 
-    /// How often all have been tried in vain.
-    package var rounds: Int { max(0, turn - 1) / max(1, all.count) }
+    /// The number of times that all addresses have been tried without success.
+    package var rounds: Int { max(0, position - 1) / max(1, all.count) }
 
-    /// Each attempt takes the next one, so that a dead address does not hide a living one.
+    /// Each attempt takes the next address, so that an unreachable one does not hide a working one.
     package mutating func next() -> String? {
         let all = all
         guard !all.isEmpty else { return nil }
-        defer { turn += 1 }
-        return all[turn % all.count]
+        let address = all[position % all.count]
+        position += 1
+        return address
     }
 
-    /// With the preferred one.
-    package mutating func startOver() { turn = 0 }
+    /// Makes the next attempt use the first address, which is the preferred one.
+    package mutating func startOver() { position = 0 }
 
-    /// Where it was before is tried still: an address that turns out wrong must not cut off whom it is of.
+    /// Replaces the stored addresses. The previous ones are still tried, so that a wrong address does not isolate the
+    /// peer.
     package mutating func moved(to addresses: [String]) {
-        let former = known
-        known = addresses
-        put(former)
-        turn = 0
+        let previous = stored
+        stored = addresses
+        prependAlternatives(previous)
+        position = 0
     }
 
-    /// False when nothing of it is new. What is new is tried next.
+    /// Adds addresses, and makes the next attempt use the first new one. Returns false if none of them is new.
     package mutating func add(_ addresses: [String]) -> Bool {
-        let new = addresses.filter { !known.contains($0) && !others.contains($0) }
+        let new = addresses.filter { !stored.contains($0) && !alternatives.contains($0) }
         guard !new.isEmpty else { return false }
-        put(new)
-        turn = known.count
+        prependAlternatives(new)
+        position = stored.count
         return true
     }
 
-    private mutating func put(_ addresses: [String]) {
-        others = Array(
-            (addresses + others.filter { !addresses.contains($0) }).filter { !known.contains($0) }.prefix(
-                Self.othersMax))
+    private mutating func prependAlternatives(_ addresses: [String]) {
+        let older = alternatives.filter { !addresses.contains($0) }
+        let candidates = (addresses + older).filter { !stored.contains($0) }
+        alternatives = Array(candidates.prefix(Self.alternativesMax))
     }
 }
