@@ -28,6 +28,7 @@ package enum MemberCall: Sendable {
     case heal
 }
 
+/// The answer to a `MemberCall`.
 package enum CallResult: Equatable, Sendable {
     case committed(Committed)
     case applied(LogIndex)

@@ -76,6 +76,7 @@ package enum Effect: Sendable {
     case log(LogLine)
 }
 
+/// A message that the driver writes to the log of the process.
 package struct LogLine: Equatable, Sendable {
     package enum Level: Sendable { case debug, info, notice, warning, error, critical }
 

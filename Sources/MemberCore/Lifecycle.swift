@@ -18,5 +18,9 @@ package struct Lifecycle: Equatable, Sendable {
     package var isQuarantined: Bool { quarantineReason != nil }
 
     /// The error with which new calls fail, or nil if the member accepts them.
-    var callError: ProposeError? { isStopped ? .stopping : (haltReason ?? quarantineReason).map(ProposeError.halted) }
+    var callError: ProposeError? {
+        if isStopped { return .stopping }
+        guard let reason = haltReason ?? quarantineReason else { return nil }
+        return .halted(reason)
+    }
 }

@@ -53,7 +53,10 @@ final class MemberContext {
     var isSparse: Bool { state.featureLevel >= Self.sparseSince }
 
     /// True if this member connects only to voters.
-    var isReplica: Bool { isSparse && !isVoter(id) }
+    var isReplica: Bool { isReplica(id) }
+
+    /// Returns true if the member connects only to voters.
+    func isReplica(_ member: MemberID) -> Bool { isSparse && !isVoter(member) }
 
     var otherVoters: [MemberID] { raft.configuration.voters.filter { $0 != id } }
 
@@ -70,14 +73,16 @@ final class MemberContext {
     var connectedPeers: [MemberID] { connections.keys.sorted() }
 
     func canSend(_ frame: PeerFrame, to peer: MemberID) -> Bool {
-        connections[peer].map { $0 == .bothWays || !frame.needsBothWays } ?? false
+        guard let peerProtocol = connections[peer] else { return false }
+        return peerProtocol == .bothWays || !frame.needsBothWays
     }
 
     // MARK: - Names
 
     func name(of member: MemberID) -> String {
-        state.members[member]?.name ?? (setup.bootstrapPeers + introducedPeers).first { $0.id == member }?.name
-            ?? member.description
+        if let record = state.members[member] { return record.name }
+        let peer = (setup.bootstrapPeers + introducedPeers).first { $0.id == member }
+        return peer?.name ?? member.description
     }
 
     func names(of members: [MemberID]) -> String { members.map(name(of:)).sorted().joined(separator: ",") }

@@ -25,6 +25,7 @@ struct AuditBackfill {
 
     /// Nil until the disk has reported them.
     private var ownGaps: AuditGaps?
+    /// The gaps to fill. They omit the entries that this member's retention would delete.
     private var wanted: AuditGaps = .none
     private var peerGaps: [MemberID: AuditGaps] = [:]
     /// The peers to which the current gaps were sent.
@@ -109,14 +110,15 @@ struct AuditBackfill {
         let others: [MemberRecord] = context.state.members.values.filter { $0.id != member && !$0.isVerifier }
         // The last voter cannot be removed.
         guard !others.isEmpty else { return nil }
-        var known: [MemberID: AuditGaps] = peerGaps
-        known[context.id] = ownGaps
+        var gapsByMember: [MemberID: AuditGaps] = peerGaps
+        gapsByMember[context.id] = ownGaps
         func isOnline(_ id: MemberID) -> Bool { id == context.id || reports.isReachable(id, now: context.now) }
         let applied: LogIndex = reports.latest(of: member)?.report.appliedIndex ?? context.appliedIndex
-        var lost = AuditGaps(through: applied).subtracting(known[member] ?? .none)
-        var isCertain: Bool = isOnline(member) && known[member] != nil
+        // Start with the entries that the member has, and keep those that every remaining member lacks.
+        var lost = AuditGaps(through: applied).subtracting(gapsByMember[member] ?? .none)
+        var isCertain: Bool = isOnline(member) && gapsByMember[member] != nil
         for other in others where !other.isLeaving {
-            if isOnline(other.id), let gaps = known[other.id] {
+            if isOnline(other.id), let gaps = gapsByMember[other.id] {
                 lost = lost.intersection(gaps)
             } else {
                 isCertain = false
@@ -152,8 +154,9 @@ struct AuditBackfill {
 
     /// The reachable voters and replicas that understand `AuditMessage`, sorted by ID.
     private static func participants(_ reports: ReportTable, _ context: MemberContext) -> [MemberID] {
-        context.state.members.values.filter {
-            !$0.isVerifier && reports.supports(featureLevel: featureLevel, $0.id, now: context.now)
-        }.map(\.id).sorted()
+        let participants = context.state.members.values.filter { member in
+            !member.isVerifier && reports.supports(featureLevel: featureLevel, member.id, now: context.now)
+        }
+        return participants.map(\.id).sorted()
     }
 }

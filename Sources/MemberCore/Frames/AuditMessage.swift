@@ -74,6 +74,7 @@ extension [UInt8] {
         appendCounted(record.outcome?.encodedJSON.encoded() ?? [])
     }
 
+    /// Appends the length and then the bytes.
     private mutating func appendCounted(_ bytes: [UInt8]) {
         appendInteger(UInt64(bytes.count))
         append(contentsOf: bytes)
@@ -94,6 +95,7 @@ extension FrameFieldReader {
             ranges.append(range)
         }
         let gaps = AuditGaps(ranges)
+        // Only the normalized form of a list is accepted.
         return gaps.ranges == ranges ? gaps : nil
     }
 

@@ -20,14 +20,22 @@ package struct PeerRoster: Equatable, Sendable {
     package init(index: LogIndex, isCurrent: Bool, members: [Peer]) {
         self.index = index
         self.isCurrent = isCurrent
-        var left = Self.membersBytesMax
-        self.members = Array(
-            members.prefix(Peer.countMax).map(Self.shortened).prefix { member in
-                left -=
-                    64 + member.name.utf8.count + member.publicKey.count
-                    + member.addresses.reduce(0) { $0 + $1.utf8.count + 2 }
-                return left >= 0
-            })
+        var fitting: [Peer] = []
+        var bytesLeft = Self.membersBytesMax
+        for member in members.prefix(Peer.countMax).map(Self.shortened) {
+            bytesLeft -= Self.estimatedBytes(of: member)
+            guard bytesLeft >= 0 else { break }
+            fitting.append(member)
+        }
+        self.members = fitting
+    }
+
+    /// The encoded size of a member, with an allowance for its ID and the length fields.
+    private static func estimatedBytes(of member: Peer) -> Int {
+        let memberOverhead = 64
+        let addressOverhead = 2
+        let addressBytes = member.addresses.reduce(0) { $0 + $1.utf8.count + addressOverhead }
+        return memberOverhead + member.name.utf8.count + member.publicKey.count + addressBytes
     }
 
     private static func shortened(_ member: Peer) -> Peer {
@@ -36,6 +44,7 @@ package struct PeerRoster: Equatable, Sendable {
             publicKey: member.publicKey)
     }
 
+    /// Returns true if the roster lists the member with this public key.
     func names(_ member: MemberID, withKey key: [UInt8]) -> Bool {
         members.contains { $0.id == member && $0.publicKey == key }
     }
@@ -56,17 +65,14 @@ extension PeerRoster {
     }
 
     init?(from reader: inout FrameFieldReader) {
-        guard let index = reader.integer(), index <= LogIndex.max.rawValue, let isCurrent = reader.flag(),
-            let count = reader.integer(),
-            count <= UInt64(Peer.countMax)
-        else { return nil }
+        guard let index = reader.integer(), index <= LogIndex.max.rawValue else { return nil }
+        guard let isCurrent = reader.flag() else { return nil }
+        guard let count = reader.integer(), count <= UInt64(Peer.countMax) else { return nil }
         var members: [Peer] = []
         for _ in 0..<count {
-            guard let id = reader.member(), let name = reader.line(bytesMax: Self.nameBytesMax),
-                let keyBytes = reader.integer(), keyBytes <= UInt64(Self.keyBytesMax),
-                let key = reader.bytes(Int(keyBytes)),
-                let addresses = reader.addresses()
-            else { return nil }
+            guard let id = reader.member(), let name = reader.line(bytesMax: Self.nameBytesMax) else { return nil }
+            guard let keyBytes = reader.integer(), keyBytes <= UInt64(Self.keyBytesMax) else { return nil }
+            guard let key = reader.bytes(Int(keyBytes)), let addresses = reader.addresses() else { return nil }
             members.append(Peer(id: id, name: name, addresses: addresses, publicKey: key))
         }
         self.init(index: LogIndex(index), isCurrent: isCurrent, members: members)

@@ -11,6 +11,9 @@ package struct RelayedReport: Equatable, Sendable {
 
     /// The limit for all reports in one frame. The reports of 1,024 members take a third of it.
     static let bytesMax = 2 << 20
+    private static let reportBytesMax = 1_024
+    /// The largest accepted age is a century.
+    private static let ageMaxMilliseconds: UInt64 = 100 * 366 * 86_400_000
 
     package init(member: MemberID, ageMilliseconds: UInt64, report: PeerReport, connectivity: PeerConnectivity?) {
         self.member = member
@@ -22,10 +25,10 @@ package struct RelayedReport: Equatable, Sendable {
     private func encode(into bytes: inout [UInt8]) {
         bytes.appendMember(member)
         bytes.appendInteger(ageMilliseconds)
-        var inner: [UInt8] = []
-        report.encode(into: &inner)
-        bytes.appendInteger(UInt64(inner.count))
-        bytes += inner
+        var reportBytes: [UInt8] = []
+        report.encode(into: &reportBytes)
+        bytes.appendInteger(UInt64(reportBytes.count))
+        bytes += reportBytes
         bytes.append(connectivity == nil ? 0 : 1)
         connectivity?.encode(into: &bytes)
     }
@@ -33,16 +36,16 @@ package struct RelayedReport: Equatable, Sendable {
     /// Encodes as many reports as fit into one frame.
     static func encode(_ reports: [RelayedReport], into bytes: inout [UInt8]) {
         var encoded: [[UInt8]] = []
-        var left = bytesMax
+        var bytesLeft = bytesMax
         for relayed in reports.prefix(Peer.countMax) {
-            var one: [UInt8] = []
-            relayed.encode(into: &one)
-            left -= one.count
-            guard left >= 0 else { break }
-            encoded.append(one)
+            var encodedReport: [UInt8] = []
+            relayed.encode(into: &encodedReport)
+            bytesLeft -= encodedReport.count
+            guard bytesLeft >= 0 else { break }
+            encoded.append(encodedReport)
         }
         bytes.appendInteger(UInt64(encoded.count))
-        for one in encoded { bytes += one }
+        for encodedReport in encoded { bytes += encodedReport }
     }
 
     static func list(from reader: inout FrameFieldReader) -> [RelayedReport]? {
@@ -56,24 +59,20 @@ package struct RelayedReport: Equatable, Sendable {
     }
 
     private init?(from reader: inout FrameFieldReader) {
-        guard let member = reader.member(), let age = reader.integer(), age <= Self.ageMaxMilliseconds,
-            let length = reader.integer(), length <= UInt64(Self.reportBytesMax), let bytes = reader.bytes(Int(length))
-        else { return nil }
-        var inner = FrameFieldReader(bytes[...])
-        guard let report = PeerReport(from: &inner), inner.isAtEnd, let hasConnectivity = reader.flag() else {
-            return nil
-        }
+        guard let member = reader.member() else { return nil }
+        guard let age = reader.integer(), age <= Self.ageMaxMilliseconds else { return nil }
+        guard let length = reader.integer(), length <= UInt64(Self.reportBytesMax) else { return nil }
+        guard let reportBytes = reader.bytes(Int(length)) else { return nil }
+        var reportReader = FrameFieldReader(reportBytes[...])
+        guard let report = PeerReport(from: &reportReader), reportReader.isAtEnd else { return nil }
+        guard let hasConnectivity = reader.flag() else { return nil }
         var connectivity: PeerConnectivity?
         if hasConnectivity {
-            guard let told = PeerConnectivity(from: &reader) else { return nil }
-            connectivity = told
+            guard let decoded = PeerConnectivity(from: &reader) else { return nil }
+            connectivity = decoded
         }
         self.init(member: member, ageMilliseconds: age, report: report, connectivity: connectivity)
     }
-
-    private static let reportBytesMax = 1_024
-    /// The largest accepted age is a century.
-    private static let ageMaxMilliseconds: UInt64 = 100 * 366 * 86_400_000
 }
 
 extension RelayedReport {

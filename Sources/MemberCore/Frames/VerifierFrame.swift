@@ -20,13 +20,14 @@ enum VerifierFrame: Equatable {
     init(_ frame: PeerFrame, term: Term) {
         switch frame {
         case .raft(let message), .detoured(let message):
-            self = message.term <= term && Self.follows(message.body) ? .heard : .ignored
+            let isHarmless = message.term <= term && Self.isFollowerMessage(message.body)
+            self = isHarmless ? .heard : .ignored
         case .status, .connectivity, .rosterAsked, .relayAsked: self = .heard
         // The last-used time of a credential never affects access decisions.
         case .use(.report): self = .heard
         case .proposal(let encoded):
             switch (try? TrustStore.Proposal(decoding: encoded))?.change {
-            case let question as AskForIssuerKeys: self = .wantsKeys(issuer: question.issuer)
+            case let request as AskForIssuerKeys: self = .wantsKeys(issuer: request.issuer)
             case is ForgetVerifiers: self = .hasStopped
             default: self = .ignored
             }
@@ -36,7 +37,8 @@ enum VerifierFrame: Equatable {
         }
     }
 
-    private static func follows(_ body: Message.Body) -> Bool {
+    /// Returns true for the messages that a member needs in order to follow the log.
+    private static func isFollowerMessage(_ body: Message.Body) -> Bool {
         switch body {
         case .appendReply, .heartbeatReply, .readIndex, .snapshotWanted, .snapshotRequest: true
         case .preVote, .preVoteReply, .vote, .voteReply, .append, .heartbeat, .newerTerm, .readIndexReply, .timeoutNow,

@@ -36,14 +36,14 @@ struct Integrity {
 
     /// Records the digests of consecutive entries. Returns a description if one of them differs from the leader's.
     mutating func applied(_ digests: [AppliedDigest], from first: LogIndex, _ context: MemberContext) -> String? {
-        var finding: DigestHistory.Finding?
+        var firstDifference: DigestHistory.Finding?
         var index = first
         for digest in digests {
-            let found = history.applied(digest, at: index)
-            finding = finding ?? found
+            let difference = history.applied(digest, at: index)
+            if firstDifference == nil { firstDifference = difference }
             index = index.next
         }
-        return finding.map { Self.describe($0, context) }
+        return firstDifference.map { Self.describe($0, context) }
     }
 
     mutating func installed(_ applied: AppliedPosition) { history.begin(with: applied.digest, at: applied.index) }
@@ -75,7 +75,7 @@ struct Integrity {
     mutating func nextRepairStep(_ reports: ReportTable, _ context: MemberContext) -> RaftInput? {
         guard context.lifecycle.isQuarantined, repairs.admits(context.now) else { return nil }
         if Self.majorityAgrees(reports, context) { return .heal }
-        return context.raft.isLeader ? .transferLeadership(id: 0, to: nil) : nil
+        return context.raft.isLeader ? .unawaitedTransfer(to: nil) : nil
     }
 
     /// Returns the reason why an operator's heal request cannot be carried out, or nil if it can.
@@ -85,14 +85,15 @@ struct Integrity {
         return context.raft.isLeader ? .leads : nil
     }
 
+    /// Returns true if a majority of the voters have recently reported the same digest at the same index.
     private static func majorityAgrees(_ reports: ReportTable, _ context: MemberContext) -> Bool {
         let configuration = context.raft.configuration
-        let recent = configuration.voters.compactMap { reports.direct[$0] }.filter { $0.isRecent(now: context.now) }
-            .map(\.report)
-        return recent.contains { one in
-            one.digest != nil
-                && recent.count { $0.appliedIndex == one.appliedIndex && $0.digest == one.digest }
-                    >= configuration.majority
+        let received = configuration.voters.compactMap { reports.direct[$0] }
+        let recent = received.filter { $0.isRecent(now: context.now) }.map(\.report)
+        return recent.contains { report in
+            guard report.digest != nil else { return false }
+            let agreeing = recent.count { $0.appliedIndex == report.appliedIndex && $0.digest == report.digest }
+            return agreeing >= configuration.majority
         }
     }
 
@@ -109,7 +110,8 @@ struct Integrity {
     mutating func check(
         _ hello: PeerHello, fromVerifier isVerifier: Bool, _ context: MemberContext, _ effects: inout Effects
     ) -> HelloVerdict {
-        switch Self.objection(for: PeerLineages.verdict(on: lineage.own, knowing: isVerifier ? nil : hello.known)) {
+        let claimedLineage = isVerifier ? nil : hello.known
+        switch Self.objection(for: PeerLineages.verdict(on: lineage.own, knowing: claimedLineage)) {
         case nil: break
         case .fenced(let reason): return .ownCopyDetected(reason: reason)
         case .dismissed(let reason):
@@ -118,9 +120,11 @@ struct Integrity {
                 ["member": context.name(of: hello.member)])
             return .rejected(.dismissed(reason))
         }
-        let (verdict, hasChanged) = lineage.judge(hello.lineage, of: hello.member)
-        if hasChanged { saveLineage(&effects) }
-        return Self.objection(for: verdict).map(HelloVerdict.rejected) ?? .accepted
+        let previous = knownLineage(of: hello.member)
+        let verdict = lineage.judge(hello.lineage, of: hello.member)
+        if knownLineage(of: hello.member) != previous { saveLineage(&effects) }
+        guard let objection = Self.objection(for: verdict) else { return .accepted }
+        return .rejected(objection)
     }
 
     /// Records the current counter of a connected peer. Replicas do not vote and may be numerous, so their counters are
@@ -128,9 +132,8 @@ struct Integrity {
     mutating func received(
         lineageCounter: UInt64, from peer: MemberID, _ context: MemberContext, _ effects: inout Effects
     ) {
-        if lineage.peerGrew(peer, to: lineageCounter), !context.isSparse || context.isVoter(peer) {
-            saveLineage(&effects)
-        }
+        let hasGrown = lineage.peerGrew(peer, to: lineageCounter)
+        if hasGrown, !context.isReplica(peer) { saveLineage(&effects) }
     }
 
     /// Marks the data directory as unusable. Otherwise, restarts would raise its counter above the one that the peers
@@ -146,12 +149,12 @@ struct Integrity {
         lineage.follow(members: Set(context.state.members.keys))
     }
 
-    /// A failed write is repeated with the next increment.
     /// Saves the notes with the lineage if they have changed.
     mutating func remember(_ removals: [RemovalNote], _ effects: inout Effects) {
         if lineage.remember(removals) { saveLineage(&effects) }
     }
 
+    /// A failed write is repeated with the next increment.
     private func saveLineage(_ effects: inout Effects) { effects.append(.saveLineage(lineage.record)) }
 
     private static func objection(for verdict: PeerLineages.Verdict) -> PeerObjection? {

@@ -32,22 +32,27 @@ struct LineageKeeper {
         return true
     }
 
-    mutating func judge(_ lineage: Lineage, of peer: MemberID) -> (verdict: PeerLineages.Verdict, hasChanged: Bool) {
-        let before = record.peers[peer]
-        let verdict = record.peers.judge(lineage, of: peer)
-        return (verdict, record.peers[peer] != before)
+    /// Checks the lineage in a peer's hello. This may change the peer's entry in the record.
+    mutating func judge(_ lineage: Lineage, of peer: MemberID) -> PeerLineages.Verdict {
+        record.peers.judge(lineage, of: peer)
     }
 
     mutating func peerGrew(_ peer: MemberID, to counter: UInt64) -> Bool { record.peers.grew(peer, to: counter) }
 
-    mutating func remember(_ removals: [RemovalNote]) -> Bool { exchange(&record.removals, with: removals) != removals }
+    mutating func remember(_ removals: [RemovalNote]) -> Bool {
+        let hasChanged = record.removals != removals
+        record.removals = removals
+        return hasChanged
+    }
 
+    /// Keeps the first reason.
     mutating func fence(_ reason: String) { record.fenceReason = record.fenceReason ?? reason }
 
     /// Forgets the members that were removed since the last call, so that the table does not fill up. Other unknown peers
     /// are kept, because a state that was loaded from disk may be older than the record.
     mutating func follow(members current: Set<MemberID>) {
-        let removed = exchange(&members, with: current).subtracting(current)
+        let removed = members.subtracting(current)
+        members = current
         if !removed.isEmpty { record.peers.keep { !removed.contains($0) } }
     }
 }

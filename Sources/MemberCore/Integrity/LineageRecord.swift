@@ -6,6 +6,7 @@ package struct LineageRecord: Equatable, Sendable {
     package var peers: PeerLineages
     /// The reason why no process may ever run from this data directory again.
     package var fenceReason: String?
+    /// What this member must still know about the removed members after a restart.
     package var removals: [RemovalNote] = []
 
     package init(counter: UInt64 = 0, peers: PeerLineages = PeerLineages(), fenceReason: String? = nil) {

@@ -19,24 +19,32 @@ extension Leadership {
         let remaining = voters.filter { $0 != member && context.state.members[$0]?.isLeaving != true }
         // The state machine rejects the removal of the last voter with its own message.
         guard !remaining.isEmpty else { return nil }
-        let reachable = remaining.filter(isOnline)
-        let hasReplacement = context.state.members.values.contains {
-            $0.id != member && !context.isVoter($0.id) && $0.role != .replica && !$0.isLeaving && isOnline($0.id)
+        let hasReplacement = context.state.members.values.contains { candidate in
+            guard candidate.id != member, !context.isVoter(candidate.id) else { return false }
+            let mayBePromoted = candidate.role != .replica && !candidate.isLeaving
+            return mayBePromoted && isOnline(candidate.id)
         }
         if hasReplacement { return nil }
-        if reachable.count > remaining.count / 2 {
-            let unable: [MemberID] = reachable.filter {
-                $0 == context.id
-                    ? context.storageTrouble != nil
-                    : reports.recent(of: $0, now: context.now)?.trouble?.supportsQuorum == false
-            }
-            if reachable.count - unable.count > remaining.count / 2 { return nil }
+
+        let majority = remaining.count / 2 + 1
+        let reachable = remaining.filter(isOnline)
+        guard reachable.count >= majority else {
             return
-                "removing \(context.name(of: member)) would leave no quorum, because \(context.names(of: unable)) cannot "
+                "removing \(context.name(of: member)) would leave only \(reachable.count) of \(remaining.count) voters reachable, which is not "
+                + "a quorum; first restart or remove \(context.names(of: remaining.filter { !isOnline($0) }))"
+        }
+        let impaired = reachable.filter { cannotCommit($0, reports, context) }
+        guard reachable.count - impaired.count >= majority else {
+            return
+                "removing \(context.name(of: member)) would leave no quorum, because \(context.names(of: impaired)) cannot "
                 + "commit changes; run `credence doctor`, and repair that first"
         }
-        return
-            "removing \(context.name(of: member)) would leave only \(reachable.count) of \(remaining.count) voters reachable, which is not "
-            + "a quorum; first restart or remove \(context.names(of: remaining.filter { !isOnline($0) }))"
+        return nil
+    }
+
+    private static func cannotCommit(_ voter: MemberID, _ reports: ReportTable, _ context: MemberContext) -> Bool {
+        if voter == context.id { return context.storageTrouble != nil }
+        guard let trouble = reports.recent(of: voter, now: context.now)?.trouble else { return false }
+        return !trouble.supportsQuorum
     }
 }

@@ -8,9 +8,7 @@ extension Leadership {
     /// - Parameter since: Earlier reports do not count, because their senders may have stopped in the meantime.
     static func obstacleToStopping(
         reportsSince since: MonotonicInstant, _ reports: ReportTable, _ context: MemberContext
-    )
-        -> String?
-    {
+    ) -> String? {
         guard context.isVoter(context.id) else { return nil }
         let voters: [MemberID] = context.raft.configuration.voters
         let unavailable: [MemberID] = voters.filter { voter in

@@ -14,10 +14,17 @@ struct Leadership {
         case remove(MemberID)
     }
 
+    /// A transfer for which a caller waits.
     private struct Transfer {
         let id: UInt64
+        /// Nil lets the leader choose.
         let target: MemberID?
         let previousLeader: MemberID
+
+        func isComplete(withLeader leader: MemberID) -> Bool {
+            guard let target else { return leader != previousLeader }
+            return leader == target
+        }
     }
 
     /// What this member remembers during one term as leader.
@@ -99,9 +106,7 @@ struct Leadership {
 
     mutating func leaderChanged(to leader: MemberID?, _ context: MemberContext, _ effects: inout Effects) {
         guard let leader else { return }
-        let done = transfers.remove {
-            $0.value.target == leader || ($0.value.target == nil && $0.value.previousLeader != leader)
-        }
+        let done = transfers.remove { $0.value.isComplete(withLeader: leader) }
         for wait in done { effects.answer(wait.call, .transferred(context.name(of: leader))) }
     }
 
@@ -122,8 +127,9 @@ struct Leadership {
             return false
         }
         if tenure?.term != context.raft.term { tenure = Tenure(term: context.raft.term, since: context.now) }
+        let isDue = tenure?.rounds.admits(context.now) == true
         // Until it has applied an entry of its own term, a leader does not know what its predecessor has started.
-        return tenure?.rounds.admits(context.now) == true && appliedTerm == context.raft.term
+        return isDue && appliedTerm == context.raft.term
     }
 
     /// Returns at most one step per second, and only steps that Raft would accept.
@@ -133,10 +139,10 @@ struct Leadership {
         _ status: RaftStatus, _ reports: ReportTable, keeping kept: Set<MemberID>, _ context: MemberContext,
         _ effects: inout Effects
     ) -> MembershipStep? {
+        guard let current = tenure, status.transferTarget == nil else { return nil }
         // A new leader does not know which members are reachable until all have had time to respond.
-        guard let current = tenure, status.transferTarget == nil, context.now - current.since >= electionTimeout,
-            let step = Self.plan(current, status, reports, context).next()
-        else { return nil }
+        guard context.now - current.since >= electionTimeout else { return nil }
+        guard let step = Self.plan(current, status, reports, context).next() else { return nil }
         if case .remove(let member) = step, kept.contains(member) { return nil }
         guard tenure?.steps.admits(context.now) == true else { return nil }
         let voters = context.raft.configuration.voters
@@ -162,28 +168,41 @@ struct Leadership {
     {
         let peers = Dictionary(status.peers.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
         let members = context.state.members.values.map { record in
-            let peer = peers[record.id]
-            let isSelf = record.id == context.id
-            // A leader counts silence from the start of its term at the earliest.
-            let lastContact = max(reports.direct[record.id]?.at ?? tenure.since, tenure.since)
-            // A member that has stored the log may still be busy applying it, and would then not answer heartbeats.
-            let hasApplied: Bool =
-                reports.recent(of: record.id, now: context.now).map {
-                    $0.appliedIndex >= context.raft.commitIndex
-                        || $0.ageMilliseconds ?? .max < promotionAgeMaxMilliseconds
-                } ?? false
-            return VoterPlan.Candidate(
-                id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: context.isVoter(record.id),
-                isLeader: isSelf, isCaughtUp: hasApplied && peer?.isCaughtUp == true,
-                isActive: isSelf || peer?.isActive ?? false,
-                isInStep: isSelf || (peer?.match ?? .zero) >= context.raft.commitIndex,
-                silence: isSelf ? .zero : context.now - lastContact)
+            candidate(record, peer: peers[record.id], tenure, reports, context)
         }
-        let seconds = context.settings.replaceAfterSeconds
+        let votersWithoutRecord = context.raft.configuration.voters.filter { context.state.members[$0] == nil }
+        let replaceAfterSeconds = context.settings.replaceAfterSeconds
         return VoterPlan(
-            members: members.sorted { $0.id < $1.id },
-            strays: context.raft.configuration.voters.filter { context.state.members[$0] == nil },
-            votersMax: Int(context.settings.votersMax), replaceAfter: seconds > 0 ? .seconds(seconds) : nil,
-            lastHeir: tenure.lastTarget)
+            members: members.sorted { $0.id < $1.id }, strays: votersWithoutRecord,
+            votersMax: Int(context.settings.votersMax),
+            replaceAfter: replaceAfterSeconds > 0 ? .seconds(replaceAfterSeconds) : nil, lastHeir: tenure.lastTarget)
     }
+
+    /// Collects what the leader knows about one member. `peer` is Raft's record of replication to that member.
+    private static func candidate(
+        _ record: MemberRecord, peer: PeerStatus?, _ tenure: Tenure, _ reports: ReportTable, _ context: MemberContext
+    ) -> VoterPlan.Candidate {
+        let isSelf = record.id == context.id
+        // A leader counts silence from the start of its term at the earliest.
+        let lastContact = max(reports.direct[record.id]?.at ?? tenure.since, tenure.since)
+        // A member that has stored the log may still be busy applying it, and would then not answer heartbeats.
+        let isCaughtUp = peer?.isCaughtUp == true && hasAppliedLog(record.id, reports, context)
+        let hasCommittedEntries = (peer?.match ?? .zero) >= context.raft.commitIndex
+        return VoterPlan.Candidate(
+            id: record.id, role: record.role, isLeaving: record.isLeaving, isVoter: context.isVoter(record.id),
+            isLeader: isSelf, isCaughtUp: isCaughtUp, isActive: isSelf || peer?.isActive == true,
+            isInStep: isSelf || hasCommittedEntries, silence: isSelf ? .zero : context.now - lastContact)
+    }
+
+    private static func hasAppliedLog(_ member: MemberID, _ reports: ReportTable, _ context: MemberContext) -> Bool {
+        guard let report = reports.recent(of: member, now: context.now) else { return false }
+        if report.appliedIndex >= context.raft.commitIndex { return true }
+        guard let age = report.ageMilliseconds else { return false }
+        return age < promotionAgeMaxMilliseconds
+    }
+}
+
+extension RaftInput {
+    /// A transfer of leadership for which no caller on this member waits. The IDs of callers' transfers start at one.
+    static func unawaitedTransfer(to target: MemberID?) -> RaftInput { .transferLeadership(id: 0, to: target) }
 }

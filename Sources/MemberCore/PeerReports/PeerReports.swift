@@ -19,6 +19,7 @@ struct PeerReports {
     private(set) var table = ReportTable()
     private var schedule = ReportSchedule()
     private var judged = JudgedTotals.zero
+    /// When a voter last relayed reports to this member.
     private var relayedAt: MonotonicInstant?
     private var relayRequests = Throttle(relayInterval)
     private var relayWaits = WaitList<Void>(limit: relayWaitsMax)
@@ -70,8 +71,9 @@ struct PeerReports {
 
     /// Stores a report, and returns true if the peer was unreachable before.
     mutating func received(_ report: ReceivedReport, from peer: MemberID) -> Bool {
-        defer { table.record(report, from: peer) }
-        return !table.isReachable(peer, now: report.at)
+        let wasReachable = table.isReachable(peer, now: report.at)
+        table.record(report, from: peer)
+        return !wasReachable
     }
 
     mutating func received(_ connectivity: PeerConnectivity, from peer: MemberID) {
@@ -95,10 +97,10 @@ struct PeerReports {
     /// - Returns: The calls that wait no longer, because they have timed out or no voter is connected.
     mutating func requestRelay(forPropagation: Bool, _ context: MemberContext, _ effects: inout Effects) -> [CallID] {
         let expired = relayWaits.removeExpired(at: context.now).map(\.call)
-        guard !relayWaits.isEmpty || (context.isReplica && forPropagation), relayRequests.admits(context.now) else {
-            return expired
-        }
-        let candidates = (context.raft.leader.map { [$0] } ?? []) + context.otherVoters.shuffled(using: &random)
+        let needsReports = !relayWaits.isEmpty || (context.isReplica && forPropagation)
+        guard needsReports, relayRequests.admits(context.now) else { return expired }
+        var candidates = context.otherVoters.shuffled(using: &random)
+        if let leader = context.raft.leader { candidates.insert(leader, at: 0) }
         guard let voter = candidates.first(where: { context.canSend(.relayAsked, to: $0) }) else {
             return expired + endRelayWaits()
         }

@@ -8,13 +8,17 @@ import Raft
 struct ReportSchedule {
     /// One series of periodic reports.
     private struct Series {
-        private var last: (at: MonotonicInstant, index: LogIndex)?
+        private var lastSentAt: MonotonicInstant?
+        private var lastSentIndex = LogIndex.zero
 
+        /// Starts the next period when it returns true.
+        ///
+        /// - Parameter afterApplying: The period if this member has applied entries since the last report.
         mutating func isDue(period: Duration, afterApplying: Duration, _ context: MemberContext) -> Bool {
-            if let last, context.now - last.at < (last.index < context.appliedIndex ? afterApplying : period) {
-                return false
-            }
-            last = (context.now, context.appliedIndex)
+            let interval = lastSentIndex < context.appliedIndex ? afterApplying : period
+            if let lastSentAt, context.now - lastSentAt < interval { return false }
+            lastSentAt = context.now
+            lastSentIndex = context.appliedIndex
             return true
         }
     }
@@ -63,7 +67,9 @@ struct ReportSchedule {
         connectivity.reset()
     }
 
+    /// Returns the peers that receive reports at the voters' rate.
     private static func frequentPeers(_ context: MemberContext) -> [MemberID] {
-        !context.isSparse ? context.connectedPeers : context.isReplica ? [] : context.otherVoters
+        guard context.isSparse else { return context.connectedPeers }
+        return context.isReplica ? [] : context.otherVoters
     }
 }

@@ -17,11 +17,16 @@ struct ReceivedReport {
 
 /// The latest report of each other member. `PeerReports` maintains the table, and other owners receive it as a value.
 struct ReportTable {
+    private struct Relayed {
+        let report: ReceivedReport
+        let connectivity: PeerConnectivity?
+    }
+
     /// The reports that arrived from the members themselves.
     private(set) var direct: [MemberID: ReceivedReport] = [:]
     private var directConnectivity: [MemberID: PeerConnectivity] = [:]
     /// The reports that a voter relayed to this replica.
-    private var relayed: [MemberID: (report: ReceivedReport, connectivity: PeerConnectivity?)] = [:]
+    private var relayed: [MemberID: Relayed] = [:]
 
     mutating func record(_ report: ReceivedReport, from peer: MemberID) { direct[peer] = report }
 
@@ -33,9 +38,9 @@ struct ReportTable {
     mutating func record(_ report: RelayedReport, at clocks: ClockReading) {
         let age = Int64(clamping: report.ageMilliseconds)
         let at = clocks.monotonic - .milliseconds(age)
-        if let known = relayed[report.member], known.report.at >= at { return }
+        if let previous = relayed[report.member], previous.report.at >= at { return }
         let received = ReceivedReport(report: report.report, at: at, wallClock: clocks.wallMilliseconds - age)
-        relayed[report.member] = (received, report.connectivity)
+        relayed[report.member] = Relayed(report: received, connectivity: report.connectivity)
     }
 
     /// Forgets all other peers.
@@ -50,8 +55,11 @@ struct ReportTable {
 
     /// Returns the members from which a report has recently arrived, sorted by ID.
     func reachableMembers(_ context: MemberContext) -> [MemberID] {
-        direct.compactMap { $1.isRecent(now: context.now) && context.state.members.keys.contains($0) ? $0 : nil }
-            .sorted()
+        let reachable: [MemberID] = direct.compactMap { member, received in
+            guard received.isRecent(now: context.now), context.state.members.keys.contains(member) else { return nil }
+            return member
+        }
+        return reachable.sorted()
     }
 
     /// Returns the member's newest report, whether it is direct or relayed.
@@ -63,7 +71,8 @@ struct ReportTable {
 
     /// Returns the member's newest report, or nil if the member counts as offline.
     func recent(of member: MemberID, now: MonotonicInstant) -> PeerReport? {
-        latest(of: member).flatMap { $0.isRecent(now: now) ? $0.report : nil }
+        guard let received = latest(of: member), received.isRecent(now: now) else { return nil }
+        return received.report
     }
 
     func connectivity(of member: MemberID) -> PeerConnectivity? {
@@ -94,9 +103,8 @@ struct ReportTable {
     func appliedByFreshReplicas(_ context: MemberContext) -> [LogIndex] {
         let bound = UInt64(clamping: context.settings.maxStalenessMilliseconds)
         return context.state.members.keys.compactMap { member in
-            guard !context.isVoter(member), let report = recent(of: member, now: context.now),
-                report.ageMilliseconds ?? .max < bound
-            else { return nil }
+            guard !context.isVoter(member), let report = recent(of: member, now: context.now) else { return nil }
+            guard let age = report.ageMilliseconds, age < bound else { return nil }
             return report.appliedIndex
         }
     }
@@ -112,10 +120,9 @@ struct ReportTable {
     func featureLevelError(for change: any Change, _ context: MemberContext) -> ProposeError? {
         guard !change.isKnown(at: context.state.featureLevel) else { return nil }
         let needed = change.featureLevel
-        let behind = context.state.members.values.filter { featureLevel(of: $0.id, context) < needed }.map(\.name)
-            .sorted()
-        return .featureLevel(
-            needed: needed, behind: behind.isEmpty ? ["the cluster is about to raise its level"] : behind)
+        let behind = context.state.members.values.filter { featureLevel(of: $0.id, context) < needed }
+        if behind.isEmpty { return .featureLevel(needed: needed, behind: ["the cluster is about to raise its level"]) }
+        return .featureLevel(needed: needed, behind: behind.map(\.name).sorted())
     }
 
     /// An offline member has level zero.

@@ -4,11 +4,18 @@ import Raft
 
 /// Records, for recent entries, when each member was first known to have applied them.
 struct AppliedTimes {
-    private struct Mark {
+    /// The moment at which a member was first known to have applied all entries through `index`.
+    struct Mark {
         let index: LogIndex
         let at: MonotonicInstant
         /// The same instant in the cluster's time, in milliseconds. Nil if that time was unknown.
         let time: Int64?
+    }
+
+    /// The last index and the leader's timestamp of a batch that this member applied.
+    private struct Stamp {
+        let index: LogIndex
+        let milliseconds: Int64
     }
 
     /// The number of marks to keep per member, and in total for a large cluster. Up to twice as many are held before
@@ -19,8 +26,7 @@ struct AppliedTimes {
     var count: Int { marks.values.reduce(0) { $0 + $1.count } }
 
     private var marks: [MemberID: [Mark]] = [:]
-    /// The last index and the leader's timestamp of each batch that this member applied.
-    private var stamps: [(index: LogIndex, milliseconds: Int64)] = []
+    private var stamps: [Stamp] = []
     private let own: MemberID
 
     /// - Parameter index: The member's applied index at startup.
@@ -33,11 +39,11 @@ struct AppliedTimes {
     /// oldest mark is that bound.
     func latestApplying(of index: LogIndex) -> MonotonicInstant? {
         guard let marks = marks[own] else { return nil }
-        return Self.place(of: index, in: marks, by: \.index).map { marks[$0].at }
+        return Self.position(of: index, in: marks, by: \.index).map { marks[$0].at }
     }
 
     mutating func applied(_ index: LogIndex, by member: MemberID, at instant: MonotonicInstant, time: Int64?) {
-        guard marks[member]?.last.map({ $0.index < index }) ?? true else { return }
+        if let newest = marks[member]?.last, newest.index >= index { return }
         marks[member, default: []].append(Mark(index: index, at: instant, time: time))
         let kept = member == own ? Self.keptMax : min(Self.keptMax, Self.keptOfAllMax / marks.count)
         if let all = marks[member], all.count >= 2 * kept { marks[member] = Array(all.suffix(kept)) }
@@ -49,26 +55,28 @@ struct AppliedTimes {
     mutating func keep(where isKnown: (MemberID) -> Bool) { marks = marks.filter { isKnown($0.key) } }
 
     mutating func stamped(_ index: LogIndex, _ milliseconds: Int64) {
-        stamps.append((index, milliseconds))
+        stamps.append(Stamp(index: index, milliseconds: milliseconds))
         if stamps.count >= 2 * Self.keptMax { stamps.removeFirst(Self.keptMax) }
     }
 
     /// Returns when the member was first known to have applied the entry. Returns nil if it has not yet, or if the
     /// entry is not newer than the oldest mark, so that the time is unknown.
-    func first(_ index: LogIndex, by member: MemberID) -> (at: MonotonicInstant, time: Int64?)? {
-        guard let marks = marks[member], let place = Self.place(of: index, in: marks, by: \.index), place > 0 else {
-            return nil
-        }
-        return (marks[place].at, marks[place].time)
+    func first(_ index: LogIndex, by member: MemberID) -> Mark? {
+        guard let marks = marks[member] else { return nil }
+        guard let position = Self.position(of: index, in: marks, by: \.index), position > 0 else { return nil }
+        return marks[position]
     }
 
+    /// Returns the leader's timestamp of the batch that contains the entry, or nil if that batch is not known.
     func stamp(of index: LogIndex) -> Int64? {
-        Self.place(of: index, in: stamps, by: \.index).flatMap { $0 > 0 ? stamps[$0].milliseconds : nil }
+        guard let position = Self.position(of: index, in: stamps, by: \.index), position > 0 else { return nil }
+        return stamps[position].milliseconds
     }
 
     /// Returns the position of the first element whose key is at least `index`.
-    private static func place<Element>(of index: LogIndex, in list: [Element], by key: (Element) -> LogIndex) -> Int? {
-        let place = list.partitioningIndex { key($0) >= index }
-        return place < list.count ? place : nil
+    private static func position<Element>(of index: LogIndex, in list: [Element], by key: (Element) -> LogIndex) -> Int?
+    {
+        let position = list.partitioningIndex { key($0) >= index }
+        return position < list.count ? position : nil
     }
 }

@@ -1,19 +1,20 @@
-/// Why a change holds on one member: it has said that it applied it, or it can no longer vouch from
-/// a state without it.
+/// Whether a change is in effect on one member. It is if the member has applied it, or can no longer accept tokens
+/// without it.
 package struct MemberEffect: Equatable, Sendable {
     package enum Standing: String, Sendable {
+        /// The member has reported that it applied the change.
         case applied
-        /// More than `max_staleness` has passed since the acknowledgement: a member that has not applied
-        /// the change by now is stale and refuses (docs/architecture.md).
+        /// More than `max_staleness` has passed since the acknowledgement. A member that has not applied the change by
+        /// now is stale, and rejects all tokens (docs/architecture.md).
         case stale
-        /// Neither: it has not been heard to apply the change, and may still vouch without it, by the policy `serve` or
-        /// by an older bound or policy of staleness that it goes by while it is cut off.
+        /// The member is not known to have applied the change, and may still accept tokens. It has the policy `serve`,
+        /// or it may be partitioned and still use an older staleness bound or policy.
         case unknown
-        /// It has not applied the change, and the staleness bound has not passed yet.
+        /// The member has not applied the change, and the staleness bound has not passed yet.
         case waiting
     }
 
-    /// Whether the change holds there.
+    /// Whether the change is known to be in effect on the member.
     package var isCertain: Bool { standing == .applied || standing == .stale }
 
     package let member: String

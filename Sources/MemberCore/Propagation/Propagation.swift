@@ -78,13 +78,13 @@ struct Propagation {
     mutating func update(_ reports: ReportTable, _ context: MemberContext, _ effects: inout Effects) -> [MemberID] {
         guard isWaiting else { return [] }
         let members = progress(reports, context)
-        let lowest = members.lazy.map(\.index).min() ?? .max
+        let appliedByAll = members.lazy.map(\.index).min() ?? .max
         let now = context.now
-        for wait in waits.remove(where: { $0.value <= lowest || $0.deadline <= now }) {
+        for wait in waits.remove(where: { $0.value <= appliedByAll || $0.deadline <= now }) {
             let result: [MemberEffect] = members.map { $0.effect(of: wait.value, hasBoundPassed: wait.deadline <= now) }
             effects.answer(wait.call, .propagated(result))
         }
-        let replicas = replicaWaits.filter { $0.value.index <= lowest || $0.value.deadline <= now }.keys.sorted()
+        let replicas = replicaWaits.filter { $0.value.index <= appliedByAll || $0.value.deadline <= now }.keys.sorted()
         for replica in replicas { replicaWaits[replica] = nil }
         requestReports(reports, context, &effects)
         return replicas
@@ -100,19 +100,22 @@ struct Propagation {
     /// Returns the state of an entry on each member, without waiting. This member must have applied the entry.
     func effectsByNow(of index: LogIndex, _ reports: ReportTable, _ context: MemberContext) -> [MemberEffect] {
         let age = context.now - (appliedTimes.latestApplying(of: index) ?? context.now)
-        let isOver = age > Self.certainlyStale(after: context.settings.maxStalenessMilliseconds)
+        let hasBoundPassed = age > Self.certainlyStale(after: context.settings.maxStalenessMilliseconds)
         let stamp = appliedTimes.stamp(of: index)
         return progress(reports, context).map { member in
-            var effect: MemberEffect = member.effect(of: index, hasBoundPassed: isOver)
-            guard effect.standing == .applied, let stamp else { return effect }
-            let time = context.state.member(named: member.member).flatMap { appliedTimes.first(index, by: $0.id)?.time }
-            effect.afterMilliseconds = time.map { max(0, $0 - stamp) }
+            var effect: MemberEffect = member.effect(of: index, hasBoundPassed: hasBoundPassed)
+            if effect.standing == .applied, let stamp, let record = context.state.member(named: member.member),
+                let appliedAt = appliedTimes.first(index, by: record.id)?.time
+            {
+                effect.afterMilliseconds = max(0, appliedAt - stamp)
+            }
             return effect
         }
     }
 
     /// Returns the progress of all members by name, followed by the removed members that may still accept tokens.
     private func progress(_ reports: ReportTable, _ context: MemberContext) -> [Progress] {
+        // A member that lacks this entry may use an older staleness bound or policy.
         let settingsIndex = context.state.cluster?.freshnessSince ?? .zero
         let members = context.state.members.values.map { member in
             let reported = reports.latest(of: member.id)?.report.appliedIndex ?? .zero
@@ -143,16 +146,16 @@ struct Propagation {
             return
         }
         // Another voter may know more about a removal, for example because this member joined after it.
-        if removals.thatMayAcceptTokens(context.state, now: context.now).contains(where: { !$0.refusesWhenStale }) {
+        let removed = removals.thatMayAcceptTokens(context.state, now: context.now)
+        if removed.contains(where: { !$0.refusesWhenStale }) {
             for voter in context.otherVoters where context.canSend(.relayAsked, to: voter) {
                 effects.send(.relayAsked, to: voter)
             }
         }
         for peer in context.connectedPeers where context.canSend(.reportWanted(index), to: peer) {
+            let appliedByPeer = reports.direct[peer]?.report.appliedIndex ?? .zero
             // A leader of version 0.2.0 may hold the entry back from other members until it receives this frame.
-            guard reports.direct[peer]?.report.appliedIndex ?? .zero < index || peer == context.raft.leader else {
-                continue
-            }
+            guard appliedByPeer < index || peer == context.raft.leader else { continue }
             effects.send(.reportWanted(index), to: peer)
             request.sent(to: peer)
         }
@@ -195,8 +198,11 @@ struct Propagation {
     mutating func membershipChanged(_ reports: ReportTable, _ context: MemberContext) {
         removals.update(context)
         for id in context.state.removedMembers.keys {
-            let known: LogIndex? = knownMembers[id].map { minimumIndex(of: $0, reports) }
-            removals.record(known ?? reports.latest(of: id)?.report.appliedIndex ?? .zero, appliedBy: id)
+            if let member = knownMembers[id] {
+                removals.record(minimumIndex(of: member, reports), appliedBy: id)
+            } else {
+                removals.record(reports.latest(of: id)?.report.appliedIndex ?? .zero, appliedBy: id)
+            }
         }
         knownMembers = context.state.members
         stopped = stopped.filter { context.state.members.keys.contains($0) }

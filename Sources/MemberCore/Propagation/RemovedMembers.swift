@@ -6,7 +6,8 @@ import TrustStore
 /// Records when this member learned of each removal. A removed member may continue to accept tokens until it is stale.
 struct RemovedMembers {
     private struct Removal {
-        /// In this run, because the monotonic clock does not continue across a restart.
+        /// When this run first saw the removal. It is not saved, because the monotonic clock does not continue
+        /// across a restart.
         let seenAt: MonotonicInstant
         var note: RemovalNote
 
@@ -19,34 +20,38 @@ struct RemovedMembers {
         Propagation.certainlyStale(after: ClusterSettings.maxStalenessRange.upperBound) + .milliseconds(1)
 
     private var removals: [MemberID: Removal] = [:]
-    /// Whether members from before a restore may be running, and when that ended.
-    private var mayPreviousRun: Bool = false
-    private var previousStoppedAt: MonotonicInstant?
+    /// Whether members from before a restore may be running.
+    private var mayPreviousMembersRun: Bool = false
+    /// The time of the last `update` that began with `mayPreviousMembersRun` set.
+    private var previousMembersStoppedAt: MonotonicInstant?
 
     init(_ saved: [RemovalNote], now: MonotonicInstant) {
         for note in saved { removals[note.member] = Removal(seenAt: now, note: note) }
     }
 
+    /// Call this when the membership has changed.
     mutating func update(_ context: MemberContext) {
         let records: TreeDictionary<MemberID, RemovedMemberRecord> = context.state.removedMembers
-        if mayPreviousRun { previousStoppedAt = context.now }
-        mayPreviousRun = records.values.contains(where: \.mayBeRunning)
-        // The state that was loaded from disk may be older than the saved notes.
+        if mayPreviousMembersRun { previousMembersStoppedAt = context.now }
+        mayPreviousMembersRun = records.values.contains(where: \.mayBeRunning)
         removals = removals.filter { id, removal in
-            records[id].map { $0.index == removal.note.index } ?? (removal.note.index > context.appliedIndex)
+            if let record = records[id] { return record.index == removal.note.index }
+            // The state that was loaded from disk may be older than the saved notes.
+            return removal.note.index > context.appliedIndex
         }
-        let expiredThrough: LogIndex? = records.values.filter { removals[$0.id]?.note.hasExpired == true }.map(\.index)
-            .max()
+        // An expired removal implies that all earlier ones have expired.
+        let expired = records.values.filter { removals[$0.id]?.note.hasExpired == true }
+        let expiredThrough = expired.map(\.index).max() ?? .zero
         for record in records.values where removals[record.id] == nil {
             let note = RemovalNote(
-                member: record.id, index: record.index, hasExpired: record.index <= expiredThrough ?? .zero)
+                member: record.id, index: record.index, hasExpired: record.index <= expiredThrough)
             removals[record.id] = Removal(seenAt: context.now, note: note)
         }
     }
 
     mutating func record(_ index: LogIndex, appliedBy member: MemberID) {
-        guard let known: LogIndex = removals[member]?.note.appliedIndex else { return }
-        removals[member]?.note.appliedIndex = max(known, index)
+        guard let previous = removals[member]?.note.appliedIndex else { return }
+        removals[member]?.note.appliedIndex = max(previous, index)
     }
 
     /// Returns the notes of the newest removals. An expired one implies that all earlier ones have expired.
@@ -89,25 +94,30 @@ struct RemovedMembers {
     /// may use an older bound or policy, the longest possible bound applies. Under the policy `serve`, a member always
     /// counts, because it never becomes stale and does not acknowledge the notification.
     func thatMayAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> [Propagation.Progress] {
-        let removed: [Propagation.Progress] = state.removedMembers.values.sorted {
-            ($0.index, $0.id) < ($1.index, $1.id)
+        let records = state.removedMembers.values.sorted { ($0.index, $0.id) < ($1.index, $1.id) }
+        var members = records.compactMap { progress(of: $0, state, now: now) }
+        if mayPreviousVerifiersAcceptTokens(state, now: now) {
+            members.append(Propagation.Progress(member: "previous verifiers", index: .zero, refusesWhenStale: true))
         }
-        .compactMap { progress(of: $0, state, now: now) }
-        // The previous voters may have had ephemeral verifiers that no backup knows.
-        guard let previousStoppedAt, state.hasEphemeralToken,
-            now - previousStoppedAt <= Propagation.certainlyStale(after: state.settings.maxStalenessMilliseconds)
-        else { return removed }
-        return removed + [Propagation.Progress(member: "previous verifiers", index: .zero, refusesWhenStale: true)]
+        return members
     }
 
+    /// The voters from before a restore may have had ephemeral verifiers that no backup knows.
+    private func mayPreviousVerifiersAcceptTokens(_ state: TrustState, now: MonotonicInstant) -> Bool {
+        guard let previousMembersStoppedAt, state.hasEphemeralToken else { return false }
+        let staleAfter = Propagation.certainlyStale(after: state.settings.maxStalenessMilliseconds)
+        return now - previousMembersStoppedAt <= staleAfter
+    }
+
+    /// Returns the removed ephemeral verifiers that can no longer accept tokens.
     func staleVerifiers(_ state: TrustState, now: MonotonicInstant) -> [MemberID] {
         state.removedMembers.values.filter { $0.isEphemeral && progress(of: $0, state, now: now) == nil }.map(\.id)
     }
 
-    private func progress(of removed: RemovedMemberRecord, _ state: TrustState, now: MonotonicInstant) -> Propagation
-        .Progress?
-    {
-        let settingsIndex = state.cluster?.freshnessSince ?? .zero
+    /// Returns nil if `wait=everywhere` no longer needs to account for the removed member.
+    private func progress(
+        of removed: RemovedMemberRecord, _ state: TrustState, now: MonotonicInstant
+    ) -> Propagation.Progress? {
         if removed.mayBeRunning {
             return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
         }
@@ -117,10 +127,13 @@ struct RemovedMembers {
             return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: false)
         }
         let removal: Removal? = removals[removed.id]
-        let hasCurrentSettings = max(removal?.note.appliedIndex ?? .zero, removed.joinedIndex) >= settingsIndex
+        let appliedIndex = max(removal?.note.appliedIndex ?? .zero, removed.joinedIndex)
+        let settingsIndex = state.cluster?.freshnessSince ?? .zero
+        let hasCurrentSettings = appliedIndex >= settingsIndex
         let longest = ClusterSettings.maxStalenessRange.upperBound
         let bound = hasCurrentSettings ? state.settings.maxStalenessMilliseconds : longest
-        guard removal?.age(at: now) ?? .zero <= Propagation.certainlyStale(after: bound) else { return nil }
+        let age = removal?.age(at: now) ?? .zero
+        guard age <= Propagation.certainlyStale(after: bound) else { return nil }
         return Propagation.Progress(member: removed.name, index: .zero, refusesWhenStale: hasCurrentSettings)
     }
 }

@@ -4,20 +4,29 @@ import TrustStore
 /// Assigns the leader's timestamps to entries, in Unix milliseconds. Expiry depends on them, so they never decrease in
 /// the log, except after a `SetTime` entry. A pure value.
 struct LogStamps {
+    /// A `SetTime` entry that this leader has appended and not applied yet.
+    private struct PendingReset {
+        let term: Term
+        /// The newest timestamp since that entry.
+        var newest: Int64
+    }
+
     private var newest: Int64 = 0
-    /// The newest timestamp since this leader appended a `SetTime`. Nil if no such entry is waiting to be applied.
-    private var sinceSetting: (term: Term, newest: Int64)?
+    private var pendingReset: PendingReset?
 
     /// Returns nil while a new leader's log is timestamped far in the future and not fully applied, because the log may
     /// contain a `SetTime` entry.
     ///
     /// - Parameter applied: The timestamp and term of the last applied entry.
     mutating func next(now: Int64, term: Term, applied: (stamp: Int64, term: Term)) -> Int64? {
-        if let since = sinceSetting, since.term == term {
-            sinceSetting?.newest = max(now, since.newest)
-            return sinceSetting?.newest
+        if let reset = pendingReset, reset.term == term {
+            let stamp = max(now, reset.newest)
+            pendingReset?.newest = stamp
+            return stamp
         }
-        guard applied.stamp <= now + ClusterClock.farMilliseconds || applied.term == term else { return nil }
+        let isLogFarAhead = applied.stamp > now + ClusterClock.farMilliseconds
+        let hasAppliedEarlierTerms = applied.term == term
+        if isLogFarAhead, !hasAppliedEarlierTerms { return nil }
         newest = max(now, newest, applied.stamp)
         return newest
     }
@@ -26,11 +35,12 @@ struct LogStamps {
     /// be rejected, and must not affect any timestamp.
     mutating func proposed(_ setting: SetTime, in term: Term) {
         guard setting.seconds >= 0, setting.seconds <= newest / 1_000 - SetTime.aheadSecondsMin else { return }
-        sinceSetting = (term, setting.seconds * 1_000)
+        pendingReset = PendingReset(term: term, newest: setting.seconds * 1_000)
     }
 
+    /// Call this when a `SetTime` entry has taken effect.
     mutating func appliedSetting() {
-        newest = sinceSetting?.newest ?? 0
-        sinceSetting = nil
+        newest = pendingReset?.newest ?? 0
+        pendingReset = nil
     }
 }

@@ -46,17 +46,19 @@ struct Proposals {
     {
         if let error = context.lifecycle.callError { return .failed(error) }
         if let outcome = state.answer(to: proposal.requestID, kind: proposal.kind) { return CallResult(outcome) }
-        if let other = pending[proposal.requestID], other.kind != proposal.kind {
-            let message = "this request id is in use by a pending \(other.kind.name) request; use a new one"
+        if let earlier = pending[proposal.requestID], earlier.kind != proposal.kind {
+            let message = "this request id is in use by a pending \(earlier.kind.name) request; use a new one"
             return .failed(.refused(CommandRefusal(.requestReused, message)))
         }
-        return context.storageTrouble.map { .failed(.storageUnavailable($0)) }
+        if let reason = context.storageTrouble { return .failed(.storageUnavailable(reason)) }
+        return nil
     }
 
     mutating func park(_ request: Request) { parked[request.call] = request }
 
     mutating func unpark(_ call: CallID) -> Request? { parked.removeValue(forKey: call) }
 
+    /// Registers the caller, and offers its change to the leader.
     mutating func begin(_ request: Request, _ ledger: Ledger, _ context: MemberContext, _ effects: inout Effects) {
         guard request.encoded.count <= TrustStore.Proposal.encodedBytesMax else {
             return effects.fail(request.call, .tooLarge)
@@ -104,7 +106,7 @@ struct Proposals {
 
     /// Answers the callers whose changes are part of an installed snapshot.
     mutating func installed(_ state: TrustState, _ effects: inout Effects) {
-        for proposal in pendingProposals(where: { _ in true }) {
+        for proposal in pendingProposals() {
             guard let outcome = state.answer(to: proposal.id, kind: proposal.kind) else { continue }
             finish(proposal.id, CallResult(outcome), &effects)
         }
@@ -118,7 +120,7 @@ struct Proposals {
     }
 
     mutating func failAll(with error: ProposeError, _ effects: inout Effects) {
-        for proposal in pendingProposals(where: { _ in true }) {
+        for proposal in pendingProposals() {
             finish(proposal.id, .failed(proposal.ending(error)), &effects)
         }
     }
@@ -128,7 +130,7 @@ struct Proposals {
     }
 
     /// Returns the matching proposals in order of arrival.
-    private func pendingProposals(where isIncluded: (PendingProposal) -> Bool) -> [PendingProposal] {
+    private func pendingProposals(where isIncluded: (PendingProposal) -> Bool = { _ in true }) -> [PendingProposal] {
         pending.values.filter(isIncluded).sorted { $0.calls[0] < $1.calls[0] }
     }
 
@@ -136,6 +138,7 @@ struct Proposals {
         context.raft.leader.map { PendingProposal.Leadership(leader: $0, term: context.raft.term) }
     }
 
+    /// Hands a pending change to the leader. It does nothing while there is no leader or no connection to it.
     private mutating func offer(_ id: RequestID, _ ledger: Ledger, _ context: MemberContext, _ effects: inout Effects) {
         guard let leadership = Self.leadership(context), let encoded = pending[id]?.encoded else { return }
         if leadership.leader == context.id {
@@ -185,6 +188,7 @@ struct Proposals {
             let stamp = stamps.next(now: time, term: context.raft.term, applied: applied)
         else { return nil }
         var proposal = proposal
+        // A revocation of all tokens issued so far must cover the latest time that any member can have used.
         if let revocation = proposal.change(Revoke.self) {
             guard let latest = ledger.clock.latestIssueSeconds(at: context.now) else { return nil }
             proposal = proposal.revoking(
@@ -216,10 +220,10 @@ struct Proposals {
             case .majorityCannotWrite: .notWritten
             default: .notLeader
             }
-        if obstacle == .notWritten, case .member(let member) = offer.origin,
-            reports.direct[member]?.report.featureLevel ?? 0 < ProposalObstacle.completeSince
-        {
-            obstacle = .busy
+        if obstacle == .notWritten, case .member(let member) = offer.origin {
+            // An older member does not know this obstacle.
+            let featureLevel = reports.direct[member]?.report.featureLevel ?? 0
+            if featureLevel < ProposalObstacle.completeSince { obstacle = .busy }
         }
         reject(offer.requestID, offer.origin, obstacle, context, &effects)
     }
@@ -262,7 +266,9 @@ struct Proposals {
     }
 
     private mutating func cancelBatchTimer(_ effects: inout Effects) {
-        if exchange(&isBatchTimerSet, with: false) { effects.append(.setBatchTimer(nil)) }
+        guard isBatchTimerSet else { return }
+        isBatchTimerSet = false
+        effects.append(.setBatchTimer(nil))
     }
 
     private static func isDiskBusy(_ context: MemberContext) -> Bool {

@@ -18,6 +18,7 @@ extension FreshnessRule {
         let period: Int64 = validMilliseconds(freshness)
         // The signer chooses the expiry, so it is multiplied only after it is known to be near.
         guard let expiresAt, expiresAt <= (nowMilliseconds + period) / 1_000 else { return period }
-        return expiresAt <= nowMilliseconds / 1_000 ? 0 : expiresAt * 1_000 - nowMilliseconds
+        let hasExpired = expiresAt <= nowMilliseconds / 1_000
+        return hasExpired ? 0 : expiresAt * 1_000 - nowMilliseconds
     }
 }

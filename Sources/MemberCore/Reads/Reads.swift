@@ -7,11 +7,30 @@ import TrustStore
 /// Both use Raft's ReadIndex (thesis §6.4). All read barriers that arrive while a request is in flight share the next
 /// request. Freshness has its own requests, which barriers cannot crowd out.
 struct Reads {
+    /// A ReadIndex request for freshness that is due.
+    struct FreshnessRequest {
+        let id: UInt64
+        /// The current interval between two such requests.
+        let period: Duration
+    }
+
+    /// A ReadIndex request for barriers that is in flight.
+    private struct BarrierRequest {
+        let id: UInt64
+        let sentAt: MonotonicInstant
+    }
+
     private enum BarrierStage: Equatable {
         case queued
         /// The response to this request or to any later one confirms the barrier.
         case requested(UInt64)
+        /// The barrier ends when this member has applied the index.
         case confirmed(LogIndex)
+
+        var confirmedIndex: LogIndex? {
+            guard case .confirmed(let index) = self else { return nil }
+            return index
+        }
     }
 
     static let indexWaitsMax = 16_384
@@ -21,7 +40,7 @@ struct Reads {
 
     private var indexWaits = WaitList<LogIndex>(limit: indexWaitsMax)
     private var barriers = WaitList<BarrierStage>(limit: barriersMax)
-    private var barrierRequest: (id: UInt64, sentAt: MonotonicInstant)?
+    private var barrierRequest: BarrierRequest?
     private var tracker = FreshnessTracker()
     /// The latest instant at which the published state is known to have been up to date.
     private var confirmedAt: MonotonicInstant?
@@ -65,18 +84,18 @@ struct Reads {
     mutating func takeBarrierRequest(_ context: MemberContext) -> UInt64? {
         guard context.raft.leader != nil else { return nil }
         if let request = barrierRequest, context.now - request.sentAt < Self.requestTimeout { return nil }
-        guard barriers.waits.contains(where: { if case .confirmed = $0.value { false } else { true } }) else {
-            return nil
-        }
+        guard barriers.waits.contains(where: { $0.value.confirmedIndex == nil }) else { return nil }
         lastRequestID += 1
-        barriers.updateValues { [lastRequestID] in if $0 == .queued { $0 = .requested(lastRequestID) } }
-        barrierRequest = (lastRequestID, context.now)
-        return lastRequestID
+        let id = lastRequestID
+        barriers.updateValues { stage in
+            if stage == .queued { stage = .requested(id) }
+        }
+        barrierRequest = BarrierRequest(id: id, sentAt: context.now)
+        return id
     }
 
-    /// Returns the ID of the ReadIndex request to send for freshness and the current request interval, if one is due.
-    /// The response will confirm the state as of now.
-    mutating func takeFreshnessRequest(_ context: MemberContext) -> (id: UInt64, period: Duration)? {
+    /// Returns the request to send for freshness, if one is due. The response will confirm the state as of now.
+    mutating func takeFreshnessRequest(_ context: MemberContext) -> FreshnessRequest? {
         let period = Self.freshnessPeriod(
             bound: context.settings.maxStalenessMilliseconds, age: freshness(context).ageMilliseconds,
             isReplica: context.isReplica)
@@ -84,7 +103,7 @@ struct Reads {
         guard context.raft.leader != nil, !context.lifecycle.isQuarantined else { return nil }
         lastRequestID += 1
         tracker.asked(lastRequestID, at: context.now.nanoseconds)
-        return (lastRequestID, period)
+        return FreshnessRequest(id: lastRequestID, period: period)
     }
 
     /// Returns the interval between two freshness requests.
@@ -98,14 +117,19 @@ struct Reads {
     static func freshnessPeriod(bound: Int64, age: Int64?, isReplica: Bool) -> Duration {
         guard isReplica else { return .milliseconds(bound / 10) }
         let usual = min(.milliseconds(bound / 6), ReportSchedule.replicaPeriod)
-        guard let age, .milliseconds(age) * 2 <= usual * 5 else { return usual / 5 }
-        return usual
+        let hurried = usual / 5
+        guard let age else { return hurried }
+        // The state is older than two and a half periods.
+        let hasMissedTwoResponses = .milliseconds(age) * 2 > usual * 5
+        return hasMissedTwoResponses ? hurried : usual
     }
 
     mutating func confirmed(_ read: ConfirmedRead, _ context: MemberContext, _ effects: inout Effects) {
         _ = tracker.confirmed(read.id, at: read.index)
         if barrierRequest?.id == read.id { barrierRequest = nil }
-        barriers.updateValues { if case .requested(let id) = $0, id <= read.id { $0 = .confirmed(read.index) } }
+        barriers.updateValues { stage in
+            if case .requested(let id) = stage, id <= read.id { stage = .confirmed(read.index) }
+        }
         settleConfirmedReads(context, &effects)
     }
 
@@ -125,6 +149,7 @@ struct Reads {
         settleConfirmedReads(context, &effects)
     }
 
+    /// Confirms freshness and ends barriers for the ReadIndex responses whose index this member has applied.
     private mutating func settleConfirmedReads(_ context: MemberContext, _ effects: inout Effects) {
         let applied = context.appliedIndex
         if let proof = tracker.takeProof(applied: applied), !context.lifecycle.isQuarantined {
@@ -133,7 +158,10 @@ struct Reads {
             isAgeInDoubt = false
             effects.append(.confirmFreshness(instant))
         }
-        let ready = barriers.remove { if case .confirmed(let index) = $0.value { index <= applied } else { false } }
+        let ready = barriers.remove { barrier in
+            guard let index = barrier.value.confirmedIndex else { return false }
+            return index <= applied
+        }
         for wait in ready { effects.answer(wait.call, .applied(applied)) }
     }
 

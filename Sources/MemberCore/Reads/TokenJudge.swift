@@ -5,6 +5,7 @@ package enum TokenJudge {
     /// - Parameters:
     ///   - isTimeKnown: If false, `now` is an estimate, and only a verdict that is independent of the time is passed on.
     ///   - freshness: Called after the signature check, so that the time for that check counts against the bound.
+    ///   - mayVouch: Returns true if the member may accept a token with this freshness.
     ///   - wantKeys: Called with an external issuer that may have published a new key.
     package static func judge(
         _ token: Span<UInt8>, in view: TokenView, now: Int64, isTimeKnown: Bool, expecting: Expectation,
@@ -17,7 +18,7 @@ package enum TokenJudge {
         case .accepted(let verified):
             return (mayVouch(freshness) ? verdict : .rejected(.memberStale, verified), freshness)
         case .rejected(let reason, let verified) where !freshness.isFresh && !reason.isOfMember:
-            // This applies under either policy.
+            // The changes that a stale member has missed could reverse a rejection. This applies under either policy.
             let isFinal: Bool = FinalRejection.applies(
                 reason, to: token, verified: verified, in: view, expecting: expecting)
             return (isFinal ? verdict : .rejected(.memberStale, verified), freshness)

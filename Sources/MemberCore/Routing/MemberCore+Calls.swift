@@ -57,17 +57,18 @@ extension MemberCore {
             return effects.answer(request.call, result)
         }
         // The error for a missing feature level names the members that are behind, so a replica needs their reports.
-        guard !request.proposal.change.isKnown(at: context.state.featureLevel),
-            reports.waitForRelay(request.call, context)
-        else { return checkAndBegin(request) }
-        proposals.park(request)
-        requestRelay()
+        let lacksFeatureLevel = !request.proposal.change.isKnown(at: context.state.featureLevel)
+        if lacksFeatureLevel, reports.waitForRelay(request.call, context) {
+            proposals.park(request)
+            requestRelay()
+        } else {
+            checkAndBegin(request)
+        }
     }
 
     private func checkAndBegin(_ request: Proposals.Request) {
-        if let error = context.lifecycle.callError
-            ?? reports.table.featureLevelError(for: request.proposal.change, context)
-        {
+        guard admits(request.call) else { return }
+        if let error = reports.table.featureLevelError(for: request.proposal.change, context) {
             return effects.fail(request.call, error)
         }
         proposals.begin(request, ledger, context, &effects)

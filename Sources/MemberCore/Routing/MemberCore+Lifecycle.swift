@@ -55,7 +55,7 @@ extension MemberCore {
         effects.append(.setLifecycle(context.lifecycle))
         effects.logCritical("this member is out of service", ["reason": reason])
         failAllCalls(with: .halted(reason))
-        step(.transferLeadership(id: 0, to: nil))
+        step(.unawaitedTransfer(to: nil))
     }
 
     func endQuarantine() {

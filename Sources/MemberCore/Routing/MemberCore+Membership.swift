@@ -6,7 +6,7 @@ import TrustStore
 extension MemberCore {
     /// The members that a joining member receives as its bootstrap peers. It starts as a replica.
     package var peersForJoiner: Set<MemberID> {
-        Set(context.state.members.keys.filter { !context.isSparse || context.isVoter($0) })
+        Set(context.state.members.keys.filter { !context.isReplica($0) })
     }
 
     func membershipChanged() {

@@ -48,6 +48,7 @@ extension MemberCore {
         effects.append(.later(.retry))
     }
 
+    /// Handles a dial that found another peer's key at an address. That peer is then dialed there.
     func saw(_ publicKey: [UInt8], at address: String) {
         guard context.lifecycle.isRunning, let peer = discovery.peer(withKey: publicKey, context) else { return }
         if discovery.sawKey(of: peer.id, context) { peersChanged() }
@@ -81,11 +82,11 @@ extension MemberCore {
         case .proposalRejected(let id, let obstacle): proposals.rejected(id, obstacle, by: peer, &effects)
         case .transfer(let target):
             effects.logNotice("transferring leadership", ["asked_by": context.name(of: peer)])
-            step(.transferLeadership(id: 0, to: target))
+            step(.unawaitedTransfer(to: target))
         case .reached(let addresses): discovery.received(addresses: addresses, from: peer, &effects)
         case .rosterAsked:
-            effects.send(
-                .roster(discovery.roster(for: peer, isFresh: reads.freshness(context).isFresh, context)), to: peer)
+            let roster = discovery.roster(for: peer, isFresh: reads.freshness(context).isFresh, context)
+            effects.send(.roster(roster), to: peer)
         case .roster(let roster): discovery.received(roster, from: peer)
         case .status(let report): received(report, from: peer)
         case .connectivity(let connectivity): reports.received(connectivity, from: peer)

@@ -5,6 +5,7 @@ import TrustStore
 
 /// Routes the output of Raft, and publishes the state that results from it.
 extension MemberCore {
+    /// Passes one input to Raft, and hands each part of its output to the driver or to an owner.
     func step(_ input: RaftInput) {
         guard context.lifecycle.isRunning else { return }
         let output = raft.step(input)
@@ -41,8 +42,7 @@ extension MemberCore {
         case .configurationChanged: if context.isSparse { peersChanged() }
         case .stopped(let alarm): halt("the Raft log is inconsistent (\(alarm)); stop this member and replace it")
         case .steppedDown, .configurationCommitted, .truncated, .peerNeedsSnapshot, .snapshotInstalled, .compacted,
-            .recovered,
-            .ignoredMessage:
+            .recovered, .ignoredMessage:
             break
         }
     }

@@ -8,13 +8,14 @@ extension MemberCore {
         let received = ReceivedReport(report: report, at: context.now, wallClock: context.clocks.wallMilliseconds)
         // The first report reveals the peer's version. The peer may be waiting for the cluster's time, which this
         // member can send only now.
-        if reports.received(received, from: peer) { sendReport(to: [peer]) }
+        let wasUnreachable = reports.received(received, from: peer)
+        if wasUnreachable { sendReport(to: [peer]) }
         timekeeper.received(received, from: peer, context, &effects)
         integrity.received(lineageCounter: report.lineageCounter, from: peer, context, &effects)
-        let isLast = propagation.reported(
+        let isLastAwaitedReport = propagation.reported(
             report.appliedIndex, by: peer, at: context.now, time: clusterTime(at: context.now))
         // Each update iterates over all members, so the reports of hundreds of replicas share one.
-        if isLast || !context.isSparse || context.isVoter(peer) { updatePropagation() }
+        if isLastAwaitedReport || !context.isReplica(peer) { updatePropagation() }
         if let difference = integrity.compare(with: report, of: peer, context) { quarantine(difference) }
     }
 
@@ -39,14 +40,7 @@ extension MemberCore {
 
     func sendReport(to peers: [MemberID]) {
         guard !peers.isEmpty, context.lifecycle.isRunning else { return }
-        var report = PeerReport(
-            appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,
-            isLeader: context.raft.isLeader,
-            ageMilliseconds: reads.freshness(context).ageMilliseconds.map { UInt64(clamping: $0) },
-            wallClockMilliseconds: context.clocks.wallMilliseconds, version: context.setup.version,
-            featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineageCounter: integrity.ownLineage.counter,
-            digest: context.lifecycle.isQuarantined ? nil : machine.applied.digest,
-            clusterTimeMilliseconds: clusterTime(at: context.now))
+        var report = ownReport()
         guard let trouble = MemberTrouble(context, isRecovering: raft.isRecovering) else {
             return reports.send(report, to: peers, &effects)
         }
@@ -54,5 +48,17 @@ extension MemberCore {
             report.trouble = reports.table.understandsTrouble(peer, now: context.now) ? trouble : nil
             reports.send(report, to: [peer], &effects)
         }
+    }
+
+    /// Returns this member's report without its trouble, which not every peer can parse.
+    private func ownReport() -> PeerReport {
+        PeerReport(
+            appliedIndex: context.appliedIndex, commitIndex: context.raft.commitIndex, term: context.raft.term,
+            isLeader: context.raft.isLeader,
+            ageMilliseconds: reads.freshness(context).ageMilliseconds.map { UInt64(clamping: $0) },
+            wallClockMilliseconds: context.clocks.wallMilliseconds, version: context.setup.version,
+            featureLevel: UInt32(clamping: context.announcedFeatureLevel), lineageCounter: integrity.ownLineage.counter,
+            digest: context.lifecycle.isQuarantined ? nil : machine.applied.digest,
+            clusterTimeMilliseconds: clusterTime(at: context.now))
     }
 }

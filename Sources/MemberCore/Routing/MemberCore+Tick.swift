@@ -11,12 +11,7 @@ extension MemberCore {
         keepTime()
         for _ in 0..<ticks.ticksPerTurn { step(.tick) }
         expireCalls()
-        if slowChecks.admits(context.now) {
-            monitor.observe(
-                reads.freshness(context), isTimeKnown: timekeeper.clock.isKnown, reports.table, context, &effects)
-            effects.append(.checkConnections(lastReports: reports.table.direct.mapValues(\.at)))
-            for peer in detours.update(reports.table, context, &effects) { step(.connected(peer)) }
-        }
+        if slowChecks.admits(context.now) { checkPeers() }
         guard context.lifecycle.isRunning else { return }
         retry()
         sendDueReports()
@@ -35,12 +30,20 @@ extension MemberCore {
     }
 
     private func keepTime() {
-        if timekeeper.tick(isStarting: monitor.isCatchingUp, context, &effects) {
-            reads.doubtAge(&effects)
-        }
+        let mayHavePaused = timekeeper.tick(isStarting: monitor.isCatchingUp, context, &effects)
+        if mayHavePaused { reads.doubtAge(&effects) }
         effects.append(.setClusterTime(offset: timekeeper.clock.carriedOffset, isKnown: timekeeper.clock.isKnown))
         // A replica realigns its timer at every turn.
         if context.isReplica { ticks.schedule(time: clusterTime(at: context.now), context, &effects) }
+    }
+
+    /// Runs the checks whose cost grows with the number of members.
+    private func checkPeers() {
+        monitor.observe(
+            reads.freshness(context), isTimeKnown: timekeeper.clock.isKnown, reports.table, context, &effects)
+        effects.append(.checkConnections(lastReports: reports.table.direct.mapValues(\.at)))
+        let reroutedPeers = detours.update(reports.table, context, &effects)
+        for peer in reroutedPeers { step(.connected(peer)) }
     }
 
     private func expireCalls() {
@@ -56,7 +59,7 @@ extension MemberCore {
         let awaited: Set<MemberID> = uses.awaitedMembers(in: context.state, now: context.now)
         switch leadership.nextMembershipStep(raft.status, reports.table, keeping: awaited, context, &effects) {
         case .setVoters(let voters): step(proposals.proposeVoters(voters))
-        case .transferLeadership(let target): step(.transferLeadership(id: 0, to: target))
+        case .transferLeadership(let target): step(.unawaitedTransfer(to: target))
         case .remove(let member): memberToRemove = member
         case nil: break
         }
@@ -76,7 +79,8 @@ extension MemberCore {
         guard context.raft.leader != context.id else {
             return proposals.accept(encoded, from: .configuration, ledger, context, &effects)
         }
-        for peer in context.raft.leader.map({ [$0] }) ?? context.connectedPeers where !context.isVerifier(peer) {
+        let recipients = if let leader = context.raft.leader { [leader] } else { context.connectedPeers }
+        for peer in recipients where !context.isVerifier(peer) {
             effects.send(.proposal(encoded), to: peer)
         }
     }

@@ -9,7 +9,7 @@ extension MemberCore {
     /// - Returns: the changes that the caller must propose, because this member is the leader.
     package func handOverUses(at clocks: ClockReading) -> [NoteUse] {
         context.clocks = clocks
-        guard context.lifecycle.isRunning, let leader: MemberID = leaderForUses, let time: Int64 = secondsForUses else {
+        guard context.lifecycle.isRunning, let leader: MemberID = leaderForUses, let time: Int64 = clusterSeconds else {
             return []
         }
         let notes: [NoteUse] = uses.finalNotes(in: context.state, time: time)
@@ -23,7 +23,7 @@ extension MemberCore {
     package var unrecordedUses: [UsedCredential: UTCDay] { uses.unrecorded(in: context.state) }
 
     func reportUses() {
-        guard useSteps.admits(context.now), let time: Int64 = secondsForUses else { return }
+        guard useSteps.admits(context.now), let time: Int64 = clusterSeconds else { return }
         for output in uses.step(leader: leaderForUses, in: context.state, now: context.now, time: time) {
             switch output {
             case .send(let message, let peer): if understandsUses(peer) { effects.send(.use(message), to: peer) }
@@ -34,19 +34,21 @@ extension MemberCore {
     }
 
     func received(_ message: UseMessage, from peer: MemberID) {
-        if let time: Int64 = secondsForUses { uses.receive(message, from: peer, in: context.state, time: time) }
+        if let time: Int64 = clusterSeconds { uses.receive(message, from: peer, in: context.state, time: time) }
     }
 
-    private var secondsForUses: Int64? { clusterTime(at: context.now).map { $0 / 1_000 } }
+    private var clusterSeconds: Int64? { clusterTime(at: context.now).map { $0 / 1_000 } }
 
+    /// The leader, or nil if there is none or this member cannot send uses to it.
     private var leaderForUses: MemberID? {
-        context.raft.leader.flatMap { $0 == context.id || understandsUses($0) ? $0 : nil }
+        guard let leader = context.raft.leader, leader == context.id || understandsUses(leader) else { return nil }
+        return leader
     }
 
     /// An older member closes the connection when it receives an unknown frame. The cluster's feature level is not proof
     /// enough, because an operator can start an older binary by mistake.
     private func understandsUses(_ peer: MemberID) -> Bool {
-        context.connections[peer] == .bothWays
-            && Int64(reports.table.direct[peer]?.report.featureLevel ?? 0) >= Feature.useTracking.level
+        guard context.connections[peer] == .bothWays, let received = reports.table.direct[peer] else { return false }
+        return Int64(received.report.featureLevel) >= Feature.useTracking.level
     }
 }

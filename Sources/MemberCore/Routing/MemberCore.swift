@@ -66,7 +66,8 @@ package final class MemberCore {
         context.clocks = clocks
         route(input)
         // If a local caller waits for the committed entries, applying them is more urgent than the frames.
-        if needsFlush, committed.isEmpty || !proposals.hasCallers {
+        let isApplyingUrgent = !committed.isEmpty && proposals.hasCallers
+        if needsFlush, !isApplyingUrgent {
             needsFlush = false
             effects.append(.flush)
         }

@@ -25,17 +25,23 @@ struct StatusMonitor {
         _ freshness: Freshness, isTimeKnown: Bool, _ reports: ReportTable, _ context: MemberContext,
         _ effects: inout Effects
     ) {
-        var reason = context.lifecycle.haltReason ?? context.lifecycle.quarantineReason ?? context.storageTrouble
-        if !freshness.vouches {
-            reason = reason ?? "member_stale: this member cannot confirm that its state is up to date"
-        }
-        if !isTimeKnown { reason = reason ?? "clock_unsure: this member cannot determine the current time" }
+        let reason = Self.reasonNotReady(freshness, isTimeKnown: isTimeKnown, context)
         let facts = ClusterFacts(
             leader: context.raft.leader, term: context.raft.term, voters: context.raft.configuration.voters,
             members: names,
             online: Set(reports.reachableMembers(context) + [context.id]), unwatched: unwatched, isReady: reason == nil,
             reason: reason)
         for event in watch.observe(facts) { effects.append(.notify(event)) }
+    }
+
+    /// Returns the most serious reason why this member is not ready, or nil if it is ready.
+    private static func reasonNotReady(_ freshness: Freshness, isTimeKnown: Bool, _ context: MemberContext) -> String? {
+        if let reason = context.lifecycle.haltReason { return reason }
+        if let reason = context.lifecycle.quarantineReason { return reason }
+        if let reason = context.storageTrouble { return reason }
+        if !freshness.vouches { return "member_stale: this member cannot confirm that its state is up to date" }
+        if !isTimeKnown { return "clock_unsure: this member cannot determine the current time" }
+        return nil
     }
 
     /// Logs once a second how far a snapshot or the initial catch-up has progressed.

@@ -11,6 +11,12 @@ struct Departures {
         let since: MonotonicInstant
         var lastReportAt: MonotonicInstant
         var hasNothingLeft: Bool = false
+
+        func isAwaited(now: MonotonicInstant) -> Bool {
+            let isSilent = now - lastReportAt >= Departures.silenceMax
+            let isOverdue = now - since >= Departures.waitMax
+            return !hasNothingLeft && !isSilent && !isOverdue
+        }
     }
 
     /// A removal waits this long for a member that is offline, or whose version does not report when it leaves.
@@ -37,10 +43,6 @@ struct Departures {
         }
         departures = current
         reports = [:]
-        return Set(
-            current.filter { _, departure in
-                !departure.hasNothingLeft && now - departure.lastReportAt < Self.silenceMax
-                    && now - departure.since < Self.waitMax
-            }.keys)
+        return Set(current.filter { $0.value.isAwaited(now: now) }.keys)
     }
 }

@@ -35,6 +35,7 @@ package struct UseReporting {
     /// Nil until the current leader has received a report.
     private var lastReportAt: MonotonicInstant?
     private var lastProposalAt: MonotonicInstant
+    /// When this leader last sent `reportedAt` to other members.
     private var lastTimesAt: MonotonicInstant?
     /// True if a leaving member has reported uses since the last round began.
     private var hasUrgentUses: Bool = false
@@ -83,6 +84,8 @@ package struct UseReporting {
         }
     }
 
+    /// Call this periodically. It returns the messages and proposals that are due.
+    ///
     /// - Parameter leader: nil if there is none, or if this member cannot send to it now.
     package mutating func step(leader: MemberID?, in state: TrustState, now: MonotonicInstant, time: Int64) -> [Output]
     {
@@ -93,26 +96,37 @@ package struct UseReporting {
             departures = Departures()
         }
         guard state.tracksUse, let leader else { return [] }
-        let interval: Duration = .seconds(state.settings.useReportSeconds)
-        guard leader != own else {
-            reportedAt[own] = time
-            if round.isEmpty, now - lastProposalAt >= (hasUrgentUses ? Self.urgentInterval : interval) {
-                round = UseRound(pending.keys)
-                hasUrgentUses = false
-            }
-            let notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
-            if !notes.isEmpty { lastProposalAt = now }
-            return notes.map(Output.propose) + sendTimes(in: state, now: now)
+        if leader == own { return stepAsLeader(in: state, now: now, time: time) }
+        return stepAsFollower(of: leader, in: state, now: now, time: time)
+    }
+
+    private mutating func stepAsLeader(in state: TrustState, now: MonotonicInstant, time: Int64) -> [Output] {
+        reportedAt[own] = time
+        let interval: Duration = hasUrgentUses ? Self.urgentInterval : .seconds(state.settings.useReportSeconds)
+        if round.isEmpty, now - lastProposalAt >= interval {
+            round = UseRound(pending.keys)
+            hasUrgentUses = false
         }
-        let isLeaving: Bool = state.members[own]?.isLeaving == true
-        let isDue: Bool = round.isEmpty && (isLeaving || lastReportAt.map { now - $0 >= interval } ?? true)
-        if isDue {
+        let notes = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
+        if !notes.isEmpty { lastProposalAt = now }
+        return notes.map(Output.propose) + sendTimes(in: state, now: now)
+    }
+
+    private mutating func stepAsFollower(
+        of leader: MemberID, in state: TrustState, now: MonotonicInstant, time: Int64
+    ) -> [Output] {
+        let isLeaving = state.members[own]?.isLeaving == true
+        let interval: Duration = .seconds(state.settings.useReportSeconds)
+        let hasReportedRecently = if let lastReportAt { now - lastReportAt < interval } else { false }
+        let startsRound = round.isEmpty && (isLeaving || !hasReportedRecently)
+        if startsRound {
             round = UseRound(pending.keys)
             lastReportAt = now
         }
-        var notes: [NoteUse] = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
+        var notes = takeNotes(Self.credentialsPerStepMax, in: state, time: time)
         // An empty report from a leaving member tells the leader that it has nothing left.
-        if isDue, notes.isEmpty, !isLeaving || pending.isEmpty { notes = [NoteUse([], on: UTCDay(containing: time))] }
+        let maySendEmptyReport = !isLeaving || pending.isEmpty
+        if startsRound, notes.isEmpty, maySendEmptyReport { notes = [NoteUse([], on: UTCDay(containing: time))] }
         return notes.map { .send(.report($0), to: leader) }
     }
 
@@ -128,8 +142,9 @@ package struct UseReporting {
         var byDay: [UTCDay: [UsedCredential]] = [:]
         for _ in 0..<countMax {
             guard let credential: UsedCredential = round.next() else { break }
+            guard let usedOn = pending[credential] else { continue }
             // The cluster's time may have been set back since the use.
-            guard let day: UTCDay = pending[credential].map({ min($0, UTCDay(containing: time)) }) else { continue }
+            let day = min(usedOn, UTCDay(containing: time))
             if credential.isNews(on: day, in: state) {
                 byDay[day, default: []].append(credential)
             } else {
@@ -145,7 +160,8 @@ package struct UseReporting {
 
     /// The sender gets the times in return. All members get them when one that was missing or overdue reports.
     private mutating func noteReport(of sender: MemberRecord, in state: TrustState, time: Int64) {
-        let wasOverdue: Bool = reportedAt[sender.id].map { time - $0 > 2 * state.settings.useReportSeconds } ?? true
+        let overdueSeconds = 2 * state.settings.useReportSeconds
+        let wasOverdue = if let previous = reportedAt[sender.id] { time - previous > overdueSeconds } else { true }
         reportedAt[sender.id] = time
         awaitingTimes.formUnion(wasOverdue ? Array(reportedAt.keys) : [sender.id])
     }
@@ -153,7 +169,8 @@ package struct UseReporting {
     /// Verifiers do not serve the cluster's status, so they need no times. A large cluster sends them less often.
     private mutating func sendTimes(in state: TrustState, now: MonotonicInstant) -> [Output] {
         let pause: Duration = .milliseconds(10 * reportedAt.count)
-        guard !awaitingTimes.isEmpty, lastTimesAt.map({ now - $0 >= pause }) ?? true else { return [] }
+        guard !awaitingTimes.isEmpty else { return [] }
+        if let lastTimesAt, now - lastTimesAt < pause { return [] }
         forgetRemovedMembers(state)
         let receivers: [MemberID] = awaitingTimes.filter { $0 != own && state.members[$0]?.isVerifier == false }
             .sorted()

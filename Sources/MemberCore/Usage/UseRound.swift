@@ -9,14 +9,20 @@ struct UseRound {
     private var current: [UsedCredential] = []
 
     init(_ credentials: some Sequence<UsedCredential>) {
-        groups = Dictionary(grouping: credentials) { Int($0.kind.rawValue) << 8 | Int($0.id.utf8.first ?? 0) }
-            .sorted { $0.key < $1.key }.map(\.value)
+        let groupsByKey = Dictionary(grouping: credentials, by: Self.groupKey)
+        groups = groupsByKey.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    /// Orders credentials by their kind, and then by the first byte of their ID.
+    private static func groupKey(of credential: UsedCredential) -> Int {
+        let firstByte = credential.id.utf8.first ?? 0
+        return Int(credential.kind.rawValue) << 8 | Int(firstByte)
     }
 
     var isEmpty: Bool { current.isEmpty && groups.isEmpty }
 
     mutating func next() -> UsedCredential? {
-        if current.isEmpty { current = groups.popLast()?.sorted { $0.id < $1.id } ?? [] }
+        if current.isEmpty, let group = groups.popLast() { current = group.sorted { $0.id < $1.id } }
         return current.popLast()
     }
 }
