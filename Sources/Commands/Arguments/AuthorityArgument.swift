@@ -22,14 +22,16 @@ enum AuthorityArgument {
         -> String
     {
         let digits = TrustArgument.beginning(text)
-        let meant = authorities.filter { $0.name == text || digits.map($0.fingerprint.hasPrefix) ?? false }.map(
-            \.fingerprint)
-        guard meant.count <= 1 else {
-            throw .refused(
-                "this matches \(meant.count) trusted CAs; pass a longer fingerprint prefix: \(meant.map { String($0.prefix(12)) }.joined(separator: ", "))"
-            )
+        let matching = authorities.filter { authority in
+            if authority.name == text { return true }
+            guard let digits else { return false }
+            return authority.fingerprint.hasPrefix(digits)
         }
-        if let fingerprint = meant.first { return fingerprint }
+        guard matching.count <= 1 else {
+            let prefixes = TrustArgument.abbreviated(matching.map(\.fingerprint))
+            throw .refused("this matches \(matching.count) trusted CAs; pass a longer fingerprint prefix: \(prefixes)")
+        }
+        if let authority = matching.first { return authority.fingerprint }
         throw .refused(
             FingerprintText.hint(for: text)
                 ?? "no trusted CA matches \"\(Table.printable(text))\"; see `credence authority list`")

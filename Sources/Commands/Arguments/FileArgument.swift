@@ -6,7 +6,13 @@ import Notation
 /// Reads files named on the command line. They are parsed locally so that only the required part is sent. A private key
 /// in the same file as a certificate is never sent with it.
 package enum FileArgument {
-    package static let bytesMax = 1 << 20
+    package static let bytesMax: Int = 1 << 20
+
+    /// A private key, and the passphrase that decrypted it.
+    private struct DecryptedKey {
+        let key: PrivateKey
+        let passphrase: SecretBytes?
+    }
 
     /// Also reads pipes, such as a shell's `<(…)`.
     package static func read(_ path: String, bytesMax: Int = bytesMax) throws(CommandFailure) -> [UInt8] {
@@ -38,10 +44,11 @@ package enum FileArgument {
         let bytes = try read(path)
         let end = Array("-----END CERTIFICATE-----".utf8)
         let pieces = bytes.split(separator: end)
-        let bundle =
-            pieces.count > PEM.blocksMax
-            ? pieces.flatMap { (try? CertificateFile(Array($0) + end).certificates) ?? [] } : []
-        return bundle.isEmpty ? try certificates(in: bytes, from: path).certificates : bundle
+        if pieces.count > PEM.blocksMax {
+            let bundle = pieces.flatMap { (try? CertificateFile(Array($0) + end).certificates) ?? [] }
+            if !bundle.isEmpty { return bundle }
+        }
+        return try certificates(in: bytes, from: path).certificates
     }
 
     private static func certificates(in bytes: [UInt8], from path: String) throws(CommandFailure) -> CertificateFile {
@@ -73,8 +80,9 @@ package enum FileArgument {
     /// Returns the client certificate followed by the file's other certificates, in PEM format.
     package static func chain(_ path: String) throws(CommandFailure) -> String {
         let all = try certificates(path).certificates
-        let leaf = all.first { !$0.isAuthority } ?? all.first
-        return ([leaf].compactMap(\.self) + all.filter { $0 != leaf }).map(\.pem).joined()
+        guard let leaf = all.first(where: { !$0.isAuthority }) ?? all.first else { return "" }
+        let others = all.filter { $0 != leaf }
+        return ([leaf] + others).map(\.pem).joined()
     }
 
     package static func fingerprint(_ path: String) throws(CommandFailure) -> String {
@@ -99,46 +107,44 @@ package enum FileArgument {
     // MARK: - Keys and requests
 
     package static func key(_ path: String) throws(CommandFailure) -> PrivateKey {
-        try opened(
-            try read(path), of: path, given: nil,
-            otherwise: "decrypt it first: openssl pkey -in \(ShellWord.quoted(path)) -out FILE"
-        )
-        .key
+        let advice = "decrypt it first: openssl pkey -in \(ShellWord.quoted(path)) -out FILE"
+        return try decrypt(try read(path), of: path, passphrase: nil, advice: advice).key
     }
 
     /// - Parameter passphraseFile: The value of `--passphrase-file`. If nil, prompts when there is a terminal.
     static func key(in source: ImportSource, passphraseFile: String?) throws(CommandFailure) -> PrivateKey {
-        let given = try passphraseFile.map { (file) throws(CommandFailure) in try Passphrase.read(file) }
-        return try opened(source.bytes, of: source.name, given: given, otherwise: "pass --passphrase-file FILE").key
+        let passphrase = try passphraseFile.map { (file) throws(CommandFailure) in try Passphrase.read(file) }
+        return try decrypt(source.bytes, of: source.name, passphrase: passphrase, advice: "pass --passphrase-file FILE")
+            .key
     }
 
     /// Reads a certificate and its key from one file. Prompts for the passphrase at most once.
     static func identity(_ path: String) throws(CommandFailure) -> (certificates: CertificateFile, key: PrivateKey) {
         let bytes = try read(path)
-        let (key, passphrase) = try opened(
-            bytes, of: path, given: nil,
-            otherwise: "decrypt it first: openssl pkcs12 -in \(ShellWord.quoted(path)) -nodes -out FILE")
+        let decrypted = try decrypt(
+            bytes, of: path, passphrase: nil,
+            advice: "decrypt it first: openssl pkcs12 -in \(ShellWord.quoted(path)) -nodes -out FILE")
         do throws(CertificateFile.Flaw) {
-            return (try CertificateFile(bytes, passphrase: passphrase), key)
+            return (try CertificateFile(bytes, passphrase: decrypted.passphrase), decrypted.key)
         } catch {
             throw .refused("\(path): \(error)")
         }
     }
 
-    /// - Parameter otherwise: The advice in the error message if there is no terminal to prompt on.
-    private static func opened(
-        _ bytes: [UInt8], of path: String, given: SecretBytes?, otherwise: String
-    ) throws(CommandFailure) -> (key: PrivateKey, passphrase: SecretBytes?) {
+    /// - Parameter advice: The advice in the error message if there is no terminal to prompt on.
+    private static func decrypt(
+        _ bytes: [UInt8], of path: String, passphrase: SecretBytes?, advice: String
+    ) throws(CommandFailure) -> DecryptedKey {
         do throws(KeyFile.Flaw) {
             do throws(KeyFile.Flaw) {
-                return (try KeyFile.key(bytes, passphrase: given), given)
+                return DecryptedKey(key: try KeyFile.key(bytes, passphrase: passphrase), passphrase: passphrase)
             } catch .passphraseWanted where Terminal.isInteractive {
                 let typed = Terminal.readSecret(prompt: "Passphrase for \(path): ")
-                return (try KeyFile.key(bytes, passphrase: typed), typed)
+                return DecryptedKey(key: try KeyFile.key(bytes, passphrase: typed), passphrase: typed)
             }
         } catch .passphraseWanted {
             throw .refused(
-                "\(path): the key is encrypted, and there is no terminal to prompt for its passphrase; \(otherwise)")
+                "\(path): the key is encrypted, and there is no terminal to prompt for its passphrase; \(advice)")
         } catch {
             throw .refused("\(path): \(error)")
         }

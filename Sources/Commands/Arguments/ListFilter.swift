@@ -50,18 +50,15 @@ struct ListFilter {
         if let unusedFor {
             let days: Int64 = try Lifetime.days(unusedFor, option: "--unused-for")
             let status: Body<ClusterTimeFields> = try await connection.remote().clusterTime()
-            guard let now: Int64 = status.time else {
-                throw .refused(
-                    "this member cannot determine the cluster time; use another member, and run `credence doctor`")
-            }
+            guard let now = status.time else { throw Moment.unknownClusterTime }
             parameters.append(("unused_since", UTCDay(containing: now - days * UTCDay.seconds).description))
             warning = Self.missingReportsWarning(members: status.members, now: now)
         }
         let query: [String] = parameters.compactMap { name, value in
-            value.map { "\(name)=\(PercentEncoding.encode($0))" }
+            guard let value else { return nil }
+            return "\(name)=\(PercentEncoding.encode(value))"
         }
-        let filtered: String =
-            query.isEmpty ? target : target + (target.contains("?") ? "&" : "?") + query.joined(separator: "&")
+        let filtered = Self.appending(query, to: target)
         let list: [Row] = try await connection.remote().list(filtered, id: Body.name(of: id)) {
             (item) throws(CommandFailure) in
             // An older member ignores the parameters and returns every credential.
@@ -74,11 +71,19 @@ struct ListFilter {
         return list
     }
 
+    private static func appending(_ query: [String], to target: String) -> String {
+        guard !query.isEmpty else { return target }
+        let separator = target.contains("?") ? "&" : "?"
+        return target + separator + query.joined(separator: "&")
+    }
+
     /// Nil if every member has reported recently.
     static func missingReportsWarning(members: [Body<MemberUseReportFields>], now: Int64) -> String? {
-        let names: [String] = members.filter { member in
-            member.useReportedAt.map { now - $0 >= reportAgeSecondsMax } ?? true
-        }.map { Table.printable($0.name) }
+        let overdue = members.filter { member in
+            guard let reportedAt = member.useReportedAt else { return true }
+            return now - reportedAt >= reportAgeSecondsMax
+        }
+        let names = overdue.map { Table.printable($0.name) }
         guard !names.isEmpty else { return nil }
         return
             "WARNING: these members have not reported in the last hour, so credentials that they accepted may be listed as unused: \(names.joined(separator: ", "))"

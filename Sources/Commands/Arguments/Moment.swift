@@ -7,6 +7,9 @@ import Notation
 /// Parses a time on the command line into Unix seconds. The cluster timestamps tokens, so relative times use the
 /// cluster's time. With a local clock that is behind, `now` would miss the newest tokens.
 package enum Moment {
+    static let unknownClusterTime: CommandFailure = .refused(
+        "this member cannot determine the cluster time; use another member, and run `credence doctor`")
+
     /// For a date, returns the first second of the day.
     package static func start(of text: String, option: String, _ direction: TimeText.Direction, now: Int64)
         throws(CommandFailure) -> Int64
@@ -33,7 +36,8 @@ package enum Moment {
     static func issuedUntil(_ text: String, at connection: ConnectionOptions) async throws(CommandFailure) -> Int64 {
         let now = try await now(for: text, at: connection)
         let seconds = try passed(text, option: "--before", now: now)
-        return seconds == now && needsClock(text) ? now + 1 : seconds
+        let meansNow = seconds == now && needsClock(text)
+        return meansNow ? now + 1 : seconds
     }
 
     /// Returns the cluster's time if the meaning of `text` depends on it, and the local time otherwise.
@@ -43,9 +47,8 @@ package enum Moment {
         else {
             return WallClock.nowSeconds()
         }
-        guard let seconds = time.stringValue.flatMap({ RFC3339.seconds($0) }) else {
-            throw .refused(
-                "this member cannot determine the cluster time; use another member, and run `credence doctor`")
+        guard let timestamp = time.stringValue, let seconds = RFC3339.seconds(timestamp) else {
+            throw unknownClusterTime
         }
         return seconds
     }
@@ -62,6 +65,7 @@ package enum Moment {
 
     /// False for text that names one absolute second, and for text that is not a valid time.
     package static func needsClock(_ text: String) -> Bool {
+        // Relative text means different times at these two arbitrary clock readings. A date has a range of seconds.
         let meanings = [4_000_000_000, 8_000_000_000].compactMap { try? TimeText.seconds(text, now: $0, .past) }
         return meanings.first?.lowerBound != meanings.last?.upperBound
     }

@@ -24,7 +24,10 @@ package enum StreamArgument {
     }
 
     /// Whether something other than a regular file has this name.
-    package static func isSpecial(_ path: String) -> Bool { type(of: path).map { $0 != S_IFREG } ?? false }
+    package static func isSpecial(_ path: String) -> Bool {
+        guard let fileType = type(of: path) else { return false }
+        return fileType != S_IFREG
+    }
 
     /// Passes everything in the stream to `receive`, piece by piece. A named pipe waits for its writer.
     package static func read(_ path: String, receive: ([UInt8]) throws(CommandFailure) -> Void) throws(CommandFailure) {
@@ -59,6 +62,7 @@ package enum StreamArgument {
 
     package static func name(ofOutput path: String) -> String { path == "-" ? "standard output" : path }
 
+    /// Why the last system call failed.
     private static var reason: String { unsafe String(cString: strerror(errno)) }
 
     private static func type(of path: String) -> mode_t? {

@@ -5,7 +5,11 @@ import TrustStore
 enum TokenIDList {
     /// A line with a whole token is shorter, and gets a more specific error.
     static let lineCharactersMax: Int = 65_536
-    private static let columnNames: Set = ["id", "ids", "jti", "jtis", "tokenid", "tokenids", "xauthtokenid"]
+    /// One character away from the 22 or 43 characters of a standard ID.
+    private static let miscopiedLengths: Set<Int> = [21, 23, 42, 44]
+    /// A word of this length in a comment may be an ID.
+    private static let idLikeCharactersMin: Int = 20
+    private static let columnNames: Set<String> = ["id", "ids", "jti", "jtis", "tokenid", "tokenids", "xauthtokenid"]
 
     /// Returns the distinct IDs of a file with one ID per line.
     ///
@@ -13,18 +17,7 @@ enum TokenIDList {
     static func ids(in text: String, file: String, anyFormat: Bool) throws(CommandFailure) -> [String] {
         var ids: [String] = []
         var seen: Set<String> = []
-        // An array of all lines could be 32 times as large as the file.
-        let lines = sequence(state: text[...]) { rest -> Substring? in
-            guard !rest.isEmpty else { return nil }
-            var count: Int = 0
-            let line: Substring = rest.prefix { character in
-                defer { count += 1 }
-                return count <= lineCharactersMax && !character.isNewline
-            }
-            rest = rest[line.endIndex...].dropFirst()
-            return line
-        }
-        for (offset, line) in lines.enumerated() where !line.isEmpty {
+        for (offset, line) in lines(of: text).enumerated() where !line.isEmpty {
             guard line.utf8.count <= lineCharactersMax || line.count <= lineCharactersMax else {
                 throw .usage(
                     "line \(offset + 1) of \(file) is longer than \(lineCharactersMax) characters. Put each ID on its own line. No token was revoked."
@@ -32,7 +25,8 @@ enum TokenIDList {
             }
             let id = TokenIDText.unwrapped(String(line))
             if !TokenIDText.isStandard(id) {
-                if isLayout(line, anyFormat: anyFormat) || ids.isEmpty && isColumnName(id) { continue }
+                if isLayout(line, anyFormat: anyFormat) { continue }
+                if ids.isEmpty, isColumnName(id) { continue }
                 if let flaw = flaw(of: id, anyFormat: anyFormat) {
                     throw .usage("line \(offset + 1) of \(file) \(flaw) No token was revoked.")
                 }
@@ -49,6 +43,21 @@ enum TokenIDList {
         return id
     }
 
+    /// Produces lines on demand, because an array of them could be 32 times as large as the file. A line that is too long
+    /// is cut one character after the limit.
+    private static func lines(of text: String) -> some Sequence<Substring> {
+        sequence(state: text[...]) { rest -> Substring? in
+            guard !rest.isEmpty else { return nil }
+            var count = 0
+            let line = rest.prefix { character in
+                defer { count += 1 }
+                return count <= lineCharactersMax && !character.isNewline
+            }
+            rest = rest[line.endIndex...].dropFirst()
+            return line
+        }
+    }
+
     /// The description never repeats the text, which may be a secret.
     private static func flaw(of id: String, anyFormat: Bool) -> String? {
         if TokenIDText.isStandard(id) || APIKeyHash.parsing(id) != nil { return nil }
@@ -58,7 +67,8 @@ enum TokenIDList {
         if !APIKeyText.all(in: id).isEmpty {
             return "contains an API key. Pass its ID, or revoke it with `credence revoke`."
         }
-        let isOneWord = !id.isEmpty && id.utf8.allSatisfy { (0x21...0x7E).contains($0) && !",;|".utf8.contains($0) }
+        let visibleASCII = UInt8(ascii: "!")...UInt8(ascii: "~")
+        let isOneWord = !id.isEmpty && id.utf8.allSatisfy { visibleASCII.contains($0) && !",;|".utf8.contains($0) }
         if !isOneWord || TokenIDText.hasSurroundingText(id) {
             return "is not a single token ID. Remove titles, other columns and any other text."
         }
@@ -71,18 +81,22 @@ enum TokenIDList {
     /// Other systems use UUIDs, counters and similar IDs, which scripts revoke without a flag. A word without digits is
     /// more likely a title, and a text that is one character away from a standard length is more likely a copying error.
     private static func isLikelyForeignID(_ id: String) -> Bool {
-        guard id.contains(where: \.isNumber), ![21, 23, 42, 44].contains(id.utf8.count) else { return false }
+        guard id.contains(where: \.isNumber), !miscopiedLengths.contains(id.utf8.count) else { return false }
         // Markup that could not be removed stays at the edges.
-        return [id.first, id.last].allSatisfy { $0?.isLetter == true || $0?.isNumber == true }
-            && !id.contains { "\"'`*()".contains($0) }
+        let hasPlainEdges = [id.first, id.last].allSatisfy { $0?.isLetter == true || $0?.isNumber == true }
+        let hasMarkup = id.contains { "\"'`*()".contains($0) }
+        return hasPlainEdges && !hasMarkup
     }
 
+    /// Whether the line is blank, a rule, a code fence, a comment or a heading.
     private static func isLayout(_ line: Substring, anyFormat: Bool) -> Bool {
         let text = PlainText.trimmed(PlainText.visible(String(line)))
         if text.allSatisfy({ $0.isWhitespace || "-=+|:,;\"`[]".contains($0) }) { return true }
+        let isComment = text.drop { $0 == "#" }.first == " "
+        guard isComment, !anyFormat else { return false }
         // A comment or heading that contains an ID is rejected, because the user may expect that ID to be revoked.
         let words = text.split { !($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
-        return !anyFormat && text.drop { $0 == "#" }.first == " " && !words.contains { $0.count >= 20 }
+        return !words.contains { $0.count >= idLikeCharactersMin }
     }
 
     private static func isColumnName(_ text: String) -> Bool {

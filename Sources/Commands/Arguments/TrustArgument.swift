@@ -12,11 +12,11 @@ enum TrustArgument {
         let fingerprints = listed.filter { $0.type != "server" && $0.name == text }.map(\.fingerprint)
         guard fingerprints.count <= 1 else {
             throw .refused(
-                "\(fingerprints.count) certificates have this name; pass one of these fingerprints: \(fingerprints.map { String($0.prefix(12)) }.joined(separator: ", "))"
+                "\(fingerprints.count) certificates have this name; pass one of these fingerprints: \(abbreviated(fingerprints))"
             )
         }
         if let fingerprint = fingerprints.first {
-            try await checkIsNoOthers(text, than: fingerprint, remote)
+            try await requireUnambiguous(name: text, of: fingerprint, remote)
             return fingerprint
         }
         guard let digits = beginning(text) else {
@@ -25,16 +25,24 @@ enum TrustArgument {
                     ?? "no trusted certificate is named \"\(Table.printable(text))\"; see `credence trust list`"
             )
         }
-        if digits.count < certainDigitsMin {
-            let name = Table.printable(try await entry(beginningWith: digits, remote).name)
-            let notice = "no certificate is named \"\(digits)\", but the fingerprint of \"\(name)\" starts with it"
-            if Terminal.isInteractive {
-                try Terminal.confirm("\(notice). Use that certificate?")
-            } else {
-                Terminal.error(notice)
-            }
-        }
+        if digits.count < certainDigitsMin { try await confirmShortPrefix(digits, remote) }
         return digits
+    }
+
+    /// Lists fingerprints in a message, with as many digits as tables show.
+    static func abbreviated(_ fingerprints: [String]) -> String {
+        fingerprints.map { String($0.prefix(12)) }.joined(separator: ", ")
+    }
+
+    /// Reports which certificate has this prefix. On a terminal, it also prompts for confirmation.
+    private static func confirmShortPrefix(_ digits: String, _ remote: Remote) async throws(CommandFailure) {
+        let name = Table.printable(try await entry(beginningWith: digits, remote).name)
+        let notice = "no certificate is named \"\(digits)\", but the fingerprint of \"\(name)\" starts with it"
+        if Terminal.isInteractive {
+            try Terminal.confirm("\(notice). Use that certificate?")
+        } else {
+            Terminal.error(notice)
+        }
     }
 
     /// A list that includes all certificates with this name.
@@ -69,12 +77,14 @@ enum TrustArgument {
 
     /// Returns the digits if `text` can be a fingerprint prefix. `db-1` cannot.
     static func beginning(_ text: String) -> String? {
-        FingerprintText.digits(text).flatMap { $0.count < certainDigitsMin && text.contains("-") ? nil : $0 }
+        guard let digits = FingerprintText.digits(text) else { return nil }
+        let looksLikeName = digits.count < certainDigitsMin && text.contains("-")
+        return looksLikeName ? nil : digits
     }
 
     /// A client chooses its own common name, and could choose one that is a prefix of another certificate's
     /// fingerprint.
-    private static func checkIsNoOthers(_ name: String, than fingerprint: String, _ remote: Remote)
+    private static func requireUnambiguous(name: String, of fingerprint: String, _ remote: Remote)
         async throws(CommandFailure)
     {
         guard let digits = beginning(name), digits.count >= certainDigitsMin, !fingerprint.hasPrefix(digits),

@@ -12,11 +12,17 @@ enum UnknownRoleWarning {
     }
 
     static func lines(for scopes: [String], roleNames: [String]) -> [String] {
-        scopes.compactMap(RoleScope.name(in:)).filter { !roleNames.contains($0) }.map { name in
-            let similar: String? = roleNames.first { ScopeMistake.isNear(name.lowercased(), $0) }
-            return "WARNING: there is no role named \"\(Table.printable(name))\", so its scope grants nothing; "
-                + (similar.map { "did you mean \(Table.printable(RoleScope.of($0)))?" }
-                    ?? "create the role before the credentials that hold it")
+        let unknownNames = scopes.compactMap(RoleScope.name(in:)).filter { !roleNames.contains($0) }
+        return unknownNames.map { name in
+            "WARNING: there is no role named \"\(Table.printable(name))\", so its scope grants nothing; "
+                + advice(for: name, roleNames: roleNames)
         }
+    }
+
+    private static func advice(for name: String, roleNames: [String]) -> String {
+        guard let similar = roleNames.first(where: { ScopeMistake.isNear(name.lowercased(), $0) }) else {
+            return "create the role before the credentials that hold it"
+        }
+        return "did you mean \(Table.printable(RoleScope.of(similar)))?"
     }
 }
