@@ -14,15 +14,22 @@ enum AdminGrant {
         switch new.kind {
         case .roles, .certificates: return false
         case .authorities: return old.values["crl_overdue"] == "refuse" && new.values["crl_overdue"] != "refuse"
-        case .clients:
-            let before: [String] = old.texts("audiences")
-            let after: [String] = new.texts("audiences")
-            return !before.isEmpty && (after.isEmpty || !Set(after).isSubset(of: before))
-        case .issuers:
-            return issuerTrustFields.contains { old.values[$0] != new.values[$0] }
-                || !Set(new.texts("audiences")).isSubset(of: old.texts("audiences"))
-                || new.rules.contains { isAdministrative(rule: $0) && appliesToMore($0, old.rules, new.rules) }
+        case .clients: return allowsMoreAudiences(from: old.texts("audiences"), to: new.texts("audiences"))
+        case .issuers: return issuerAdmitsMore(changing: old, to: new)
         }
+    }
+
+    /// A client without a list of audiences is not limited by one.
+    private static func allowsMoreAudiences(from old: [String], to new: [String]) -> Bool {
+        guard !old.isEmpty else { return false }
+        return new.isEmpty || !Set(new).isSubset(of: old)
+    }
+
+    private static func issuerAdmitsMore(changing old: ConfigurationEntry, to new: ConfigurationEntry) -> Bool {
+        let changesTrust = issuerTrustFields.contains { old.values[$0] != new.values[$0] }
+        let addsAudience = !Set(new.texts("audiences")).isSubset(of: old.texts("audiences"))
+        if changesTrust || addsAudience { return true }
+        return new.rules.contains { isAdministrative(rule: $0) && appliesToMore($0, old.rules, new.rules) }
     }
 
     private static func isAdministrative(_ entry: ConfigurationEntry) -> Bool {
@@ -43,6 +50,7 @@ enum AdminGrant {
     /// A token whose first matching rule has projects is not an administrator, so the rules up to the last such one also matter.
     private static func appliesToMore(_ rule: JSON, _ old: [JSON], _ new: [JSON]) -> Bool {
         guard let position = old.firstIndex(of: rule) else { return true }
-        return old[..<position].lastIndex(where: limitsProjects).map { !new.starts(with: old[...$0]) } ?? false
+        guard let lastLimiting = old[..<position].lastIndex(where: limitsProjects) else { return false }
+        return !new.starts(with: old[...lastLimiting])
     }
 }

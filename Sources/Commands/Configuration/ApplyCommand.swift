@@ -3,6 +3,7 @@ import EventLoop
 import Intake
 import JOSE
 
+/// `credence apply`. It plans the changes that a file needs, lets a member rehearse them, and sends them in order.
 struct ApplyCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "apply", abstract: "Make the cluster's configuration match a file.",
@@ -39,7 +40,7 @@ struct ApplyCommand: Verb {
         }
         guard dryRun || !exitCode else { throw .usage("--exit-code requires --dry-run") }
         let text: String = PlainText.of(try FileArgument.read(file, bytesMax: ConfigurationReader.bytesMax))
-        let path: String = file == "-" ? "standard input" : file
+        let path = StreamArgument.name(ofInput: file)
         let wanted: TrustConfiguration
         do throws(ConfigurationProblems) { wanted = try ConfigurationReader.read(text) } catch {
             throw error.failure(in: path, status: .usage)
@@ -85,21 +86,27 @@ struct ApplyCommand: Verb {
                 )
             }
             results[index]["applied"] = true
-            for warning in (result["warnings"]?.texts ?? []) + [result["warning"]?.stringValue].compactMap(\.self) {
-                Terminal.error("Warning: \(change.entry?.label ?? "settings"): \(Table.printable(warning))")
+            showWarnings(in: result, of: change)
+            if let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue {
+                results[index]["id"] = .string(id)
+                results[index]["client_secret"] = .string(secret)
+                say(
+                    "Save the secret of the new \(change.entry?.label ?? "client") now. It is not shown again.\n    client_id: \(id)\n    client_secret: \(secret)"
+                )
             }
-            guard let id = result["client_id"]?.stringValue, let secret = result["client_secret"]?.stringValue else {
-                continue
-            }
-            results[index]["id"] = .string(id)
-            results[index]["client_secret"] = .string(secret)
-            say(
-                "Save the secret of the new \(change.entry?.label ?? "client") now. It is not shown again.\n    client_id: \(id)\n    client_secret: \(secret)"
-            )
         }
         say("Applied \(count).")
     }
 
+    private func showWarnings(in response: JSON, of change: PlannedChange) {
+        var warnings = response["warnings"]?.texts ?? []
+        if let warning = response["warning"]?.stringValue { warnings.append(warning) }
+        for warning in warnings {
+            Terminal.error("Warning: \(change.entry?.label ?? "settings"): \(Table.printable(warning))")
+        }
+    }
+
+    /// Prints text for a human reader. The formats JSON and YAML have only the final report.
     private func say(_ text: String) {
         if connection.format == .table { Terminal.out(text) }
     }

@@ -17,7 +17,8 @@ struct CallerAccess: Sendable {
     /// Whether the caller may be an administrator through this rule of the issuer.
     func depends(onRule rule: JSON, of issuer: ConfigurationEntry) -> Bool {
         guard depends(on: issuer), rule["scopes"]?.texts.contains("admin") == true else { return false }
-        return claims.map(ConfigurationRules.issuerRule(rule).matches) ?? true
+        guard let claims else { return true }
+        return ConfigurationRules.issuerRule(rule).matches(claims)
     }
 
     /// Whether the caller would no longer be an administrator after the update.
@@ -27,24 +28,30 @@ struct CallerAccess: Sendable {
         case .roles: return false
         case .clients: return old.texts("scopes").contains("admin") && !new.texts("scopes").contains("admin")
         case .authorities, .certificates: return old.values["restricted"] == false && new.values["restricted"] == true
-        case .issuers:
-            guard
-                ["audience_claim", "subject_claim"].allSatisfy({ old.text($0).isEmpty || old.text($0) == new.text($0) })
-            else { return true }
-            guard let claims else {
-                // The claims of the original token are not known, so the new configuration must not take anything away.
-                return !Set(old.texts("audiences")).isSubset(of: new.texts("audiences"))
-                    || old.rules.contains { depends(onRule: $0, of: old) && !new.rules.contains($0) }
-            }
-            let audience: JSON? = claims["aud"] ?? ClaimPath.find(new.text("audience_claim"), in: claims)
-            let audiences: [String] = audience?.stringValue.map { [$0] } ?? audience?.texts ?? []
-            if new.values["audiences"] != old.values["audiences"],
-                Set(audiences).isDisjoint(with: new.texts("audiences"))
-            {
-                return true
-            }
-            return Self.makesAdministrator(old.rules, of: claims) && !Self.makesAdministrator(new.rules, of: claims)
+        case .issuers: return isLost(changingIssuer: old, to: new)
         }
+    }
+
+    private func isLost(changingIssuer old: ConfigurationEntry, to new: ConfigurationEntry) -> Bool {
+        let replacesClaimName = ["audience_claim", "subject_claim"].contains { field in
+            !old.text(field).isEmpty && old.text(field) != new.text(field)
+        }
+        if replacesClaimName { return true }
+        guard let claims else {
+            // The claims of the original token are not known, so the new configuration must not take anything away.
+            let removesAudience = !Set(old.texts("audiences")).isSubset(of: new.texts("audiences"))
+            return removesAudience || old.rules.contains { depends(onRule: $0, of: old) && !new.rules.contains($0) }
+        }
+        let changesAudiences = new.values["audiences"] != old.values["audiences"]
+        let callerAudiences = Self.audiences(in: claims, fallbackClaim: new.text("audience_claim"))
+        if changesAudiences, callerAudiences.isDisjoint(with: new.texts("audiences")) { return true }
+        return Self.makesAdministrator(old.rules, of: claims) && !Self.makesAdministrator(new.rules, of: claims)
+    }
+
+    private static func audiences(in claims: JSONObject, fallbackClaim: String) -> Set<String> {
+        guard let claim = claims["aud"] ?? ClaimPath.find(fallbackClaim, in: claims) else { return [] }
+        if let audience = claim.stringValue { return [audience] }
+        return Set(claim.texts)
     }
 
     /// Whether the change might lock the caller out in a way that only a member can decide.
@@ -60,10 +67,13 @@ struct CallerAccess: Sendable {
             guard let before = old.values["keys"]?["keys"]?.arrayValue,
                 let after = new.values["keys"]?["keys"]?.arrayValue
             else { return ["keys", "keys_url", "discovery_url"].contains(where: differs) }
-            return !before.allSatisfy(after.contains)
+            let removesKey = !before.allSatisfy(after.contains)
+            return removesKey
         }
     }
 
+    /// Whether a trusted CA that gives the caller access now would no longer be needed.
+    ///
     /// - Parameter later: The sources after some changes.
     func stopsDependingOnAuthority(with later: JSON) -> Bool {
         !Set(sources["authorities"]?.texts ?? []).isSubset(of: later["authorities"]?.texts ?? [])

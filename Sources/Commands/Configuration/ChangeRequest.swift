@@ -24,9 +24,10 @@ struct ChangeRequest: Sendable {
         case .update(let old, let new): return [update(old, to: new)]
         case .remove(let entry): return [ChangeRequest(method: .delete, path: entry.path)]
         case .create(let entry):
+            guard !entry.rules.isEmpty else { return [creation(of: entry)] }
             var withoutRules: ConfigurationEntry = entry
             withoutRules.values["rules"] = .array([])
-            return [creation(of: entry)] + (entry.rules.isEmpty ? [] : [update(withoutRules, to: entry)])
+            return [creation(of: entry), update(withoutRules, to: entry)]
         }
     }
 
@@ -38,6 +39,7 @@ struct ChangeRequest: Sendable {
         return ChangeRequest(method: .post, path: entry.kind.path, body: body)
     }
 
+    /// Sends the fields that differ. For an issuer, some fields must be sent together.
     static func update(_ old: ConfigurationEntry, to new: ConfigurationEntry) -> ChangeRequest {
         var body = JSONObject(uniqueMembers: new.values.members.filter { old.values[$0.name] != $0.value })
         guard new.kind == .issuers else { return ChangeRequest(method: .patch, path: old.path, body: body) }
@@ -51,13 +53,14 @@ struct ChangeRequest: Sendable {
         } else if body["keys"] != nil {
             body["keys_url"] = nil
         }
-        if body["rules"] != nil { body["rules"] = .array(new.rules.map { sent($0, to: old) }) }
+        if body["rules"] != nil { body["rules"] = .array(new.rules.map { requestForm(of: $0, in: old) }) }
         return ChangeRequest(method: .patch, path: old.path, body: body)
     }
 
     /// An unchanged rule is sent as the cluster stores it. With its lists in another order it would count as changed, which ends sessions.
-    private static func sent(_ rule: JSON, to issuer: ConfigurationEntry) -> JSON {
-        let stored: JSON? = zip(issuer.rules, issuer.storedRules).first { $0.0 == rule }?.1
+    private static func requestForm(of rule: JSON, in issuer: ConfigurationEntry) -> JSON {
+        let unchanged = zip(issuer.rules, issuer.storedRules).first { canonical, _ in canonical == rule }
+        let stored = unchanged.map { _, stored in stored }
         var object: JSONObject = (stored ?? rule).objectValue ?? JSONObject()
         // Members before 0.4.0 reject the field.
         if object["audiences"] == .array([]) { object["audiences"] = nil }

@@ -5,10 +5,15 @@ import JOSE
 /// Carries out planned changes through the API.
 ///
 /// Before it changes a resource, it reads the resource again and compares it with what the plan was made from. The write then carries the ETag
-/// of that read, so the cluster rejects it if somebody else changed the resource in between.
+/// of that read, so the cluster rejects it if another caller changed the resource in between.
 struct ChangeSender {
     let remote: Remote
     let now: Int64
+
+    private struct TaggedResource {
+        let json: JSON
+        let entityTag: String
+    }
 
     private static let conflict: CommandFailure = .refused("somebody else changed it after the plan was made")
 
@@ -16,9 +21,10 @@ struct ChangeSender {
     func send(_ change: PlannedChange) async throws(CommandFailure) -> JSON {
         switch change {
         case .settings(let old, let new):
-            let (current, tag) = try await read(ConfigCommand.path)
-            guard old.members.allSatisfy({ current[$0.name] == $0.value }) else { throw Self.conflict }
-            return try await write(ChangeRequest(method: .patch, path: ConfigCommand.path, body: new), ifMatch: tag)
+            let current = try await read(ConfigCommand.path)
+            guard old.members.allSatisfy({ current.json[$0.name] == $0.value }) else { throw Self.conflict }
+            return try await write(
+                ChangeRequest(method: .patch, path: ConfigCommand.path, body: new), ifMatch: current.entityTag)
         case .create(let entry): return try await create(entry)
         case .update(let old, let new): return try await update(old, to: new)
         case .remove(let entry):
@@ -39,13 +45,13 @@ struct ChangeSender {
     }
 
     private func tag(ofUnchanged entry: ConfigurationEntry) async throws(CommandFailure) -> String {
-        let (resource, tag) = try await read(entry.path)
-        let current: ConfigurationEntry = ClusterConfiguration.entry(entry.kind, resource, now: now)
+        let resource = try await read(entry.path)
+        let current: ConfigurationEntry = ClusterConfiguration.entry(entry.kind, resource.json, now: now)
         guard current.values == entry.values, current.unmanagedReason == nil else { throw Self.conflict }
-        return tag
+        return resource.entityTag
     }
 
-    private func read(_ target: String) async throws(CommandFailure) -> (JSON, String) {
+    private func read(_ target: String) async throws(CommandFailure) -> TaggedResource {
         let request = ClientRequest(
             method: .get, target: target + "?consistency=linearizable", fields: [.userAgent: "credence"], body: .none)
         let response: ClientResponse = try await remote.send(request)
@@ -53,13 +59,16 @@ struct ChangeSender {
         guard let tag = response.fields[.eTag] else {
             throw .refused("the response has no ETag; upgrade the member, and check that no proxy removes the header")
         }
-        return (resource, tag)
+        return TaggedResource(json: resource, entityTag: tag)
     }
 
     private func write(_ request: ChangeRequest, ifMatch tag: String) async throws(CommandFailure) -> JSON {
         var fields: HTTPFields = [.userAgent: "credence", .ifMatch: tag]
-        if request.body != nil { fields[.contentType] = "application/json" }
-        let content: ClientRequest.Body = request.body.map { .bytes(JSON.object($0).encoded()) } ?? .none
+        var content = ClientRequest.Body.none
+        if let body = request.body {
+            fields[.contentType] = "application/json"
+            content = .bytes(JSON.object(body).encoded())
+        }
         let response: ClientResponse = try await remote.send(
             ClientRequest(method: request.method, target: request.path, fields: fields, body: content))
         guard response.status != .preconditionFailed else { throw Self.conflict }

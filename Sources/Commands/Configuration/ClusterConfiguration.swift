@@ -24,8 +24,8 @@ struct ClusterConfiguration: Sendable {
 
     /// The settings and entries that `exported` omits because only a later version can read them.
     var labelsOfLaterVersion: [String] {
-        let known: JSONObject = KnownConfiguration.settings(among: configuration.settings)
-        let settings: [String] = configuration.settings.names.filter { known[$0] == nil }
+        let readable = KnownConfiguration.settings(among: configuration.settings)
+        let settings: [String] = configuration.settings.names.filter { readable[$0] == nil }
         let entries: [ConfigurationEntry] = ResourceKind.allCases.flatMap { configuration[$0] }
         return settings.map { "setting \"\(Table.printable($0))\"" }
             + entries.filter { $0.unmanagedReason == .ofLaterVersion }.map(\.label)
@@ -38,22 +38,21 @@ struct ClusterConfiguration: Sendable {
         var entry = ConfigurationEntry(kind, .object(object))
         entry.formerFingerprints = resource["former_fingerprints"]?.texts ?? []
         entry.storedRules = resource["rules"]?.arrayValue ?? []
-        if resource["type"] == "server" {
-            entry.unmanagedReason = .ofMember
-        } else if resource["revoked"] == true {
-            entry.unmanagedReason = .revoked
-        } else if resource["renewable"] == true {
-            entry.unmanagedReason = .renewable
-        } else if kind == .certificates, resource["role"]?.stringValue != nil {
-            entry.unmanagedReason = .ofRole
-        } else if kind == .certificates, resource["role_id"]?.stringValue != nil {
-            entry.unmanagedReason = .ofRemovedRole
-        } else if let validity = entry.validity, validity.until < now {
-            entry.unmanagedReason = .expired
-        } else if !KnownConfiguration.includes(entry) {
-            entry.unmanagedReason = .ofLaterVersion
-        }
+        entry.unmanagedReason = unmanagedReason(of: entry, resource, now: now)
         return entry
+    }
+
+    private static func unmanagedReason(of entry: ConfigurationEntry, _ resource: JSON, now: Int64) -> UnmanagedReason?
+    {
+        if resource["type"] == "server" { return .ofMember }
+        if resource["revoked"] == true { return .revoked }
+        if resource["renewable"] == true { return .renewable }
+        if entry.kind == .certificates {
+            if resource["role"]?.stringValue != nil { return .ofRole }
+            if resource["role_id"]?.stringValue != nil { return .ofRemovedRole }
+        }
+        if let validity = entry.validity, validity.until < now { return .expired }
+        return KnownConfiguration.includes(entry) ? nil : .ofLaterVersion
     }
 }
 
@@ -69,13 +68,15 @@ extension ClusterConfiguration {
         for kind in ResourceKind.allCases {
             let resources: [JSON] = try await Self.list(kind, from: remote).arrayValue ?? []
             configuration.entries[kind] = resources.map { Self.entry(kind, $0, now: now) }
-            if kind == .certificates {
-                rolesWithUnmarkedCertificates = Set(
-                    resources.filter { $0["role_id"] == nil }.compactMap { $0["role"]?.stringValue })
-            }
-            guard kind == .authorities else { continue }
-            authoritiesWithImportedCRL = resources.filter { $0["crl"] != .null && $0["crl_url"] == .null }.compactMap {
-                $0["name"]?.stringValue
+            switch kind {
+            case .certificates:
+                let unmarked = resources.filter { $0["role_id"] == nil }
+                rolesWithUnmarkedCertificates = Set(unmarked.compactMap { $0["role"]?.stringValue })
+            case .authorities:
+                let withImportedCRL = resources.filter { $0["crl"] != .null && $0["crl_url"] == .null }
+                authoritiesWithImportedCRL = withImportedCRL.compactMap { $0["name"]?.stringValue }
+            case .roles, .issuers, .clients:
+                break
             }
         }
         let keys: [Body<KeyFields>] = try await remote.getAll("/1.0/keys", of: KeyFields.self)

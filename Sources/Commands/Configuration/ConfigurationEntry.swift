@@ -3,13 +3,19 @@ import JOSE
 
 /// One resource, as the file describes it or as the cluster has it.
 struct ConfigurationEntry: Sendable {
+    /// The first and the last second in which a certificate is valid.
+    struct Validity: Sendable {
+        let from: Int64
+        let until: Int64
+    }
+
     let kind: ResourceKind
     /// Every field of the kind, in canonical form.
     var values: JSONObject
     /// The key of the resource in the API: a name, a fingerprint or a client ID. It is empty for a client without an ID in the file.
     let id: String
-    /// The first and the last second in which the certificate is valid, if the entry has one.
-    let validity: (from: Int64, until: Int64)?
+    /// Nil if the entry has no certificate.
+    let validity: Validity?
     /// The line in the file, or 0 for an entry from the cluster.
     var line: Int = 0
     var fieldLines: [String: Int] = [:]
@@ -29,9 +35,14 @@ struct ConfigurationEntry: Sendable {
             values = kind.fields.canonical(.object(values))
         }
         self.values = values
-        let certificate: Certificate? = values["certificate"]?.stringValue.flatMap { try? Certificate(pem: $0) }
-        validity = certificate.map { ($0.notBeforeAt, $0.notAfterAt) }
-        id = certificate?.fingerprint ?? values[kind == .clients ? "client_id" : "name"]?.stringValue ?? ""
+        if let pem = values["certificate"]?.stringValue, let certificate = try? Certificate(pem: pem) {
+            validity = Validity(from: certificate.notBeforeAt, until: certificate.notAfterAt)
+            id = certificate.fingerprint
+        } else {
+            let idField = kind == .clients ? "client_id" : "name"
+            validity = nil
+            id = values[idField]?.stringValue ?? ""
+        }
     }
 
     var name: String { text("name") }
@@ -45,7 +56,7 @@ struct ConfigurationEntry: Sendable {
     func line(of field: String) -> Int { fieldLines[field] ?? line }
 }
 
-/// The raw value is the predicate of a sentence about the entry.
+/// Why `export` and `apply` skip an entry. The raw value is the predicate of a sentence about the entry.
 enum UnmanagedReason: String, Sendable {
     case ofMember = "belongs to a member"
     case revoked = "is revoked"

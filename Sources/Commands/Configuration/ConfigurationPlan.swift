@@ -27,7 +27,9 @@ struct ConfigurationPlan {
         }
         guard problems.isEmpty else { throw ConfigurationProblems(all: problems) }
         // A replacement exists before the resource that it replaces is removed.
-        changes += ResourceKind.removalOrder.flatMap { kind in removals.reversed().filter { $0.entry?.kind == kind } }
+        for kind in ResourceKind.removalOrder {
+            changes += removals.reversed().filter { $0.entry?.kind == kind }
+        }
     }
 
     /// Takes a member's prediction into account, and throws if the changes cannot all be made.
@@ -74,8 +76,8 @@ struct ConfigurationPlan {
         var new = JSONObject()
         for setting in file.settings.members where merged[setting.name] != setting.value {
             // A member that does not know a setting behaves as its default says.
-            let usual: JSON? = ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] }
-            if merged[setting.name] == nil, setting.value == usual { continue }
+            let defaultValue: JSON? = ClusterSetting(rawValue: setting.name).map { ClusterSettings()[$0] }
+            if merged[setting.name] == nil, setting.value == defaultValue { continue }
             old[setting.name] = merged[setting.name]
             new[setting.name] = setting.value
             merged[setting.name] = setting.value
@@ -96,7 +98,8 @@ struct ConfigurationPlan {
 
     private mutating func plan(_ wanted: [ConfigurationEntry], existing: [ConfigurationEntry]) {
         let matches: [Int?] = match(wanted, existing)
-        let renewing: Set<String> = Set(existing.filter { $0.unmanagedReason == .renewable }.map(\.name))
+        let renewingNames = Set(existing.filter { $0.unmanagedReason == .renewable }.map(\.name))
+        // The position of the entry that replaced each earlier certificate, by fingerprint.
         var successors: [String: Int] = [:]
         for (position, entry) in existing.enumerated() {
             for fingerprint in entry.formerFingerprints { successors[fingerprint] = position }
@@ -113,15 +116,20 @@ struct ConfigurationPlan {
             } else if let successor = successors[entry.id] {
                 matched.insert(successor)
                 notices.append("\(entry.label) is skipped, because its holder has replaced it; export the file again")
-            } else if renewing.contains(entry.name) {
+            } else if renewingNames.contains(entry.name) {
                 // The file may have a certificate that the entry has replaced, which must not be trusted again.
                 notices.append("\(entry.label) is skipped, because a certificate with that name renews itself")
             } else {
                 planCreation(of: entry, among: existing + wanted)
             }
         }
-        for (position, entry) in existing.enumerated()
-        where prunes && !matched.contains(position) && entry.unmanagedReason == nil {
+        if prunes { planRemovals(from: existing, keeping: matched) }
+    }
+
+    /// - Parameter matched: The positions in `existing` of the entries that the file lists.
+    private mutating func planRemovals(from existing: [ConfigurationEntry], keeping matched: Set<Int>) {
+        for (position, entry) in existing.enumerated() {
+            guard !matched.contains(position), entry.unmanagedReason == nil else { continue }
             if cluster.caller.depends(on: entry) {
                 notices.append("\(entry.label) is not removed, because your own access depends on it")
             } else if entry.kind == .roles, cluster.rolesWithUnmarkedCertificates.contains(entry.name) {
@@ -134,7 +142,7 @@ struct ConfigurationPlan {
             }
         }
         let orphans: Int = existing.count { $0.unmanagedReason == .ofRemovedRole }
-        if prunes, orphans > 0 {
+        if orphans > 0 {
             notices.append(
                 "the certificates that removed roles issued are still trusted (\(orphans) in total); remove them with `credence trust remove`"
             )
@@ -143,14 +151,21 @@ struct ConfigurationPlan {
 
     /// Returns the position in `existing` of each wanted entry.
     private mutating func match(_ wanted: [ConfigurationEntry], _ existing: [ConfigurationEntry]) -> [Int?] {
-        let positions: [String: Int] = Dictionary(existing.enumerated().map { ($1.id, $0) }, uniquingKeysWith: min)
+        let positions: [String: Int] = Dictionary(zip(existing.map(\.id), existing.indices), uniquingKeysWith: min)
         var matches: [Int?] = wanted.map { positions[$0.id] }
-        guard wanted.first?.kind == .clients else { return matches }
-        // Each cluster assigns its own client IDs, so a client whose ID is unknown here is found by its name.
+        if wanted.first?.kind == .clients { matchClientsByName(wanted, existing, completing: &matches) }
+        return matches
+    }
+
+    /// Each cluster assigns its own client IDs, so a client whose ID is unknown here is found by its name.
+    private mutating func matchClientsByName(
+        _ wanted: [ConfigurationEntry], _ existing: [ConfigurationEntry], completing matches: inout [Int?]
+    ) {
         let taken: Set<Int> = Set(matches.compactMap(\.self))
         var free: [String: [Int]] = Dictionary(grouping: existing.indices.filter { !taken.contains($0) }) {
             existing[$0].name
         }
+        // Clients may share a name, so those that agree in the most fields are paired first.
         for fields in [["scopes", "audiences", "exchange_from"], ["scopes"]] {
             for index in wanted.indices where matches[index] == nil {
                 let entry: ConfigurationEntry = wanted[index]
@@ -160,6 +175,7 @@ struct ConfigurationPlan {
                 if let twin { matches[index] = free[entry.name]?.remove(at: twin) }
             }
         }
+        // A remaining client is paired only if its name is unique on both sides.
         let unmatched: [Int] = wanted.indices.filter { matches[$0] == nil }
         let counts: [String: Int] = Dictionary(unmatched.map { (wanted[$0].name, 1) }, uniquingKeysWith: +)
         for index in unmatched {
@@ -173,15 +189,14 @@ struct ConfigurationPlan {
                 )
             }
         }
-        return matches
     }
 
     private mutating func planCreation(
         of entry: ConfigurationEntry, among others: @autoclosure () -> [ConfigurationEntry]
     ) {
-        if let validity = entry.validity, now > validity.until || now < validity.from {
-            return notices.append(
-                "\(entry.label) is skipped, because it \(now > validity.until ? "has expired" : "is not valid yet")")
+        if let validity = entry.validity {
+            if now > validity.until { return notices.append("\(entry.label) is skipped, because it has expired") }
+            if now < validity.from { return notices.append("\(entry.label) is skipped, because it is not valid yet") }
         }
         if entry.kind == .issuers {
             if let conflict = ReservedIssuerNames.conflict(of: entry.name) {
@@ -212,10 +227,7 @@ struct ConfigurationPlan {
                 "the field \(field.name) of \(old.label) cannot be changed; remove the \(old.kind.noun) first")
         }
         if cluster.caller.isLost(changing: old, to: new) {
-            report(
-                new.line,
-                "this change to \(old.label) would remove \(Self.ownAccess)"
-            )
+            report(new.line, "this change to \(old.label) would remove \(Self.ownAccess)")
         }
         changes.append(.update(old: old, new: new))
     }
@@ -258,7 +270,7 @@ struct ConfigurationPlan {
             guard !widening.isEmpty else { continue }
             let message: String =
                 "removing rule \(removed.name) of \(old.label) gives more access to tokens that also match a later rule: \(widening.joined(separator: ", "))"
-            // The file did not ask for a rule that stays only for the caller's sake, so it must not widen anybody's access.
+            // The file did not ask for a rule that stays only for the caller's sake, so it must not widen any token's access.
             if widening.allSatisfy(listed.contains) {
                 notices.append(message)
             } else {

@@ -12,7 +12,23 @@ struct ConfigurationReader {
     /// Limits the memory for a large file, and how far YAML aliases can expand a small one.
     static let valuesMax: Int = 4_000_000
 
+    /// A string counts as one more value for each block of this size.
+    private static let textBytesPerValue: Int = 256
+
+    /// One pair of a YAML mapping.
+    private struct Pair {
+        let name: String
+        let value: YAML
+    }
+
+    /// An entry or a rule, with the line of each of its fields.
+    private struct LocatedObject {
+        let json: JSON
+        let fieldLines: [String: Int]
+    }
+
     private var problems: [ConfigurationProblem] = []
+    /// Negative once the file has exceeded its limit.
     private var valuesLeft: Int
 
     /// The rest of the file is then skipped, because explaining millions of problems would take minutes.
@@ -41,9 +57,10 @@ struct ConfigurationReader {
 
     private mutating func configuration(_ root: YAML) -> TrustConfiguration {
         var result = TrustConfiguration()
-        for (name, node) in pairs(
-            root, "the file", names: ["version", "settings"] + ResourceKind.allCases.map(\.rawValue))
-        {
+        let sectionNames = ["version", "settings"] + ResourceKind.allCases.map(\.rawValue)
+        for section in pairs(root, "the file", names: sectionNames) {
+            let name = section.name
+            let node = section.value
             if let kind = ResourceKind(rawValue: name) {
                 let entries: [ConfigurationEntry] = elements(node, name).compactMap { entry(kind, $0) }
                 problems += ConfigurationRules.problems(of: entries)
@@ -59,38 +76,44 @@ struct ConfigurationReader {
 
     private mutating func readSettings(_ section: YAML, into result: inout TrustConfiguration) {
         guard !section.isNull else { return }
-        for (name, node) in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
-            let type: ResourceField.ValueType =
-                switch ClusterSetting(rawValue: name)?.bounds {
-                case .boolean: .boolean
-                case .words(let words): .choice(words)
-                case .issuer: .text
-                default: name.contains("_seconds") ? .seconds : .integer
-                }
+        for setting in pairs(section, "settings", names: ClusterSetting.allCases.map(\.rawValue)) {
+            let name = setting.name
+            let node = setting.value
             guard !node.isBlank else {
                 report(node, "\(name) has no value; set it, or remove the line to keep the current value")
                 continue
             }
-            result.settings[name] = value(node, name, type)
+            result.settings[name] = value(node, name, Self.type(ofSetting: name))
             result.settingLines[name] = node.place.line
         }
     }
 
+    private static func type(ofSetting name: String) -> ResourceField.ValueType {
+        switch ClusterSetting(rawValue: name)?.bounds {
+        case .boolean: .boolean
+        case .words(let words): .choice(words)
+        case .issuer: .text
+        default: name.contains("_seconds") ? .seconds : .integer
+        }
+    }
+
     private mutating func entry(_ kind: ResourceKind, _ node: YAML) -> ConfigurationEntry? {
-        guard let (object, lines) = object(node, "each \(kind.noun)", kind.fields) else { return nil }
-        var entry = ConfigurationEntry(kind, object)
+        guard let object = object(node, "each \(kind.noun)", kind.fields) else { return nil }
+        var entry = ConfigurationEntry(kind, object.json)
         entry.line = node.place.line
-        entry.fieldLines = lines
+        entry.fieldLines = object.fieldLines
         return entry
     }
 
     /// Returns nil after reporting a problem with any field.
-    private mutating func object(_ node: YAML, _ what: String, _ fields: [ResourceField]) -> (JSON, [String: Int])? {
+    private mutating func object(_ node: YAML, _ what: String, _ fields: [ResourceField]) -> LocatedObject? {
         guard !hasTooManyProblems else { return nil }
         let problemsBefore: Int = problems.count
         var object = JSONObject()
         var lines: [String: Int] = [:]
-        for (name, child) in pairs(node, what, names: fields.map(\.name)) {
+        for pair in pairs(node, what, names: fields.map(\.name)) {
+            let name = pair.name
+            let child = pair.value
             guard let field = fields.first(where: { $0.name == name }) else { continue }
             if child.isBlank, field.defaultGrantsMore {
                 report(child, "\(name) has no value, and its default can grant more access; set it, or remove the line")
@@ -104,7 +127,8 @@ struct ConfigurationReader {
         for field in fields where field.defaultValue == nil && lines[field.name] == nil {
             report(node, "\(what) needs the field \(field.name)")
         }
-        return problems.count == problemsBefore ? (.object(object), lines) : nil
+        guard problems.count == problemsBefore else { return nil }
+        return LocatedObject(json: .object(object), fieldLines: lines)
     }
 
     private mutating func value(_ node: YAML, _ name: String, _ type: ResourceField.ValueType) -> JSON? {
@@ -144,45 +168,54 @@ struct ConfigurationReader {
             }
             return .string(choice)
         case .certificate, .certificateBundle:
-            guard !text.contains("PRIVATE KEY-----") else {
-                throw .usage("\(name) contains a private key; remove it, because this file must not contain secrets")
-            }
-            let certificates: [Certificate]
-            do throws(CertificateFile.Flaw) {
-                certificates = try CertificateFile(sent: text).certificates
-            } catch {
-                throw .usage("\(name) must be a certificate in PEM format: \(error)")
-            }
-            guard type == .certificateBundle || certificates.count == 1 else {
-                throw .usage("\(name) must contain exactly one certificate")
-            }
-            return .string(certificates.map { PEM.encode(label: "CERTIFICATE", $0.der) }.joined())
+            return .string(try canonicalPEM(text, name, allowsSeveral: type == .certificateBundle))
         default: return .string(text)
         }
+    }
+
+    private static func canonicalPEM(_ text: String, _ name: String, allowsSeveral: Bool) throws(CommandFailure)
+        -> String
+    {
+        guard !text.contains("PRIVATE KEY-----") else {
+            throw .usage("\(name) contains a private key; remove it, because this file must not contain secrets")
+        }
+        let certificates: [Certificate]
+        do throws(CertificateFile.Flaw) {
+            certificates = try CertificateFile(sent: text).certificates
+        } catch {
+            throw .usage("\(name) must be a certificate in PEM format: \(error)")
+        }
+        guard allowsSeveral || certificates.count == 1 else {
+            throw .usage("\(name) must contain exactly one certificate")
+        }
+        return certificates.map { PEM.encode(label: "CERTIFICATE", $0.der) }.joined()
     }
 
     private mutating func rules(_ list: YAML) -> JSON {
         var rules: [JSON] = []
         var names: Set<String> = []
         for node in elements(list, "rules") {
-            guard let (rule, lines) = object(node, "each rule", ResourceKind.ruleFields) else { continue }
-            if !names.insert(rule["name"]?.stringValue ?? "").inserted {
+            guard let rule = object(node, "each rule", ResourceKind.ruleFields) else { continue }
+            if !names.insert(rule.json["name"]?.stringValue ?? "").inserted {
                 report(node, "an earlier rule has the same name")
             }
-            if let flaw = ConfigurationRules.flaw(inRule: rule) {
-                problems.append(ConfigurationProblem(line: lines[flaw.field] ?? node.place.line, message: flaw.message))
+            if let flaw = ConfigurationRules.flaw(inRule: rule.json) {
+                let line = rule.fieldLines[flaw.field] ?? node.place.line
+                problems.append(ConfigurationProblem(line: line, message: flaw.message))
             }
-            rules.append(rule)
+            rules.append(rule.json)
         }
         return .array(rules)
     }
 
     private mutating func publicKeys(_ node: YAML) -> JSON? {
         do throws(PublicKeyFile.Flaw) {
-            let file: PublicKeyFile =
-                if let text = node.text { try PublicKeyFile(Array(text.utf8)) } else {
-                    try PublicKeyFile(untyped(node))
-                }
+            let file: PublicKeyFile
+            if let text = node.text {
+                file = try PublicKeyFile(Array(text.utf8))
+            } else {
+                file = try PublicKeyFile(untyped(node))
+            }
             if let reason = file.leftOut.first { report(node, "keys cannot be used: \(Table.printable(reason))") }
             return file.json
         } catch {
@@ -212,7 +245,7 @@ struct ConfigurationReader {
             report(node, "\(Table.printable(name)) must be a string; put quotes around a value that starts with [ or {")
             return nil
         }
-        valuesLeft -= text.utf8.count / 256
+        valuesLeft -= text.utf8.count / Self.textBytesPerValue
         guard valuesLeft >= 0 else { return nil }
         if text.unicodeScalars.contains("\u{FFFD}") {
             report(node, "the value is not valid UTF-8; save the file as UTF-8")
@@ -222,8 +255,13 @@ struct ConfigurationReader {
 
     /// A single string is read as a list with one element.
     private mutating func texts(_ node: YAML, _ name: String) -> JSON {
-        let nodes: [YAML] = node.text == nil || node.isNull ? elements(node, name) : [node]
-        return .strings(nodes.compactMap { hasTooManyProblems ? nil : text($0, name) })
+        var nodes = [node]
+        if node.text == nil || node.isNull { nodes = elements(node, name) }
+        var strings: [String] = []
+        for element in nodes where !hasTooManyProblems {
+            if let string = text(element, name) { strings.append(string) }
+        }
+        return .strings(strings)
     }
 
     private mutating func elements(_ node: YAML, _ name: String) -> [YAML] {
@@ -236,7 +274,7 @@ struct ConfigurationReader {
     }
 
     /// - Parameter names: The allowed keys, or nil if any key is allowed.
-    private mutating func pairs(_ node: YAML, _ what: String, names: [String]?) -> [(name: String, value: YAML)] {
+    private mutating func pairs(_ node: YAML, _ what: String, names: [String]?) -> [Pair] {
         guard case .mapping(let pairs) = node.content else {
             report(node, "\(what) must consist of NAME: VALUE pairs, with a space after the colon")
             return []
@@ -244,9 +282,10 @@ struct ConfigurationReader {
         valuesLeft -= pairs.count
         guard valuesLeft >= 0 else { return [] }
         var seen: Set<String> = []
-        var merged: [(name: String, value: YAML)] = []
-        let own: [(name: String, value: YAML)] = pairs.compactMap { pair in
-            guard !hasTooManyProblems, let name = text(pair.key, "a field name") else { return nil }
+        var merged: [Pair] = []
+        var own: [Pair] = []
+        for pair in pairs {
+            guard !hasTooManyProblems, let name = text(pair.key, "a field name") else { continue }
             if let names, !names.contains(name), !pair.key.isMergeKey {
                 report(pair.key, Self.explanation(ofUnknown: name, among: names))
             } else if !seen.insert(name).inserted {
@@ -254,16 +293,15 @@ struct ConfigurationReader {
             } else if pair.key.isMergeKey {
                 merged = mergedPairs(pair.value, names: names)
             } else {
-                return (name, pair.value)
+                own.append(Pair(name: name, value: pair.value))
             }
-            return nil
         }
         // A mapping's own keys take precedence over merged ones, and an earlier merged mapping over a later one.
         return own + merged.filter { seen.insert($0.name).inserted }
     }
 
     /// - Parameter node: The value of a merge key, which is a mapping or a list of mappings.
-    private mutating func mergedPairs(_ node: YAML, names: [String]?) -> [(name: String, value: YAML)] {
+    private mutating func mergedPairs(_ node: YAML, names: [String]?) -> [Pair] {
         let sources: [YAML] = if case .sequence = node.content { elements(node, "<<") } else { [node] }
         return sources.flatMap { pairs($0, "the value of <<", names: names) }
     }

@@ -5,6 +5,7 @@ import TrustStore
 
 /// Checks the entries of a file with the rules that the cluster applies, so that an invalid entry stops `apply` before its first change.
 enum ConfigurationRules {
+    /// A problem with one field of an entry.
     struct Flaw: Error {
         let field: String
         let message: String
@@ -70,19 +71,24 @@ enum ConfigurationRules {
         case .roles: try checkRole(entry)
         case .issuers: try checkIssuer(entry)
         case .authorities, .certificates: try checkCertificate(entry)
-        case .clients:
-            let anyID: String = OAuthClientID.of(
-                random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
-            try require(
-                entry.id.isEmpty || OAuthClientID.isValid(entry.id), "client_id",
-                "must be omitted, or be an ID that a cluster assigned")
-            try checkScopes(entry.texts("scopes"), "scopes")
-            for field in ["audiences", "exchange_from"] { try checkPatterns(entry.texts(field), field) }
-            try check(ChangeOAuthClient(id: anyID, name: entry.name, scopes: entry.texts("scopes")))
+        case .clients: try checkClient(entry)
         }
     }
 
+    private static func checkClient(_ entry: ConfigurationEntry) throws(Flaw) {
+        // The entry may have no ID yet, but the check of a change needs a valid one.
+        let placeholderID: String = OAuthClientID.of(
+            random: String(repeating: "0", count: 2 * OAuthClientID.randomByteCount))
+        try require(
+            entry.id.isEmpty || OAuthClientID.isValid(entry.id), "client_id",
+            "must be omitted, or be an ID that a cluster assigned")
+        try checkScopes(entry.texts("scopes"), "scopes")
+        for field in ["audiences", "exchange_from"] { try checkPatterns(entry.texts(field), field) }
+        try check(ChangeOAuthClient(id: placeholderID, name: entry.name, scopes: entry.texts("scopes")))
+    }
+
     private static func checkRole(_ entry: ConfigurationEntry) throws(Flaw) {
+        // This change has only a name, so it checks just that.
         try check(RemoveRole(name: entry.name))
         let allow: [RolePermission] = entry.texts("allow").compactMap(RolePermission.init)
         try require(

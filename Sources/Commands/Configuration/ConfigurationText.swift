@@ -23,19 +23,22 @@ enum ConfigurationText {
     static func withoutDefaults(_ values: JSONObject, _ fields: [ResourceField]) -> JSON {
         var shown = JSONObject()
         for field in fields where values[field.name] != field.defaultValue {
-            let rules: [JSONObject]? =
-                field.type == .rules ? values[field.name]?.arrayValue?.compactMap(\.objectValue) : nil
-            shown[field.name] =
-                rules.map { .array($0.map { withoutDefaults($0, ResourceKind.ruleFields) }) } ?? values[field.name]
+            if field.type == .rules, let rules = values[field.name]?.arrayValue?.compactMap(\.objectValue) {
+                shown[field.name] = .array(rules.map { withoutDefaults($0, ResourceKind.ruleFields) })
+            } else {
+                shown[field.name] = values[field.name]
+            }
         }
         return .object(shown)
     }
 
     /// Clients may share a name. Their scopes decide before their IDs, which differ from cluster to cluster.
-    private static func precedes(_ one: ConfigurationEntry, _ other: ConfigurationEntry) -> Bool {
-        if one.name != other.name { return one.name < other.name }
-        let (scopes, otherScopes): ([String], [String]) = (one.texts("scopes"), other.texts("scopes"))
-        return scopes == otherScopes ? one.id < other.id : scopes.lexicographicallyPrecedes(otherScopes)
+    private static func precedes(_ first: ConfigurationEntry, _ second: ConfigurationEntry) -> Bool {
+        if first.name != second.name { return first.name < second.name }
+        let firstScopes = first.texts("scopes")
+        let secondScopes = second.texts("scopes")
+        if firstScopes != secondScopes { return firstScopes.lexicographicallyPrecedes(secondScopes) }
+        return first.id < second.id
     }
 
     private static func lines(_ name: String, _ value: JSON) -> [String] {
@@ -43,10 +46,7 @@ enum ConfigurationText {
         switch value {
         case .object(let object) where !object.isEmpty: return [key] + lines(object).map { "  " + $0 }
         case .array(let elements) where elements.contains(where: { $0.objectValue != nil }):
-            return [key]
-                + elements.flatMap {
-                    lines($0.objectValue ?? JSONObject()).enumerated().map { ($0 == 0 ? "  - " : "    ") + $1 }
-                }
+            return [key] + elements.flatMap(listItemLines)
         case .string(let text) where (name == "certificate" || name == "ca") && text.hasPrefix("-----BEGIN"):
             return [key + " |"] + text.split(separator: "\n").map { "  " + $0 }
         default: return [key + " " + inline(value)]
@@ -54,6 +54,13 @@ enum ConfigurationText {
     }
 
     private static func lines(_ object: JSONObject) -> [String] { object.members.flatMap { lines($0.name, $0.value) } }
+
+    private static func listItemLines(_ item: JSON) -> [String] {
+        lines(item.objectValue ?? JSONObject()).enumerated().map { position, line in
+            let indentation = position == 0 ? "  - " : "    "
+            return indentation + line
+        }
+    }
 
     /// A value on one line.
     static func inline(_ value: JSON) -> String {

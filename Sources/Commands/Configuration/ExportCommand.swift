@@ -2,6 +2,7 @@ import ArgumentParser
 import EventLoop
 import JOSE
 
+/// `credence export`.
 struct ExportCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "export", abstract: "Print the cluster's configuration as a file for `credence apply`.",
@@ -21,9 +22,15 @@ struct ExportCommand: Verb {
         }
         let cluster = try await ClusterConfiguration(
             reading: try connection.remote(), now: WallClock.nowSeconds())
-        Terminal.out(
-            connection.format == .json
-                ? ConfigurationText.json(cluster.exported).encodedString : ConfigurationText.yaml(cluster.exported))
+        if connection.format == .json {
+            Terminal.out(ConfigurationText.json(cluster.exported).encodedString)
+        } else {
+            Terminal.out(ConfigurationText.yaml(cluster.exported))
+        }
+        reportOmissions(from: cluster)
+    }
+
+    private func reportOmissions(from cluster: ClusterConfiguration) {
         let omitted: [String] = (cluster.configuration[.authorities] + cluster.configuration[.certificates])
             .compactMap(\.unmanagedReason).filter { $0 != .ofMember && $0 != .ofLaterVersion }.map(\.rawValue)
         for (reason, all) in Dictionary(grouping: omitted, by: \.self).sorted(by: { $0.key < $1.key }) {

@@ -12,13 +12,14 @@ enum KnownConfiguration {
         for field in entry.kind.fields {
             if case .choice(let choices) = field.type, !choices.contains(entry.text(field.name)) { return false }
         }
-        return entry.texts("allow").allSatisfy { RolePermission(rawValue: $0) != nil }
-            && entry.rules.allSatisfy { $0["version"]?.integerValue ?? 0 <= IssuerRule.newestVersion }
+        let knowsPermissions = entry.texts("allow").allSatisfy { RolePermission(rawValue: $0) != nil }
+        let knowsRules = entry.rules.allSatisfy { ($0["version"]?.integerValue ?? 0) <= IssuerRule.newestVersion }
+        return knowsPermissions && knowsRules
     }
 
     private static func includes(_ setting: JSONObject.Member) -> Bool {
-        guard let known = ClusterSetting(rawValue: setting.name) else { return false }
-        guard case .words(let words) = known.bounds else { return true }
+        guard let definition = ClusterSetting(rawValue: setting.name) else { return false }
+        guard case .words(let words) = definition.bounds else { return true }
         return words.contains(setting.value.stringValue ?? "")
     }
 }

@@ -20,11 +20,18 @@ enum PlanRehearsal {
         case locksCallerOut
     }
 
+    /// One request of the rehearsal.
+    private struct Step {
+        /// The position of its change in the plan.
+        let change: Int
+        let request: ChangeRequest
+    }
+
     static let path: String = "/1.0/rehearsals"
 
     init(of changes: [PlannedChange], at remote: Remote) async throws(CommandFailure) {
-        let steps: [(change: Int, request: ChangeRequest)] = changes.enumerated().flatMap { position, change in
-            ChangeRequest.all(for: change).map { (change: position, request: $0) }
+        let steps: [Step] = changes.enumerated().flatMap { position, change in
+            ChangeRequest.all(for: change).map { Step(change: position, request: $0) }
         }
         // A member closes the connection on a long body that it does not expect, so an empty rehearsal comes first.
         let probe: ClientResponse = try await Self.send(Self.body([]), to: remote)
@@ -38,17 +45,29 @@ enum PlanRehearsal {
         } else {
             let result: Body<RehearsalFields> = try remote.metadata(of: try await Self.send(body, to: remote))
                 .decoded(as: RehearsalFields.self)
-            var found: [(step: Int64, outcome: Outcome)] = result.failures.map {
-                ($0.step, $0.certificateRevoked ? .trustsRevokedCertificate : .fails(Table.printable($0.error)))
-            }
-            if let step = result.lockoutStep { found.append((step, .locksCallerOut)) }
-            var outcomes: [Int: Outcome] = [:]
-            for (step, outcome) in found.reversed() {
-                guard steps.indices.contains(Int(step)) else { throw .refused("the member reported an unknown step") }
-                outcomes[steps[Int(step)].change] = outcome
-            }
-            self = .done(outcomes: outcomes, sources: result.authSources?.json, loss: result.ends.map(LossPreview.init))
+            self = .done(
+                outcomes: try Self.outcomes(in: result, of: steps), sources: result.authSources?.json,
+                loss: result.ends.map(LossPreview.init))
         }
+    }
+
+    /// A change has the outcome of its first failure. A lockout counts only for a change without a failure.
+    private static func outcomes(in result: Body<RehearsalFields>, of steps: [Step]) throws(CommandFailure) -> [Int:
+        Outcome]
+    {
+        var outcomes: [Int: Outcome] = [:]
+        func record(_ outcome: Outcome, ofStep step: Int64) throws(CommandFailure) {
+            guard steps.indices.contains(Int(step)) else { throw .refused("the member reported an unknown step") }
+            let change = steps[Int(step)].change
+            if outcomes[change] == nil { outcomes[change] = outcome }
+        }
+        for failure in result.failures {
+            let outcome: Outcome =
+                failure.certificateRevoked ? .trustsRevokedCertificate : .fails(Table.printable(failure.error))
+            try record(outcome, ofStep: failure.step)
+        }
+        if let step = result.lockoutStep { try record(.locksCallerOut, ofStep: step) }
+        return outcomes
     }
 
     private static func body(_ requests: [ChangeRequest]) -> [UInt8] {

@@ -58,61 +58,71 @@ enum PlannedChange: Sendable {
         }
     }
 
+    /// The title, followed by one line for each difference.
     var text: String {
-        func shown(_ value: JSON, _ field: String) -> String {
-            if field == "certificate", let entry { return "SHA-256 \(entry.id)" }
-            if field == "ca", let file = try? CertificateFile(sent: value.stringValue ?? "") {
-                return "[" + file.certificates.map { "SHA-256 \($0.fingerprint)" }.joined(separator: ", ") + "]"
-            }
-            if field == "keys", let file = try? PublicKeyFile(value) {
-                return "[" + file.keys.map(Self.describe).joined(separator: ", ") + "]"
-            }
-            return value == .null ? "(none)" : ConfigurationText.inline(value)
+        var lines = [grantsAdmin ? "\(title) (grants admin)" : title]
+        for difference in differences {
+            var line = "    \(difference.field): "
+            if difference.old != .null { line += shown(difference.old, difference.field) + " -> " }
+            lines.append(line + shown(difference.new, difference.field))
         }
-        let details: [String] = differences.map { difference in
-            let old: String = difference.old == .null ? "" : shown(difference.old, difference.field) + " -> "
-            return "    \(difference.field): \(old)\(shown(difference.new, difference.field))"
-        }
-        return ([title + (grantsAdmin ? " (grants admin)" : "")] + details).joined(separator: "\n")
+        return lines.joined(separator: "\n")
     }
 
     var json: JSONObject {
         var object: JSONObject = ["action": .string(action), "section": .string(entry?.kind.rawValue ?? "settings")]
-        object["name"] = entry.map { .string($0.name) }
-        object["id"] = entry.flatMap { $0.id.isEmpty ? nil : .string($0.id) }
+        if let entry {
+            object["name"] = .string(entry.name)
+            if !entry.id.isEmpty { object["id"] = .string(entry.id) }
+        }
         object["grants_admin"] = .bool(grantsAdmin)
         object["fields"] = .array(differences.map { ["field": .string($0.field), "old": $0.old, "new": $0.new] })
         return object
     }
 
+    /// Shows certificates and keys by their fingerprints.
+    private func shown(_ value: JSON, _ field: String) -> String {
+        if field == "certificate", let entry { return "SHA-256 \(entry.id)" }
+        if field == "ca", let file = try? CertificateFile(sent: value.stringValue ?? "") {
+            return "[" + file.certificates.map { "SHA-256 \($0.fingerprint)" }.joined(separator: ", ") + "]"
+        }
+        if field == "keys", let file = try? PublicKeyFile(value) {
+            return "[" + file.keys.map(Self.describe).joined(separator: ", ") + "]"
+        }
+        return value == .null ? "(none)" : ConfigurationText.inline(value)
+    }
+
     /// The fingerprint is the hash of the public key in DER, as `openssl pkey -pubin -outform der | sha256sum` prints it.
     private static func describe(_ key: PublicKeyFile.Key) -> String {
-        let details: [String] = [key.keyID.map { "kid \(Table.printable($0))" }, key.algorithm?.rawValue]
-            .compactMap(\.self)
-        return "SHA-256 \(Hex.encode(SHA256.hash(key.publicKey.spki)))"
-            + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
+        var details: [String] = []
+        if let keyID = key.keyID { details.append("kid \(Table.printable(keyID))") }
+        if let algorithm = key.algorithm { details.append(algorithm.rawValue) }
+        let fingerprint = "SHA-256 \(Hex.encode(SHA256.hash(key.publicKey.spki)))"
+        guard !details.isEmpty else { return fingerprint }
+        return "\(fingerprint) (\(details.joined(separator: ", ")))"
     }
 
     private static func differences(_ old: ConfigurationEntry, _ new: ConfigurationEntry) -> [Difference] {
-        let fields: [Difference] = new.values.members.filter { $0.name != "rules" && old.values[$0.name] != $0.value }
-            .map {
-                Difference(field: $0.name, old: old.values[$0.name] ?? .null, new: $0.value)
-            }
+        let changed = new.values.members.filter { $0.name != "rules" && old.values[$0.name] != $0.value }
+        let fields = changed.map { Difference(field: $0.name, old: old.values[$0.name] ?? .null, new: $0.value) }
         return fields + ruleDifferences(old.rules, new.rules)
     }
 
     private static func ruleDifferences(_ old: [JSON], _ new: [JSON]) -> [Difference] {
         func rule(_ name: String, in rules: [JSON]) -> JSON {
             guard let values = rules.first(where: { $0["name"] == .string(name) })?.objectValue else { return .null }
-            return ConfigurationText.withoutDefaults(values, Array(ResourceKind.ruleFields.dropFirst()))
+            return ConfigurationText.withoutDefaults(values, ResourceKind.ruleFields.filter { $0.name != "name" })
         }
         let oldNames: [String] = old.compactMap { $0["name"]?.stringValue }
         let newNames: [String] = new.compactMap { $0["name"]?.stringValue }
-        var result: [Difference] = (newNames + oldNames.filter { !newNames.contains($0) })
-            .map { Difference(field: "rule \($0)", old: rule($0, in: old), new: rule($0, in: new)) }.filter {
-                $0.old != $0.new
-            }
-        if oldNames.filter(newNames.contains) != newNames.filter(oldNames.contains) {
+        let removedNames = oldNames.filter { !newNames.contains($0) }
+        var result: [Difference] = []
+        for name in newNames + removedNames {
+            let difference = Difference(field: "rule \(name)", old: rule(name, in: old), new: rule(name, in: new))
+            if difference.old != difference.new { result.append(difference) }
+        }
+        let isReordered = oldNames.filter(newNames.contains) != newNames.filter(oldNames.contains)
+        if isReordered {
             result.append(Difference(field: "rule order", old: .strings(oldNames), new: .strings(newNames)))
         }
         return result

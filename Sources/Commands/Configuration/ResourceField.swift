@@ -57,7 +57,9 @@ struct ResourceField: Sendable {
         guard let value, value != .null else { return defaultValue ?? type.emptyValue }
         switch type {
         case .text, .boolean, .integer, .choice, .certificate, .certificateBundle: return value
-        case .seconds: return value == 0 ? defaultValue ?? value : value
+        case .seconds:
+            if value == 0, let defaultValue { return defaultValue }
+            return value
         case .texts: return Self.sorted(value)
         case .orderedTexts:
             var seen: Set<[UInt8]> = []
