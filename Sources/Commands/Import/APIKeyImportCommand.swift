@@ -34,6 +34,14 @@ struct APIKeyImportCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     private typealias Counts = Body<APIKeyImportResultFields>
+
+    /// What the member reported for all batches of a file.
+    private struct ImportResult {
+        let total: Counts
+        /// Only this response tells whether the import is in effect everywhere.
+        let lastResponse: Counts
+    }
+
     private static let fileBytesMax: Int = 1 << 30
     private static let batchCountMax: Int = 5_000
     private static let sampleBytesMax: Int = 4_096
@@ -45,18 +53,28 @@ struct APIKeyImportCommand: Verb {
             throw .usage("--sample reads standard input, so the keys must be in a file")
         }
         let remote: Remote = try connection.remote()
-        guard
-            let secondsMax: Int64 = try await remote.get(ConfigCommand.path)[ClusterSetting.apiKeySecondsMax.rawValue]?
-                .integerValue
-        else {
-            throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
-        }
+        let secondsMax = try await keyLifetimeSecondsMax(at: remote)
         let dependsOnState: Bool = update || role != nil
         if dryRun || dependsOnState { try await remote.requireVersion(minor: 5, alternative: "upgrade this one") }
         let keys: APIKeyBatches = try read(secondsMax: secondsMax, now: await Moment.now(for: "now", at: connection))
         guard keys.count > 0 else { throw .usage("\(fileName) contains no keys") }
         if dryRun { show(keys.preview) }
         if sample { try checkSample(among: keys) }
+        warnAboutLikelyMistakes(in: keys)
+        // The member may reject a later batch because of what it stores, so all batches are rehearsed first.
+        if dependsOnState, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
+        try report(try await send(keys, isDryRun: dryRun, to: remote))
+    }
+
+    private func keyLifetimeSecondsMax(at remote: Remote) async throws(CommandFailure) -> Int64 {
+        let settings = try await remote.get(ConfigCommand.path)
+        guard let seconds = settings[ClusterSetting.apiKeySecondsMax.rawValue]?.integerValue else {
+            throw .refused("this member does not support API keys; upgrade every member to 0.4.0 or later")
+        }
+        return seconds
+    }
+
+    private func warnAboutLikelyMistakes(in keys: APIKeyBatches) {
         if let line = keys.possiblyEscapedLine {
             Terminal.error(
                 "WARNING: line \(line) of \(fileName) has a backslash, which is imported literally. If the database added it as an escape, export with `psql --csv` or `mysql --raw`, and import again with --update."
@@ -69,9 +87,10 @@ struct APIKeyImportCommand: Verb {
             Terminal.error(
                 "WARNING: \(keys.countWithoutScopes) of the keys have no scopes. Pass --scope to give them some.")
         }
-        if dependsOnState, !dryRun { _ = try await send(keys, isDryRun: true, to: remote) }
+    }
 
-        let (counts, last): (Counts, Counts) = try await send(keys, isDryRun: dryRun, to: remote)
+    private func report(_ result: ImportResult) throws(CommandFailure) {
+        let counts = result.total
         var shown: Counts = counts
         shown.differences = nil
         connection.format.show(shown.json)
@@ -81,7 +100,7 @@ struct APIKeyImportCommand: Verb {
                 "WARNING: \(count) of the stored keys differ from the file, and were left unchanged. Pass --update to correct them."
             )
         }
-        try last.effect.requireEverywhere("correction")
+        try result.lastResponse.effect.requireEverywhere("correction")
         if dryRun {
             Terminal.error(
                 "This was a dry run, so nothing was imported."
@@ -129,6 +148,7 @@ struct APIKeyImportCommand: Verb {
         if !key.isEmpty, let line: Int = keys.line(ofKey: key) {
             return Terminal.error("The sample key has the hash on line \(line).")
         }
+        // Some systems hash only the part of a key that follows a separator.
         for position in key.indices where "|_.:- ".contains(key[position]) {
             guard let line: Int = keys.line(ofKey: String(key[position...].dropFirst())) else { continue }
             throw .refused(
@@ -140,10 +160,9 @@ struct APIKeyImportCommand: Verb {
         )
     }
 
-    /// Returns the sum of all responses, and the last one.
-    private func send(_ all: APIKeyBatches, isDryRun: Bool, to remote: Remote) async throws(CommandFailure) -> (
-        Counts, Counts
-    ) {
+    private func send(_ all: APIKeyBatches, isDryRun: Bool, to remote: Remote) async throws(CommandFailure)
+        -> ImportResult
+    {
         var keys: APIKeyBatches = all
         var done: Int = 0
         var sum = Counts {
@@ -158,14 +177,7 @@ struct APIKeyImportCommand: Verb {
         while done < keys.count {
             progress.show(done)
             let batch: [JSON] = keys.next(countMax: Self.batchCountMax, bytesMax: APIKeyImportFields.bodyBytesMax / 2)
-            var request: JSONObject = Body<APIKeyImportFields> {
-                // Only the last request needs to wait, because log entries take effect in order.
-                $0.wait = done + batch.count == keys.count ? "everywhere" : "committed"
-                $0.role = role
-                if update { $0.update = true }
-                if isDryRun { $0.dryRun = true }
-            }.object
-            request[Body<APIKeyImportFields>.name(of: \.keys)] = .array(batch)
+            let request = request(for: batch, isLast: done + batch.count == keys.count, isDryRun: isDryRun)
             do throws(CommandFailure) {
                 part = try await remote.postLong("/1.0/tokens/import", request).decoded(
                     as: APIKeyImportResultFields.self)
@@ -176,15 +188,32 @@ struct APIKeyImportCommand: Verb {
                     message:
                         "\(error.message) (\(done) of \(keys.count) keys are done; run this command again to continue)")
             }
-            sum.imported += part.imported
-            sum.alreadyStored += part.alreadyStored
-            sum.revoked += part.revoked
-            sum.expired += part.expired
-            if let count = part.updated { sum.updated = (sum.updated ?? 0) + count }
-            if let count = part.different { sum.different = (sum.different ?? 0) + count }
-            sum.differences = sum.differences ?? part.differences
+            Self.add(part, to: &sum)
             done += batch.count
         }
-        return (sum, part)
+        return ImportResult(total: sum, lastResponse: part)
+    }
+
+    private func request(for batch: [JSON], isLast: Bool, isDryRun: Bool) -> JSONObject {
+        var request: JSONObject = Body<APIKeyImportFields> {
+            // Only the last request needs to wait, because log entries take effect in order.
+            $0.wait = isLast ? "everywhere" : "committed"
+            $0.role = role
+            if update { $0.update = true }
+            if isDryRun { $0.dryRun = true }
+        }.object
+        request[Body<APIKeyImportFields>.name(of: \.keys)] = .array(batch)
+        return request
+    }
+
+    /// Adds the counts of one batch. Only the first list of differences is kept.
+    private static func add(_ part: Counts, to sum: inout Counts) {
+        sum.imported += part.imported
+        sum.alreadyStored += part.alreadyStored
+        sum.revoked += part.revoked
+        sum.expired += part.expired
+        if let count = part.updated { sum.updated = (sum.updated ?? 0) + count }
+        if let count = part.different { sum.different = (sum.different ?? 0) + count }
+        sum.differences = sum.differences ?? part.differences
     }
 }

@@ -6,7 +6,7 @@ import SignIn
 /// Signs in with a browser on this machine, which delivers the provider's response to a loopback port (RFC 8252 §7.3).
 struct BrowserSignIn {
     /// How long to wait for the user to sign in.
-    static let patience: Duration = .seconds(300)
+    static let timeout: Duration = .seconds(300)
 
     let provider: SignInProvider
     /// Zero selects any free port.
@@ -15,8 +15,8 @@ struct BrowserSignIn {
     func tokens(by client: ProviderClient, at document: ProviderDocument, on loop: EventLoop)
         async throws(CommandFailure) -> ProviderTokens
     {
-        let (answers, arrival) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(1))
-        let server = HTTPServer(loops: [loop]) { _ in AnswerPage(arrival: arrival) }
+        let redirects = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(1))
+        let server = HTTPServer(loops: [loop]) { _ in RedirectPage(queries: redirects.continuation) }
         let address: SocketAddress
         do throws(EventLoopError) {
             address = try await server.listen(.clear(.loopback(port: port)))
@@ -26,13 +26,13 @@ struct BrowserSignIn {
         let grant = CodeGrant.begin(redirect: "http://\(address)/")
         let result: Result<ProviderTokens, CommandFailure>
         do throws(CommandFailure) {
-            try invite(
-                to: try ProviderSession.speaking(of: provider) { () throws(SignInError) in
-                    try grant.location(at: document, for: provider)
-                }, address)
-            let answer = await Waiting("waiting for you to sign in", atMost: Self.patience).first(
-                of: answers, ending: arrival)
-            result = .success(try await tokens(for: answer, to: grant, by: client, at: document))
+            let location = try ProviderSession.convertingErrors(of: provider) { () throws(SignInError) in
+                try grant.location(at: document, for: provider)
+            }
+            try invite(to: location, address)
+            let waiting = Waiting("waiting for you to sign in", atMost: Self.timeout)
+            let query = await waiting.first(of: redirects.stream, ending: redirects.continuation)
+            result = .success(try await tokens(forRedirect: query, to: grant, by: client, at: document))
         } catch {
             result = .failure(error)
         }
@@ -58,12 +58,13 @@ struct BrowserSignIn {
         }
     }
 
+    /// - Parameter query: Nil if the browser was not redirected in time.
     private func tokens(
-        for answer: [UInt8]?, to grant: CodeGrant, by client: ProviderClient, at document: ProviderDocument
+        forRedirect query: [UInt8]?, to grant: CodeGrant, by client: ProviderClient, at document: ProviderDocument
     ) async throws(CommandFailure) -> ProviderTokens {
         do throws(SignInError) {
-            guard let answer else { throw .expired }
-            guard let items = try? QueryItems(form: answer) else { throw .notAsked }
+            guard let query else { throw .expired }
+            guard let items = try? QueryItems(form: query) else { throw .notAsked }
             let tokens = try await client.tokens(
                 by: grant.form(code: try grant.code(in: items, from: provider)), at: document)
             try grant.check(try tokens.requireIDToken(), from: provider)
@@ -75,8 +76,8 @@ struct BrowserSignIn {
 }
 
 /// Captures the query string of the authorization response. The page does not echo any of it.
-private struct AnswerPage: RequestHandler {
-    let arrival: AsyncStream<[UInt8]>.Continuation
+private struct RedirectPage: RequestHandler {
+    let queries: AsyncStream<[UInt8]>.Continuation
 
     func handle(_ request: IncomingRequest) -> Reply {
         // Browsers also request a favicon.
@@ -85,7 +86,7 @@ private struct AnswerPage: RequestHandler {
             return .now(
                 OutgoingResponse(status: .notFound, contentType: "text/plain", text: "Not found.\n"))
         }
-        arrival.yield(Array(query.utf8))
+        queries.yield(Array(query.utf8))
         let fields: HTTPFields = [
             .cacheControl: "no-store", .contentSecurityPolicy: "default-src 'none'",
             HTTPField.Name("Referrer-Policy")!: "no-referrer",

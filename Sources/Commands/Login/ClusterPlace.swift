@@ -26,9 +26,13 @@ struct ClusterPlace: Equatable {
     /// trust a certificate that was known then, because another cluster may have taken over the address.
     func covers(_ connection: ClusterPlace) -> Bool {
         let trusted = Set(connection.fingerprints)
-        if !trusted.isEmpty, trusted.isSubset(of: ownFingerprints) { return true }
-        guard !connection.addresses.isEmpty, Set(connection.addresses).isSubset(of: addresses) else { return false }
-        return connection.addresses.allSatisfy { $0.hasPrefix("unix:") } || !trusted.isDisjoint(with: fingerprints)
+        let trustsOnlyThisCluster = !trusted.isEmpty && trusted.isSubset(of: ownFingerprints)
+        if trustsOnlyThisCluster { return true }
+
+        let hasSameAddresses = !connection.addresses.isEmpty && Set(connection.addresses).isSubset(of: addresses)
+        guard hasSameAddresses else { return false }
+        let isUnixSocket = connection.addresses.allSatisfy { $0.hasPrefix("unix:") }
+        return isUnixSocket || !trusted.isDisjoint(with: fingerprints)
     }
 
     /// Whether a new sign-in at `other` replaces this one.

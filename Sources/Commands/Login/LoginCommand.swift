@@ -7,6 +7,7 @@ import HTTPTypes
 import JOSE
 import SignIn
 
+/// `credence login`. It exchanges the provider's ID token for a cluster token, and stores the sign-in.
 struct LoginCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "login",
@@ -39,11 +40,13 @@ struct LoginCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
-        let (remote, place) = try connection.anonymous()
+        let cluster = try connection.anonymous()
+        let remote = cluster.remote
         let provider = try await provider(at: remote)
         let secret = try ClientSecret.find(file: clientSecretFile)
         let tokens = try await tokens(of: provider, secret)
-        let idToken = try ProviderSession.speaking(of: provider) { () throws(SignInError) in try tokens.requireIDToken()
+        let idToken = try ProviderSession.convertingErrors(of: provider) { () throws(SignInError) in
+            try tokens.requireIDToken()
         }
         if explain {
             SignInExplanation.show(
@@ -57,7 +60,7 @@ struct LoginCommand: Verb {
             provider: provider, secret: secret,
             user: IDToken.person(idToken).map { "\($0) (\(subject))" } ?? subject,
             token: granted.token, endsAt: granted.endsAt, refreshToken: tokens.refreshToken,
-            place: place.known(by: server?.environment))
+            place: cluster.place.addingFingerprints(of: server?.environment))
         let store = LoginStore()
         try await store.locked { () throws(CommandFailure) in try store.put(login) }
         report(login, granted)
@@ -101,11 +104,17 @@ struct LoginCommand: Verb {
         } catch {
             throw ProviderSession.failure(error, at: provider)
         }
-        let isByDevice =
-            device || (port == 0 && !Terminal.hasBrowser && (try? document.url(of: .deviceAuthorization)) != nil)
+        let isByDevice = usesDeviceFlow(document)
         if explain { SignInExplanation.show(SignInExplanation.request(to: provider, document, isByDevice: isByDevice)) }
         guard !isByDevice else { return try await DeviceSignIn(provider: provider).tokens(by: client, at: document) }
         return try await BrowserSignIn(provider: provider, port: port).tokens(by: client, at: document, on: loop)
+    }
+
+    /// Without --device or --port, the device flow is used if there is no browser and the provider supports it.
+    private func usesDeviceFlow(_ document: ProviderDocument) -> Bool {
+        if device { return true }
+        guard port == 0, !Terminal.hasBrowser else { return false }
+        return (try? document.url(of: .deviceAuthorization)) != nil
     }
 
     private func report(_ login: SignedIn, _ granted: Remote.Granted) {
@@ -120,15 +129,15 @@ struct LoginCommand: Verb {
 
 extension ClusterPlace {
     /// Adds the certificate fingerprints that the cluster reports to a trusted caller.
-    fileprivate func known(by environment: Body<ServerEnvironmentFields>?) -> ClusterPlace {
-        var known = self
+    fileprivate func addingFingerprints(of environment: Body<ServerEnvironmentFields>?) -> ClusterPlace {
+        var place = self
         if let fingerprint = environment?.certificateFingerprint, !fingerprint.isEmpty {
-            known.ownFingerprints.append(fingerprint)
+            place.ownFingerprints.append(fingerprint)
         }
         if let pem = environment?.certificateAuthority, let authority = try? Certificate(pem: pem) {
-            known.ownFingerprints.append(authority.fingerprint)
+            place.ownFingerprints.append(authority.fingerprint)
         }
-        known.fingerprints = Set(known.fingerprints + known.ownFingerprints).sorted()
-        return known
+        place.fingerprints = Set(place.fingerprints + place.ownFingerprints).sorted()
+        return place
     }
 }

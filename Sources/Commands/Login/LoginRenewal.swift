@@ -10,7 +10,7 @@ import SignIn
 extension Remote {
     /// Returns the token to send, after renewing it if necessary.
     func bearer(of login: SignedIn) async throws(CommandFailure) -> String {
-        guard !login.isGood(at: WallClock.nowSeconds()) else { return login.token }
+        guard login.needsRenewal(at: WallClock.nowSeconds()) else { return login.token }
         let store = LoginStore()
         return try await store.locked { () async throws(CommandFailure) in
             // Another command may have renewed or removed the sign-in while this one waited for the lock.
@@ -18,7 +18,7 @@ extension Remote {
                 throw Self.signInAgain(login.provider, "you have signed out")
             }
             let now = WallClock.nowSeconds()
-            guard !current.isGood(at: now) else { return current.token }
+            guard current.needsRenewal(at: now) else { return current.token }
             do throws(CommandFailure) {
                 return try await renewed(current, in: store).token
             } catch {
@@ -51,18 +51,16 @@ extension Remote {
                 login.provider,
                 "your sign-in has expired, and the provider did not return an id_token when it was refreshed")
         }
-        try ProviderSession.speaking(of: login.provider) { () throws(SignInError) in
+        try ProviderSession.convertingErrors(of: login.provider) { () throws(SignInError) in
             try IDToken.check(idToken, from: login.provider)
         }
-        let asked = WallClock.nowSeconds()
+        let requestedAt = WallClock.nowSeconds()
         let response = try await requestExchange(idToken, more: login.historyForm)
         if Self.oauthError(in: response)?.error == "invalid_grant" {
             try store.remove(renewed)
-            throw .refused(
-                "your sign-in as \(Table.printable(login.user)) was revoked, so sign in again with `credence login \(ShellWord.quoted(login.provider.name))`"
-            )
+            throw .refused(Self.endedMessage(of: login, "was revoked"))
         }
-        let granted = try grant(in: response, for: idToken, of: login.provider, askedAt: asked)
+        let granted = try grant(in: response, for: idToken, of: login.provider, requestedAt: requestedAt)
         renewed.token = granted.token
         renewed.endsAt = granted.endsAt
         try store.put(renewed)
@@ -91,13 +89,16 @@ extension Remote {
             && !challenge.contains("not_yet_valid")
     }
 
+    /// The advice to append to the message about a rejected sign-in.
     static func afterRefusal(of login: SignedIn, _ challenge: String) -> String {
+        if isRevoked(challenge) { return "; " + endedMessage(of: login, "was revoked") }
         // A token that could not be renewed is used until its last second, and may expire in transit.
-        if isRevoked(challenge) || challenge.contains("expired") {
-            return
-                "; your sign-in as \(Table.printable(login.user)) \(isRevoked(challenge) ? "was revoked" : "has expired"), so sign in again with `credence login \(ShellWord.quoted(login.provider.name))`"
-        }
+        if challenge.contains("expired") { return "; " + endedMessage(of: login, "has expired") }
         return "; you are signed in as \(Table.printable(login.user)) (run `credence logout` to use other credentials)"
+    }
+
+    private static func endedMessage(of login: SignedIn, _ predicate: String) -> String {
+        "your sign-in as \(Table.printable(login.user)) \(predicate), so sign in again with `credence login \(ShellWord.quoted(login.provider.name))`"
     }
 
     static func signInAgain(_ provider: SignInProvider, _ reason: String) -> CommandFailure {

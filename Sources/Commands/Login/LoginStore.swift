@@ -6,7 +6,7 @@ struct LoginStore {
     static let loginsMax = 256
     static let fileBytesMax = 16 << 20
     /// How long a command waits for another command that holds the lock.
-    private static let lockPatience: Duration = .seconds(30)
+    private static let lockTimeout: Duration = .seconds(30)
     private static let lockPause: Duration = .milliseconds(20)
 
     let directory = RemoteStore().directory
@@ -62,7 +62,7 @@ struct LoginStore {
     }
 
     private func lock() async throws(CommandFailure) -> ProcessLock {
-        let deadline = MonotonicInstant.now() + Self.lockPatience
+        let deadline = MonotonicInstant.now() + Self.lockTimeout
         while true {
             do throws(ProcessLockError) {
                 do throws(FileError) { try PrivateFile.makeDirectory(directory) } catch { throw .file(error) }

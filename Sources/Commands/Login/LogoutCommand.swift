@@ -1,6 +1,7 @@
 import ArgumentParser
 import SignIn
 
+/// `credence logout`.
 struct LogoutCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "logout",
@@ -9,25 +10,28 @@ struct LogoutCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
-        let (remote, place) = try connection.anonymous()
+        let cluster = try connection.anonymous()
+        let remote = cluster.remote
         let store = LoginStore()
         let login = try await store.locked { () async throws(CommandFailure) -> SignedIn? in
-            guard let login = try store.login(at: place) else { return nil }
+            guard let login = try store.login(at: cluster.place) else { return nil }
             try store.remove(login)
             return login
         }
         guard let login else { throw .refused("you are not signed in to \(remote.name)") }
         // The sign-in is already deleted locally. Tokens that cannot be revoked remotely expire on their own.
-        var left: [String] = []
-        do throws(CommandFailure) { try await remote.revoke(login.token) } catch { left.append(error.message) }
-        do throws(CommandFailure) { try await Self.endRenewal(of: login) } catch { left.append(error.message) }
+        var failures: [String] = []
+        do throws(CommandFailure) { try await remote.revoke(login.token) } catch { failures.append(error.message) }
+        do throws(CommandFailure) { try await Self.revokeRefreshToken(of: login) } catch {
+            failures.append(error.message)
+        }
         Terminal.error("\(Table.printable(login.user)) is signed out")
-        for reason in left {
+        for reason in failures {
             Terminal.error("the sign-in was deleted locally but could not be revoked remotely: \(reason)")
         }
     }
 
-    private static func endRenewal(of login: SignedIn) async throws(CommandFailure) {
+    private static func revokeRefreshToken(of login: SignedIn) async throws(CommandFailure) {
         guard let token = login.refreshToken else { return }
         try await ProviderSession.with(login.provider, secret: login.secret) { (client) async throws(SignInError) in
             try await client.revoke(refreshToken: token, at: try await client.document())

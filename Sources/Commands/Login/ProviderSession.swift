@@ -16,7 +16,7 @@ enum ProviderSession {
         }
     }
 
-    static func speaking<Value>(of provider: SignInProvider, _ body: () throws(SignInError) -> Value)
+    static func convertingErrors<Value>(of provider: SignInProvider, _ body: () throws(SignInError) -> Value)
         throws(CommandFailure) -> Value
     {
         do throws(SignInError) { return try body() } catch { throw failure(error, at: provider) }

@@ -28,6 +28,7 @@ extension Remote {
         }
     }
 
+    /// A cluster token from an exchange.
     struct Granted {
         let token: String
         let endsAt: Int64
@@ -36,8 +37,9 @@ extension Remote {
 
     /// Exchanges the provider's ID token for a cluster token (RFC 8693).
     func exchange(_ idToken: String, of provider: SignInProvider) async throws(CommandFailure) -> Granted {
-        let asked = WallClock.nowSeconds()
-        return try grant(in: try await requestExchange(idToken, more: []), for: idToken, of: provider, askedAt: asked)
+        let requestedAt = WallClock.nowSeconds()
+        return try grant(
+            in: try await requestExchange(idToken, more: []), for: idToken, of: provider, requestedAt: requestedAt)
     }
 
     func requestExchange(_ idToken: String, more: [(name: String, value: String)]) async throws(CommandFailure)
@@ -51,9 +53,9 @@ extension Remote {
     }
 
     func grant(
-        in response: ClientResponse, for idToken: String, of provider: SignInProvider, askedAt asked: Int64
+        in response: ClientResponse, for idToken: String, of provider: SignInProvider, requestedAt: Int64
     ) throws(CommandFailure) -> Granted {
-        guard response.status == .ok, let answer = try? Body<OAuthTokenFields>(response: JSON(trusting: response.body))
+        guard response.status == .ok, let fields = try? Body<OAuthTokenFields>(response: JSON(trusting: response.body))
         else {
             let error = Self.oauthError(in: response)
             let person = IDToken.person(idToken).map { " as \($0)" } ?? ""
@@ -68,8 +70,8 @@ extension Remote {
             throw .refused("\(rejection): \(Table.printable(reason))")
         }
         return Granted(
-            token: answer.accessToken, endsAt: asked + answer.expiresIn,
-            scopes: answer.scope.split(separator: " ").map(String.init))
+            token: fields.accessToken, endsAt: requestedAt + fields.expiresIn,
+            scopes: fields.scope.split(separator: " ").map(String.init))
     }
 
     static func oauthError(in response: ClientResponse) -> Body<OAuthErrorFields>? {

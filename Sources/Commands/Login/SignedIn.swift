@@ -26,7 +26,7 @@ struct SignedIn: Equatable {
         return [("signed_in_at", String(max(0, startedAt))), ("previous_token_id", claims?["jti"]?.stringValue ?? "")]
     }
 
-    func isGood(at now: Int64) -> Bool { endsAt - now > Self.marginSeconds }
+    func needsRenewal(at now: Int64) -> Bool { endsAt - now <= Self.marginSeconds }
 }
 
 extension SignedIn {

@@ -2,24 +2,25 @@ import EventLoop
 
 /// Waits for a user, and shows the remaining time on a terminal.
 package struct Waiting {
-    private let what: String
+    private let activity: String
     private let deadline: MonotonicInstant
     private let isShown = Terminal.isErrorTerminal
 
-    package init(_ what: String, atMost patience: Duration) {
-        self.what = what
-        deadline = .now() + patience
+    package init(_ activity: String, atMost timeout: Duration) {
+        self.activity = activity
+        deadline = .now() + timeout
     }
 
     private func show() {
         let seconds = max(0, (deadline - .now()).components.seconds)
-        if isShown { Terminal.errorInPlace("\(what): \(seconds / 60) min \(seconds % 60) s left") }
+        if isShown { Terminal.errorInPlace("\(activity): \(seconds / 60) min \(seconds % 60) s left") }
     }
 
     package func end() {
         if isShown { Terminal.errorInPlace("") }
     }
 
+    /// Sleeps until the duration or the deadline has passed, and updates the display every second.
     func pause(_ duration: Duration) async {
         let end = min(.now() + duration, deadline)
         while !Task.isCancelled, end > .now() {
