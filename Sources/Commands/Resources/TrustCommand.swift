@@ -21,40 +21,6 @@ struct TrustCommand: Noun {
     }
 }
 
-/// The access options of a trust store entry, shared by all commands that create or change one.
-struct TrustConditions: ParsableArguments {
-    @Flag(
-        inversion: .prefixedNo,
-        help:
-            "A restricted client has no administrative access and can use only the projects in --project. An unrestricted client is a cluster administrator."
-    )
-    var restricted: Bool?
-    @Option(
-        help:
-            "Project that a restricted client can use. Separate with commas or repeat the option. An empty value means none."
-    )
-    var project: [String] = []
-    /// Unlike `--project`, it keeps only its last value.
-    @Option(name: .customLong("projects"), help: .hidden) var projectList: String?
-
-    var projects: String? {
-        let all: [String] = project + [projectList].compactMap(\.self)
-        return all.isEmpty ? nil : all.joined(separator: ",")
-    }
-
-    var projectNames: [String]? { projects?.split(separator: ",").map(String.init) }
-
-    /// As in Incus, projects have no effect on an unrestricted client. A user who names projects probably expects a
-    /// restriction.
-    ///
-    /// - Parameter isRestricted: whether the existing entry is restricted.
-    func warnIfUnrestricted(isRestricted: Bool = false) {
-        guard projects?.isEmpty == false, restricted == nil, !isRestricted else { return }
-        Terminal.error(
-            "WARNING: --project has no effect without --restricted; an unrestricted client is a cluster administrator")
-    }
-}
-
 extension TrustCommand {
     struct List: Verb {
         static let configuration = CommandConfiguration(
