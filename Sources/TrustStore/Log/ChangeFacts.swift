@@ -2,24 +2,27 @@ import HashTreeCollections
 
 /// What one change means for access and for trust. Every kind declares both, so that no report can overlook a new kind.
 struct ChangeFacts {
+    /// Whether the change takes access away. A restore from an older backup would give that access back.
     enum Access {
         /// Losing the change gives no caller access.
         case kept
+        /// The change always counts as removing access.
         case removed
         /// Access is removed if the resource exists in both states and has become narrower.
         case edited(narrows: (_ before: TrustState, _ after: TrustState) -> Bool)
     }
 
+    /// Whether the change adds to what the cluster trusts.
     enum Trust {
         case unchanged
         /// It adds an administrator or a source of trust, which has a trace of its own.
         case added
         /// It adds the certificate that its result names, which is an administrator unless it is restricted.
         case certificate
-        /// It gives access that no revocation ends, so a `TrustChangeRecord` stores who made it.
+        /// It gives access that no revocation removes, so a `TrustChangeRecord` stores who made it.
         case recorded(TrustChangeRecord.Kind)
 
-        /// For a credential with these scopes.
+        /// The trust that a new credential with these scopes adds. Only the admin scope and the scopes of roles count.
         static func granting(_ scopes: [String]) -> Trust {
             scopes.contains(where: RoleScope.isNeverDelegated) ? .added : .unchanged
         }
@@ -33,39 +36,38 @@ struct ChangeFacts {
     let access: Access
     let trust: Trust
 
-    var recordedKind: TrustChangeRecord.Kind? { if case .recorded(let kind) = trust { kind } else { nil } }
+    /// The kind of `TrustChangeRecord` that the change leaves, if any.
+    var recordedKind: TrustChangeRecord.Kind? {
+        guard case .recorded(let kind) = trust else { return nil }
+        return kind
+    }
 }
 
-/// What a restore that grants nothing does with a change from after its backup.
+/// How a restore treats a change that was made after its backup. It repeats what removes access, and grants nothing.
 package struct Repetition {
     /// The restore has the same effect, or derives it from the difference between the two states.
     static var implied: Repetition { Repetition() }
 
-    /// They refer to no versions or roles.
+    /// The changes that the restore applies in place of the original. They refer to no versions or roles.
     package var changes: [any Change] = []
     /// The part that is not repeated. If it removed access, the restore is refused.
     package var lost: (any Change)?
 }
 
-/// A change that a role can make. Any other kind requires the admin scope.
-protocol DelegableChange: AppliedChange {
-    /// The time, and the ID of the actor.
-    typealias RoleContext = (now: Int64, author: String)
-
-    func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal)
-
-    /// The number of entries that it adds to each table in which a role has a share.
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)]
-}
-
 extension Command {
-    /// Judges by the command alone. The members' own changes do not count, because a new leader makes them again.
+    /// Whether the command can remove access, judged without a state.
     package var mayRemoveAccess: Bool {
-        if case .kept = change.applied.facts.access { false } else { actor.method != "member" }
+        switch change.applied.facts.access {
+        case .kept: false
+        // The members' own changes do not count, because a new leader makes them again.
+        case .removed, .edited: actor.method != "member"
+        }
     }
 
+    /// Whether the command removed access, given the states before and after it.
     package func removesAccess(from before: TrustState, to after: TrustState) -> Bool {
-        guard mayRemoveAccess, case .edited(let narrows) = change.applied.facts.access else { return mayRemoveAccess }
+        guard mayRemoveAccess else { return false }
+        guard case .edited(let narrows) = change.applied.facts.access else { return true }
         return narrows(before, after)
     }
 
@@ -83,5 +85,6 @@ extension Command {
 }
 
 extension [String] {
+    /// Whether at least one of `others` is missing from this list.
     func lacksAny(of others: [String]) -> Bool { !others.allSatisfy(contains) }
 }

@@ -1,15 +1,28 @@
 import HashTreeCollections
 
-// Everything that a role can change is in this file.
+/// A change that a role can make. Any other kind requires the admin scope. All conformances are in this file.
+protocol DelegableChange: AppliedChange {
+    /// Throws unless the role allows the change.
+    func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal)
+
+    /// The entries that the change adds to the tables in which a role has a share.
+    func additions(in state: TrustState) -> [RoleQuota.Addition]
+}
+
+/// When a change is made through a role, and by whom.
+struct RoleContext {
+    let now: Int64
+    /// The ID of the actor.
+    let author: String
+}
 
 extension RecordToken: DelegableChange {
     func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
         try role.checkToken(
-            subject: subject, scopes: scopes, audiences: audiences ?? [],
-            seconds: expiresAt - issuedAt)
+            subject: subject, scopes: scopes, audiences: audiences ?? [], seconds: expiresAt - issuedAt)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [(.storedTokens, 1)] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [RoleQuota.Addition(to: .storedTokens)] }
 }
 
 extension RotateAPIKey: DelegableChange {
@@ -21,7 +34,7 @@ extension RotateAPIKey: DelegableChange {
         try role.checkToken(key)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
 }
 
 extension EditAPIKeys: DelegableChange {
@@ -35,13 +48,14 @@ extension EditAPIKeys: DelegableChange {
             guard edit.roleID == nil, edit.newSubject == nil else {
                 throw role.refusal("changing the role or the subject of a key requires the admin scope")
             }
-            if edit.isDisabled == false, let hold: Hold = key.apiKey?.disabled, hold.roleID == nil {
+            let enablesKey: Bool = edit.isDisabled == false
+            if enablesKey, let hold: Hold = key.apiKey?.disabled, hold.isByAdministrator {
                 throw role.refusal("an administrator disabled this key, so enabling it requires the admin scope")
             }
         }
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
 }
 
 extension SuspendSubject: DelegableChange {
@@ -50,8 +64,8 @@ extension SuspendSubject: DelegableChange {
         try role.check(subject, among: role.limits.subjects, "subject")
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] {
-        state.suspension(of: subject) == nil ? [(.suspensions, 1)] : []
+    func additions(in state: TrustState) -> [RoleQuota.Addition] {
+        state.suspension(of: subject) == nil ? [RoleQuota.Addition(to: .suspensions)] : []
     }
 }
 
@@ -59,12 +73,13 @@ extension ResumeSubject: DelegableChange {
     func check(against role: RoleRecord, in state: TrustState, _ context: RoleContext) throws(CommandRefusal) {
         try role.require(.revoke)
         try role.check(subject, among: role.limits.subjects, "subject")
-        guard state.suspension(of: subject)?.holds.contains(where: { $0.roleID == role.id }) ?? true else {
+        guard let suspension: SuspensionRecord = state.suspension(of: subject) else { return }
+        guard suspension.holds.contains(where: { $0.roleID == role.id }) else {
             throw role.refusal("an administrator or another role suspended this subject, so this role cannot resume it")
         }
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
 }
 
 extension NoteIssuedToken: DelegableChange {
@@ -72,7 +87,7 @@ extension NoteIssuedToken: DelegableChange {
         try role.checkToken(subject: subject, scopes: scopes, audiences: audiences, seconds: 0)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
 }
 
 extension IssueCertificate: DelegableChange {
@@ -84,7 +99,9 @@ extension IssueCertificate: DelegableChange {
         }
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [(.certificates, 1), (.issuedCertificates, 1)] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] {
+        [RoleQuota.Addition(to: .certificates), RoleQuota.Addition(to: .issuedCertificates)]
+    }
 }
 
 extension NewAddToken: DelegableChange {
@@ -92,7 +109,7 @@ extension NewAddToken: DelegableChange {
         try role.checkCertificate(name: name, isRestricted: isRestricted, projects: projects)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [(.addTokens, 1)] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [RoleQuota.Addition(to: .addTokens)] }
 }
 
 extension RemoveAddToken: DelegableChange {
@@ -103,7 +120,7 @@ extension RemoveAddToken: DelegableChange {
         }
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
 }
 
 extension RemoveCertificate: DelegableChange {
@@ -115,7 +132,9 @@ extension RemoveCertificate: DelegableChange {
         }
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { until == nil ? [] : [(.broadRevocations, 1)] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] {
+        until == nil ? [] : [RoleQuota.Addition(to: .broadRevocations)]
+    }
 }
 
 extension RevokeToken: DelegableChange {
@@ -123,7 +142,7 @@ extension RevokeToken: DelegableChange {
         try role.checkRevocation(ofToken: tokenID, verifiedSubject: verifiedSubject, in: state)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { RoleQuota.revoking([tokenID], in: state) }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { RoleQuota.additions(revoking: [tokenID], in: state) }
 }
 
 extension RevokeTokens: DelegableChange {
@@ -131,7 +150,9 @@ extension RevokeTokens: DelegableChange {
         for token in tokens { try role.checkRevocation(ofToken: token.id, in: state) }
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { RoleQuota.revoking(tokens.map(\.id), in: state) }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] {
+        RoleQuota.additions(revoking: tokens.map(\.id), in: state)
+    }
 }
 
 extension RemoveNamedToken: DelegableChange {
@@ -139,7 +160,7 @@ extension RemoveNamedToken: DelegableChange {
         try role.checkRevocation(ofToken: id, in: state)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { RoleQuota.revoking([id], in: state) }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { RoleQuota.additions(revoking: [id], in: state) }
 }
 
 extension Revoke: DelegableChange {
@@ -147,13 +168,18 @@ extension Revoke: DelegableChange {
         try role.checkRevocation(self, in: state, by: context.author)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] {
-        if StackedRevocations.applies(to: target(at: 0), in: state) { return [(.broadRevocations, 1)] }
-        guard state.broadRevocations[target(at: 0).name] == nil else { return [] }
-        guard case .certificate(let fingerprint) = target, state.issuedCertificates[fingerprint] != nil else {
-            return [(.broadRevocations, 1)]
+    func additions(in state: TrustState) -> [RoleQuota.Addition] {
+        // The time affects only the cutoff, which does not matter here.
+        let storedTarget: RevocationTarget = target(at: 0)
+        let stacks: Bool = StackedRevocations.applies(to: storedTarget, in: state)
+        guard stacks || state.broadRevocations[storedTarget.name] == nil else { return [] }
+
+        var additions: [RoleQuota.Addition] = [RoleQuota.Addition(to: .broadRevocations)]
+        // A certificate that the cluster issued also enters the cluster's CRL.
+        if case .certificate(let fingerprint) = target, state.issuedCertificates[fingerprint] != nil {
+            additions.append(RoleQuota.Addition(to: .clusterList))
         }
-        return [(.broadRevocations, 1), (.clusterList, 1)]
+        return additions
     }
 }
 
@@ -162,5 +188,5 @@ extension RecordBackup: DelegableChange {
         try role.checkBackup(keyProtection)
     }
 
-    func additions(in state: TrustState) -> [(RoleQuota.Table, Int)] { [] }
+    func additions(in state: TrustState) -> [RoleQuota.Addition] { [] }
 }

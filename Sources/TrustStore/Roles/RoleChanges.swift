@@ -5,7 +5,8 @@ package import Raft
 package struct PutRole: AppliedChange {
     static let kind = ChangeKind("put_role", event: "role-changed", since: Feature.roles.level)
     var facts: ChangeFacts {
-        ChangeFacts(access: newID == nil ? .edited(narrows: narrows) : .kept, trust: .recorded(.role))
+        let access: ChangeFacts.Access = newID == nil ? .edited(narrows: narrows) : .kept
+        return ChangeFacts(access: access, trust: .recorded(.role))
     }
     var recordsTrace: Bool { newID != nil }
 
@@ -54,21 +55,23 @@ package struct PutRole: AppliedChange {
         guard let role = before.role(named: name), let new: RoleLimits = after.roles[role.id]?.limits else {
             return false
         }
-        let old: RoleLimits = role.limits
-        return [\RoleLimits.subjects, \.scopes, \.audiences, \.projects].contains {
-            new[keyPath: $0].lacksAny(of: old[keyPath: $0])
-        }
-            || !old.allow.allSatisfy(new.allow.contains)
-            || new.secondsMax != 0 && (old.secondsMax == 0 || new.secondsMax < old.secondsMax)
+        return new.allowsLess(than: role.limits)
     }
 
     func subject(_ result: CommandResult?) -> Subject { Subject("roles", name) }
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let former: RoleRecord? = newID == nil ? try step.role(named: name, expecting: expectedVersion) : nil
-        var record: RoleRecord = if let former { former } else { try newRecord(in: step) }
-        record.limits = try limits(replacing: record.limits)
-        if record != former { step.put(record) }
+        if let newID {
+            var role: RoleRecord = try newRole(withID: newID, in: step)
+            role.limits = try limits(replacing: role.limits)
+            step.put(role)
+        } else {
+            let old: RoleRecord = try step.role(named: name, expecting: expectedVersion)
+            var role: RoleRecord = old
+            role.limits = try limits(replacing: old.limits)
+            // An update that changes nothing keeps the role's version.
+            if role != old { step.put(role) }
+        }
         return step.done(name)
     }
 
@@ -82,8 +85,7 @@ package struct PutRole: AppliedChange {
         return limits
     }
 
-    private func newRecord(in step: Step) throws(CommandRefusal) -> RoleRecord {
-        let id: String = newID ?? ""
+    private func newRole(withID id: String, in step: Step) throws(CommandRefusal) -> RoleRecord {
         guard step.state.role(named: name) == nil, step.state.roles[id] == nil else {
             throw CommandRefusal(.roleExists, "a role named \(name) already exists")
         }
@@ -141,11 +143,14 @@ package struct RemoveRole: AppliedChange {
 }
 
 extension Step {
+    /// Throws if the role does not exist or has another version. A nil version matches any.
     fileprivate func role(named name: String, expecting version: LogIndex?) throws(CommandRefusal) -> RoleRecord {
         guard let role: RoleRecord = state.role(named: name) else {
             throw CommandRefusal(.roleUnknown, "there is no role named \(name)")
         }
-        guard let version, version != role.version else { return role }
-        throw CommandRefusal(.roleChanged, "ETag doesn't match: \(role.version.rawValue) vs \(version.rawValue)")
+        if let version, version != role.version {
+            throw CommandRefusal(.roleChanged, "ETag doesn't match: \(role.version.rawValue) vs \(version.rawValue)")
+        }
+        return role
     }
 }

@@ -27,6 +27,16 @@ package struct RoleLimits: Sendable, Equatable {
 
     /// Validates the limits without a cluster.
     package func check() throws(CommandRefusal) { try checkFields() }
+
+    /// Whether these limits drop a permission or a pattern of `old`, or shorten its maximum lifetime.
+    func allowsLess(than old: RoleLimits) -> Bool {
+        let dropsPermission: Bool = !old.allow.allSatisfy(allow.contains)
+        let dropsPattern: Bool =
+            subjects.lacksAny(of: old.subjects) || scopes.lacksAny(of: old.scopes)
+            || audiences.lacksAny(of: old.audiences) || projects.lacksAny(of: old.projects)
+        let shortensLifetime: Bool = secondsMax != 0 && (old.secondsMax == 0 || secondsMax < old.secondsMax)
+        return dropsPermission || dropsPattern || shortensLifetime
+    }
 }
 
 extension RoleLimits: Record {
@@ -50,7 +60,7 @@ extension RoleLimits: Record {
                 throw .invalid("subjects", "must not be empty for a role that allows \(permission.rawValue)")
             }
         }
-        guard !allow.contains(.tokens) || !audiences.isEmpty else {
+        if allow.contains(.tokens), audiences.isEmpty {
             throw .invalid("audiences", "must not be empty for a role that allows tokens")
         }
     }
@@ -100,7 +110,9 @@ extension Rule<[String]> {
                     throw .invalid(field, "must not contain admin or a scope that begins with role:")
                 }
                 let prefix: Substring.UTF8View = pattern.utf8.prefix { $0 != UInt8(ascii: "*") }
-                guard prefix.count == pattern.utf8.count || prefix.dropFirst().contains(UInt8(ascii: ":")) else {
+                let hasWildcard: Bool = prefix.count < pattern.utf8.count
+                let hasTextAndColon: Bool = prefix.dropFirst().contains(UInt8(ascii: ":"))
+                if hasWildcard, !hasTextAndColon {
                     throw .invalid(field, "must have text and a colon before any wildcard, as in shop:*")
                 }
             }

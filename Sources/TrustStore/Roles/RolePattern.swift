@@ -15,6 +15,7 @@ package enum RolePattern {
         let wildcard: Substring.UTF8View = pattern.utf8[prefix.endIndex...]
         guard wildcard.allSatisfy({ $0 == star }) else { return ClaimPattern(pattern).matches(text) }
         let rest: Substring.UTF8View = text.utf8.dropFirst(prefix.count)
+        // One star matches within a path segment. Several stars match anything.
         switch wildcard.count {
         case 0: return rest.isEmpty
         case 1: return !rest.contains(UInt8(ascii: "/"))

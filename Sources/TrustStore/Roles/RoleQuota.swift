@@ -1,9 +1,11 @@
 import HashTreeCollections
 
-/// Any role can add to a table until it is half full. After that, a role can add only within its `RoleShare`. The rest is
-/// reserved, so that an administrator can always revoke and issue credentials.
+/// Limits how much of each table the roles can fill.
+///
+/// Any role can add to a table until it is half full. After that, a role can add only within its `RoleShare`. The rest
+/// is reserved, so that an administrator can always revoke and issue credentials.
 package enum RoleQuota {
-    /// The names are stored in refusals, so they never change.
+    /// A table that roles can add to. The names are stored in refusals, so they never change.
     enum Table: String, CaseIterable {
         case storedTokens = "stored tokens"
         case certificates = "trusted certificates"
@@ -16,42 +18,56 @@ package enum RoleQuota {
         case clusterList = "bytes in the cluster's CRL"
     }
 
-    /// Throws unless there is room for everything that a role would add with this change.
-    package static func check(_ change: any Change, of roleID: String, in state: TrustState, at now: Int64)
-        throws(CommandRefusal)
-    {
-        for (table, count) in (change as? any DelegableChange)?.additions(in: state) ?? [] where count > 0 {
-            try table.checkRoom(for: count, of: roleID, in: state, at: now)
+    /// The entries that one change adds to one table.
+    struct Addition {
+        let table: Table
+        let count: Int
+
+        init(to table: Table, count: Int = 1) {
+            self.table = table
+            self.count = count
         }
     }
 
-    /// The same for a token that is not drafted yet.
+    /// Throws unless there is room for everything that a role would add with this change.
+    package static func check(
+        _ change: any Change, of roleID: String, in state: TrustState, at now: Int64
+    ) throws(CommandRefusal) {
+        guard let change = change as? any DelegableChange else { return }
+        for addition in change.additions(in: state) where addition.count > 0 {
+            try addition.table.checkRoom(for: addition.count, of: roleID, in: state, at: now)
+        }
+    }
+
+    /// Throws unless the role has room for one more stored token. Use it before the change exists.
     package static func checkRoomForToken(of roleID: String, in state: TrustState, at now: Int64) throws(CommandRefusal)
     {
         try Table.storedTokens.checkRoom(of: roleID, in: state, at: now)
     }
 
-    /// Removes the records that `check` does not count.
+    /// Removes obsolete records, which `check` does not count, once the common half of their table is full.
     static func makeRoom(for change: any Change, in step: inout Step) {
-        if change is NewAddToken, step.state.supports(.roleShares),
-            step.state.addTokens.count >= Table.addTokens.commonLimit(in: step.state)
-        {
-            let now: Int64 = step.now
+        let now: Int64 = step.now
+        if change is NewAddToken {
+            guard step.state.supports(.roleShares), Table.addTokens.isCommonHalfFull(in: step.state) else { return }
             step.removeAll(AddTokenRecord.self) { $0.isExpired(at: now) }
+        } else if change is RecordToken {
+            guard Table.storedTokens.isCommonHalfFull(in: step.state) else { return }
+            let obsolete: Set<String> = obsoleteTokens(in: step.state, at: now, countMax: step.state.tokenRemovalsMax)
+            for id in obsolete.sorted() { step.removeToken(id) }
         }
-        guard change is RecordToken, step.state.namedTokens.count >= Table.storedTokens.commonLimit(in: step.state)
-        else { return }
-        let obsolete: Set<String> = obsoleteTokens(in: step.state, at: step.now, countMax: step.state.tokenRemovalsMax)
-        for id in obsolete.sorted() { step.removeToken(id) }
     }
 
     /// For the doctor and the metrics. Empty while there are no roles.
     static func usage(in state: TrustState) -> [TableUsage] {
         guard !state.roles.isEmpty else { return [] }
-        let remedy: String =
-            "Remove entries that are no longer needed. At this limit, "
-            + (state.supports(.roleShares)
-                ? "a role can add entries only within its own share." : "only administrators can add entries.")
+        let consequence: String =
+            if state.supports(.roleShares) {
+                "a role can add entries only within its own share."
+            } else {
+                "only administrators can add entries."
+            }
+        let remedy: String = "Remove entries that are no longer needed. At this limit, " + consequence
         return Table.allCases.map { table in
             TableUsage(
                 "\(table.rawValue) (limit for roles)", table.count(in: state), of: table.commonLimit(in: state),
@@ -65,9 +81,8 @@ package enum RoleQuota {
     /// - Parameter countMax: the search stops at this many. Every member selects the same ones.
     static func obsoleteTokens(in state: TrustState, at now: Int64, countMax: Int) -> Set<String> {
         var ids = Set<String>(state.namedTokens.records(.expiry, in: .min...now).prefix(countMax).map(\.id))
-        let removedRoles: [String] = state.namedTokens.firstOfEachRank(.role).compactMap(\.roleID).filter {
-            !state.roles.keys.contains($0)
-        }
+        let usedRoles: [String] = state.namedTokens.firstOfEachRank(.role).compactMap(\.roleID)
+        let removedRoles: [String] = usedRoles.filter { !state.roles.keys.contains($0) }
         for token in state.tokens(issuedThrough: removedRoles.sorted()) {
             guard ids.count < countMax else { break }
             ids.insert(token.id)
@@ -75,9 +90,10 @@ package enum RoleQuota {
         return ids
     }
 
-    static func revoking(_ ids: [String], in state: TrustState) -> [(Table, Int)] {
+    /// What a revocation of these tokens adds. Tokens that are already revoked add nothing.
+    static func additions(revoking ids: [String], in state: TrustState) -> [Addition] {
         let count: Int = ids.count { !state.revokedTokens.contains($0) }
-        return [(.revokedTokens, count), (.roleRevocations, count)]
+        return [Addition(to: .revokedTokens, count: count), Addition(to: .roleRevocations, count: count)]
     }
 }
 
@@ -98,6 +114,8 @@ extension RoleQuota.Table {
 
     /// Up to this size of the table, any role can add to it.
     func commonLimit(in state: TrustState) -> Int { limit(in: state) / 2 }
+
+    func isCommonHalfFull(in state: TrustState) -> Bool { count(in: state) >= commonLimit(in: state) }
 
     /// The permission with which a role adds to the table.
     var permission: RolePermission {
@@ -122,12 +140,14 @@ extension RoleQuota.Table {
         }
     }
 
+    /// Throws unless the role may add this many entries, either to the common half or within its share.
     func checkRoom(for added: Int = 1, of roleID: String, in state: TrustState, at now: Int64) throws(CommandRefusal) {
         let commonLimit: Int = commonLimit(in: state)
         let excess: Int = count(in: state) + added - commonLimit
         guard excess > 0 else { return }
         let total: Int = count(in: state) - obsoleteCount(upTo: excess, in: state, at: now) + added
         guard total > commonLimit else { return }
+
         guard state.supports(.roleShares) else {
             throw CommandRefusal(
                 .limitReached,
@@ -139,12 +159,13 @@ extension RoleQuota.Table {
             throw CommandRefusal(.roleReserveReached, arguments: [rawValue, String(ceiling)])
         }
         let share: Int = RoleShare.size(of: self, in: state)
-        guard RoleShare.count(in: self, of: roleID, upTo: share, in: state, at: now) + added <= share else {
+        let used: Int = RoleShare.count(in: self, of: roleID, upTo: share, in: state, at: now)
+        guard used + added <= share else {
             throw CommandRefusal(.roleShareFull, arguments: [rawValue, String(share)])
         }
     }
 
-    /// The records that `RoleQuota.makeRoom` removes.
+    /// The number of records that `RoleQuota.makeRoom` can remove.
     private func obsoleteCount(upTo countMax: Int, in state: TrustState, at now: Int64) -> Int {
         switch self {
         case .storedTokens: RoleQuota.obsoleteTokens(in: state, at: now, countMax: countMax).count

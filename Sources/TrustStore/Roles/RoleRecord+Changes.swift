@@ -12,7 +12,7 @@ extension RoleRecord {
         _ change: any Change, in state: TrustState, at now: Int64, by author: String
     ) throws(CommandRefusal) {
         guard let change = change as? any DelegableChange else { throw refusal("this change requires the admin scope") }
-        try change.check(against: self, in: state, (now, author))
+        try change.check(against: self, in: state, RoleContext(now: now, author: author))
     }
 
     /// Anyone who can decrypt a backup has every key of the cluster.
@@ -36,9 +36,8 @@ extension RoleRecord {
     ) throws(CommandRefusal) {
         try require(.revoke)
         if let verifiedSubject { try check(verifiedSubject, among: limits.subjects, "subject") }
-        guard let subject: String = state.namedTokens[tokenID]?.subject ?? verifiedSubject,
-            RolePattern.matches(subject, anyOf: limits.subjects)
-        else {
+        let subject: String? = state.namedTokens[tokenID]?.subject ?? verifiedSubject
+        guard let subject, RolePattern.matches(subject, anyOf: limits.subjects) else {
             throw refusal(
                 "the ID must belong to a stored token whose subject is among \(Self.text(of: limits.subjects)); revoke a token that is not stored by giving the whole token"
             )
@@ -46,12 +45,8 @@ extension RoleRecord {
     }
 
     func checkRevocation(_ revocation: Revoke, in state: TrustState, by author: String) throws(CommandRefusal) {
-        // Removing a renewable entry revokes its certificates first.
-        if case .certificate(let fingerprint) = revocation.target,
-            let entry = state.certificateEntry(everNamed: fingerprint),
-            entry.isRenewable || entry.history != nil, entry.roleID == id, entry.isRestricted,
-            (try? require(.certificates)) != nil
-        {
+        // Removing a renewable entry revokes its certificates first, so a role that may remove it may also revoke them.
+        if case .certificate(let fingerprint) = revocation.target, managesRenewableEntry(fingerprint, in: state) {
             return
         }
         try require(.revoke)
@@ -72,6 +67,13 @@ extension RoleRecord {
             throw refusal("revoking a key, an issuer or all tokens requires the admin scope")
         }
     }
+
+    /// Whether the certificate belongs to a restricted entry of this role that the cluster CA renews or has renewed.
+    private func managesRenewableEntry(_ fingerprint: String, in state: TrustState) -> Bool {
+        guard let entry = state.certificateEntry(everNamed: fingerprint) else { return false }
+        let isOrWasRenewable: Bool = entry.isRenewable || entry.history != nil
+        return isOrWasRenewable && entry.roleID == id && entry.isRestricted && allows(.certificates)
+    }
 }
 
 extension AddTokenRecord {
@@ -85,7 +87,8 @@ extension AddTokenRecord {
         guard let role: RoleRecord = state.roles[roleID] else {
             throw CommandRefusal(.roleForbids, "the role that issued this enrollment token has been removed")
         }
-        try role.checkCertificate(entry, expiresAt: expiresAt ?? StateLimits.timeMillisecondsMax / 1_000, at: now)
+        let latestTime: Int64 = StateLimits.timeMillisecondsMax / 1_000
+        try role.checkCertificate(entry, expiresAt: expiresAt ?? latestTime, at: now)
         try RoleQuota.Table.certificates.checkRoom(of: roleID, in: state, at: now)
     }
 }

@@ -55,13 +55,12 @@ extension RoleRecord {
 
     package func refusal(_ reason: String) -> CommandRefusal { CommandRefusal(.roleForbids, "role \(name): \(reason)") }
 
+    /// Throws unless a pattern matches the value. The refusal calls the value `noun`.
     func check(_ value: String, among patterns: [String], _ noun: String) throws(CommandRefusal) {
         guard !RolePattern.matches(value, anyOf: patterns) else { return }
         let quoted: String = "\(noun) \"\(Self.clipped(value))\""
-        throw refusal(
-            patterns.isEmpty
-                ? "\(quoted) is not allowed, because the role has no \(noun)s"
-                : "\(quoted) is not among \(Self.text(of: patterns))")
+        if patterns.isEmpty { throw refusal("\(quoted) is not allowed, because the role has no \(noun)s") }
+        throw refusal("\(quoted) is not among \(Self.text(of: patterns))")
     }
 
     static func text(of patterns: [String]) -> String { clipped(patterns.joined(separator: ", ")) }

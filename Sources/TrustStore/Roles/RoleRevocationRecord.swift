@@ -29,11 +29,12 @@ extension TrustState {
 }
 
 extension Step {
-    /// A full table never prevents a revocation. `RoleQuota` stops roles before that.
+    /// Counts a new revocation in the share of the acting role, or else of the role that issued the token.
     mutating func assignRevocation(ofToken id: String, issuedThrough issuingRoleID: String?) {
-        guard let owner: String = shareOwner(roleID ?? issuingRoleID ?? state.namedTokens[id]?.roleID),
-            state[RoleRevocationRecord.self].count < RoleRevocationRecord.countMax
-        else { return }
+        let responsibleRoleID: String? = roleID ?? issuingRoleID ?? state.namedTokens[id]?.roleID
+        guard let owner: String = shareOwner(responsibleRoleID) else { return }
+        // A full table never prevents a revocation. `RoleQuota` stops roles before that.
+        guard state[RoleRevocationRecord.self].count < RoleRevocationRecord.countMax else { return }
         put(RoleRevocationRecord(tokenID: id, roleID: owner))
     }
 }
