@@ -1,6 +1,7 @@
 /// Lists every replicated resource, with the records that store it and the changes that create, update and remove it.
 /// To add a resource, define it in its own file and add a line here.
 enum Registry {
+    /// One resource, with the types of its rows and of its changes. Either list can be empty.
     struct Thing: Sendable {
         let rows: [any Row.Type]
         let changes: [any AppliedChange.Type]

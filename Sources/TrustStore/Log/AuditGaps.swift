@@ -9,6 +9,7 @@ package struct AuditGaps: Equatable, Sendable {
     /// Sorted, and never adjacent or overlapping.
     package let ranges: [ClosedRange<LogIndex>]
 
+    /// Accepts ranges in any order, and merges those that overlap or are adjacent.
     package init(_ ranges: [ClosedRange<LogIndex>]) {
         var merged: [ClosedRange<LogIndex>] = []
         for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
@@ -35,19 +36,26 @@ package struct AuditGaps: Equatable, Sendable {
     package func range(containing index: LogIndex) -> ClosedRange<LogIndex>? { ranges.first { $0.contains(index) } }
 
     package func intersection(_ other: AuditGaps) -> AuditGaps {
-        AuditGaps(ranges.flatMap { range in other.ranges.filter { $0.overlaps(range) }.map { $0.clamped(to: range) } })
+        var common: [ClosedRange<LogIndex>] = []
+        for range in ranges {
+            for otherRange in other.ranges where otherRange.overlaps(range) {
+                common.append(otherRange.clamped(to: range))
+            }
+        }
+        return AuditGaps(common)
     }
 
     package func subtracting(_ other: AuditGaps) -> AuditGaps { intersection(other.complement) }
 
+    /// Every index from 1 to `LogIndex.max` that is in none of the ranges.
     private var complement: AuditGaps {
         var between: [ClosedRange<LogIndex>] = []
-        var end: LogIndex = .zero
+        var previousEnd: LogIndex = .zero
         for range in ranges {
-            if end < range.lowerBound.previous { between.append(end.next...range.lowerBound.previous) }
-            end = range.upperBound
+            if previousEnd < range.lowerBound.previous { between.append(previousEnd.next...range.lowerBound.previous) }
+            previousEnd = range.upperBound
         }
-        if end < .max { between.append(end.next...LogIndex.max) }
+        if previousEnd < .max { between.append(previousEnd.next...LogIndex.max) }
         return AuditGaps(between)
     }
 }

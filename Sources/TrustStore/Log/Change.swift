@@ -12,9 +12,10 @@ protocol AppliedChange: Change, Record {
     static var refusesFirst: Bool { get }
     /// True for a change that creates a credential and stores the trace of its actor with it.
     var recordsTrace: Bool { get }
+    /// What the change means for access and for trust.
     var facts: ChangeFacts { get }
 
-    /// By default, the change is lost.
+    /// What a restore from an earlier backup does with the change. By default, the change is lost.
     func repetition(in state: TrustState) -> Repetition
 
     /// The record that keeps a credential identifiable after this change has deleted or redeemed it.
@@ -97,7 +98,7 @@ extension Change {
     /// inspected.
     package func isKnown(at level: Int64) -> Bool { level >= TrustState.featureLevel || featureLevel <= level }
 
-    /// The change as a member with this state proposes it.
+    /// The change with the subject of the record that it refers to, for the audit log. See `nameSubject(in:)`.
     package func withSubject(in state: TrustState) -> any Change {
         guard state.supports(.changeSubjects) else { return self }
         var change: any AppliedChange = applied
@@ -108,9 +109,13 @@ extension Change {
     /// The subjects whose tokens the change names.
     package func subjects(in state: TrustState) -> [String] {
         let shown: JSONObject = summary
-        let named: String? =
-            shown["subject"]?.stringValue ?? shown["token_id"]?.stringValue.flatMap { state.namedTokens[$0]?.subject }
-        return applied.tokenSubjects(in: state) + [named].compactMap(\.self)
+        var subjects: [String] = applied.tokenSubjects(in: state)
+        if let subject: String = shown["subject"]?.stringValue {
+            subjects.append(subject)
+        } else if let id: String = shown["token_id"]?.stringValue, let token = state.namedTokens[id] {
+            subjects.append(token.subject)
+        }
+        return subjects
     }
 
     /// The details of the change for the audit log.

@@ -11,8 +11,8 @@ enum CommandEnvelope {
             proposal.proposedAfter.encode(as: "proposed_after", into: &encoder)
             encoder.put("actor", record: proposal.actor)
             // Token revocations come in large numbers, so they use code that is specialized for their type.
-            if let usual = proposal.change(RevokeToken.self) {
-                encoder.put("body", record: usual)
+            if let revocation = proposal.change(RevokeToken.self) {
+                encoder.put("body", record: revocation)
             } else {
                 encoder.put("body", record: proposal.applied)
             }
@@ -40,14 +40,14 @@ enum CommandEnvelope {
             throw .malformed(error)
         }
         guard version == Command.version else { throw .unsupportedVersion(version) }
-        guard let change = Registry.changes[kind] else { throw .unknownKind }
+        guard let changeType = Registry.changes[kind] else { throw .unknownKind }
         do throws(JSONFieldError) {
             let stamp = try readStamp(&reader)
             let proposal = Proposal(
                 requestID: try .read("request_id", max: nil, from: &reader),
                 proposedAfter: try .read("proposed_after", max: nil, from: &reader),
                 actor: try .read("actor", max: nil, from: &reader),
-                applied: try change.init(json: try reader.value("body"), context: "body"))
+                applied: try changeType.init(json: try reader.value("body"), context: "body"))
             try reader.finish()
             return (proposal, stamp)
         } catch {

@@ -7,6 +7,7 @@ package protocol ConditionalChange: Change {
 }
 
 extension ConditionalChange {
+    /// The feature level that introduced `expectedVersion`.
     package static var conditionLevel: Int64 { 3 }
 
     func checkVersion(_ version: LogIndex) throws(CommandRefusal) {

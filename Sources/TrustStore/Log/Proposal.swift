@@ -29,9 +29,9 @@ package struct Proposal: Sendable, Equatable {
         self.applied = applied
     }
 
-    package static func == (one: Proposal, other: Proposal) -> Bool {
-        one.requestID == other.requestID && one.proposedAfter == other.proposedAfter && one.actor == other.actor
-            && one.applied.isEqual(other.change)
+    package static func == (left: Proposal, right: Proposal) -> Bool {
+        left.requestID == right.requestID && left.proposedAfter == right.proposedAfter && left.actor == right.actor
+            && left.applied.isEqual(right.change)
     }
 
     /// Every decoder rejects a larger proposal. 256 KiB is enough for the largest valid bootstrap command.
@@ -46,14 +46,19 @@ package struct Proposal: Sendable, Equatable {
         do throws(CommandError) {
             _ = try Proposal(decoding: encoded)
             return nil
-        } catch let undecodable {
+        } catch let decodingError {
+            // A violated field rule explains the problem better than the decoder's error.
             do throws(CommandRefusal) { try applied.checkFields() } catch { return error }
-            return CommandRefusal(.invalid, "the change cannot be stored, because \(undecodable)")
+            return CommandRefusal(.invalid, "the change cannot be stored, because \(decodingError)")
         }
     }
 
     package init(decoding bytes: [UInt8]) throws(CommandError) {
-        (self, _) = try CommandEnvelope.open(bytes, bytesMax: Self.encodedBytesMax) { (_) throws(JSONFieldError) in }
+        // A proposal has no timestamp to read.
+        let (proposal, _) = try CommandEnvelope.open(bytes, bytesMax: Self.encodedBytesMax) {
+            (_) throws(JSONFieldError) in
+        }
+        self = proposal
     }
 
     /// Gives an explicit cutoff to a revocation of everything issued so far. The log's time cannot be the cutoff,

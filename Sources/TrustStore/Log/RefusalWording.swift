@@ -15,11 +15,15 @@ package struct RefusalWording: Sendable {
         all.lazy.compactMap { $0.rewording(refusal.message) }.first ?? refusal.message
     }
 
-    /// The same for a field's rule alone, when the API checks that rule before it proposes a command.
+    /// The text to show for a field's rule without the field's name. The API uses it when it checks that rule before it
+    /// proposes a command.
     package static func text(forRule rule: String) -> String {
-        String(text(for: .invalid("", rule)).trimmingPrefix(CommandRefusal.invalid("", "").message))
+        let message: String = text(for: .invalid("", rule))
+        let fieldPrefix: String = CommandRefusal.invalid("", "").message
+        return String(message.trimmingPrefix(fieldPrefix))
     }
 
+    /// The text before, between and after the placeholders.
     static func fixedParts(of pattern: String) -> [Substring] {
         pattern.split(separator: placeholder, omittingEmptySubsequences: false)
     }
@@ -27,9 +31,11 @@ package struct RefusalWording: Sendable {
     /// Nil if `message` does not match the stored pattern.
     private func rewording(_ message: String) -> String? {
         guard let values: [Substring] = values(in: message) else { return nil }
-        return zip(Self.fixedParts(of: displayed), values + [""]).map { "\($0)\($1)" }.joined()
+        // No value follows the last fixed part.
+        return zip(Self.fixedParts(of: displayed), values + [""]).map { part, value in "\(part)\(value)" }.joined()
     }
 
+    /// The text that `message` has in place of each placeholder. Nil if it does not match the stored pattern.
     private func values(in message: String) -> [Substring]? {
         let parts: [Substring] = Self.fixedParts(of: stored)
         guard parts.count > 1, let first = parts.first, let last = parts.last else {

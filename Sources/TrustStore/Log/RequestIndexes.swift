@@ -12,18 +12,23 @@ struct RequestIndexes: Sendable, Equatable {
     private var tables: [[RequestID: LogIndex]] = []
     private(set) var count = 0
 
-    subscript(id: RequestID) -> LogIndex? { tables.isEmpty ? nil : tables[Self.place(id)][id] }
+    subscript(id: RequestID) -> LogIndex? { tables.isEmpty ? nil : tables[Self.tableNumber(id)][id] }
 
     mutating func put(_ index: LogIndex, for id: RequestID) {
         if tables.isEmpty { tables = Array(repeating: [:], count: Self.tablesCount) }
-        if tables[Self.place(id)].updateValue(index, forKey: id) == nil { count += 1 }
+        let replaced: LogIndex? = tables[Self.tableNumber(id)].updateValue(index, forKey: id)
+        if replaced == nil { count += 1 }
     }
 
     mutating func remove(_ id: RequestID) {
-        guard !tables.isEmpty, tables[Self.place(id)].removeValue(forKey: id) != nil else { return }
+        guard !tables.isEmpty else { return }
+        let removed: LogIndex? = tables[Self.tableNumber(id)].removeValue(forKey: id)
+        guard removed != nil else { return }
         count -= 1
         if count == 0 { tables = [] }
     }
 
-    private static func place(_ id: RequestID) -> Int { Int(truncatingIfNeeded: id.high ^ id.low) & (tablesCount - 1) }
+    private static func tableNumber(_ id: RequestID) -> Int {
+        Int(truncatingIfNeeded: id.high ^ id.low) & (tablesCount - 1)
+    }
 }

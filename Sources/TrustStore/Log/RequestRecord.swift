@@ -28,9 +28,13 @@ extension CommandOutcome {
     /// The range of the outcome's `encodedJSON` in a stored request row. Nil if the row has another format.
     package static func range(inRow row: Span<UInt8>) -> Range<Int>? {
         var text = PlainRecordText()
-        guard text.text(after: #"{"request_id":""#, row) != nil, text.number(after: #","index":"#, row) != nil,
-            text.text(after: #","kind":""#, row) != nil, text.skip(#","outcome":"#, row), text.position < row.count
+        guard text.text(after: #"{"request_id":""#, row) != nil,
+            text.number(after: #","index":"#, row) != nil,
+            text.text(after: #","kind":""#, row) != nil,
+            text.skip(#","outcome":"#, row),
+            text.position < row.count
         else { return nil }
-        return text.position..<row.count - 1
+        // The outcome is the last field, so only the row's closing brace follows it.
+        return text.position..<(row.count - 1)
     }
 }

@@ -11,10 +11,11 @@ struct RequestWindow: Sendable {
     private var indexes = RequestIndexes()
     /// All pages except the newest. Each page is in log order and is not empty.
     private var pages: TreeDictionary<UInt64, [RequestRecord]> = .init()
-    private var newest: (number: UInt64, page: [RequestRecord]) = (0, [])
+    private var newestPage: [RequestRecord] = []
+    private var newestPageNumber: UInt64 = 0
     /// Outcomes up to this index are evicted. They may still be in the oldest page, and are ignored.
     private var forgottenThrough = LogIndex.zero
-
+    /// True for a copy that `forReaders` made. It cannot look up a request by its ID alone.
     private var isForReaders = false
 
     var count: Int { indexes.count }
@@ -30,15 +31,14 @@ struct RequestWindow: Sendable {
 
     /// The outcome of the command at `index`. If the command is a retry, this is the outcome of the earlier attempt.
     func record(of command: Command, at index: LogIndex) -> RequestRecord? {
-        let oldest = index.rawValue - min(index.rawValue, StateLimits.requestWindowEntries)
-        let newest = index.rawValue / Self.entriesPerPage
-        let first = max(command.proposedAfter.rawValue, oldest) / Self.entriesPerPage
-        for number in (min(first, newest)...newest).reversed() {
-            if let record = page(number)?.first(where: {
-                $0.requestID == command.requestID && $0.index > forgottenThrough
-            }) {
-                return record
-            }
+        // The first attempt follows the proposal, and is within the window that ends at `index`.
+        let windowStart: UInt64 = index.rawValue - min(index.rawValue, StateLimits.requestWindowEntries)
+        let searchStart: UInt64 = max(command.proposedAfter.rawValue, windowStart)
+        let lastPage: UInt64 = index.rawValue / Self.entriesPerPage
+        let firstPage: UInt64 = min(searchStart / Self.entriesPerPage, lastPage)
+        for number in (firstPage...lastPage).reversed() {
+            let record = page(number)?.first { $0.requestID == command.requestID && $0.index > forgottenThrough }
+            if let record { return record }
         }
         return nil
     }
@@ -49,22 +49,33 @@ struct RequestWindow: Sendable {
         return page(index.rawValue / Self.entriesPerPage)?.first { $0.index == index }
     }
 
-    private func page(_ number: UInt64) -> [RequestRecord]? { number == newest.number ? newest.page : pages[number] }
+    private func page(_ number: UInt64) -> [RequestRecord]? { number == newestPageNumber ? newestPage : pages[number] }
 
     /// Accepts records in any order, because rows are loaded in any order.
     mutating func insert(_ record: RequestRecord) {
         indexes.put(record.index, for: record.requestID)
         let number = record.index.rawValue / Self.entriesPerPage
         func insert(into page: inout [RequestRecord]) {
-            page.insert(record, at: page.indices.last { page[$0].index < record.index }.map { $0 + 1 } ?? 0)
+            if let predecessor: Int = page.indices.last(where: { page[$0].index < record.index }) {
+                page.insert(record, at: predecessor + 1)
+            } else {
+                page.insert(record, at: 0)
+            }
         }
-        guard number >= newest.number else { return pages.updateValue(forKey: number, default: [], with: insert) }
-        if number > newest.number {
-            if !newest.page.isEmpty { pages[newest.number] = newest.page }
-            newest = (number, [])
-            newest.page.reserveCapacity(Int(Self.entriesPerPage))
+
+        if number < newestPageNumber {
+            pages.updateValue(forKey: number, default: [], with: insert)
+            return
         }
-        insert(into: &newest.page)
+        if number > newestPageNumber { beginPage(number) }
+        insert(into: &newestPage)
+    }
+
+    private mutating func beginPage(_ number: UInt64) {
+        if !newestPage.isEmpty { pages[newestPageNumber] = newestPage }
+        newestPageNumber = number
+        newestPage = []
+        newestPage.reserveCapacity(Int(Self.entriesPerPage))
     }
 
     /// Evicts the outcomes that leave the window when `index` is applied after `previous`. That is usually one outcome.
@@ -74,41 +85,50 @@ struct RequestWindow: Sendable {
     mutating func evict(applying index: LogIndex, after previous: LogIndex) -> [LogIndex] {
         let width = StateLimits.requestWindowEntries
         guard index.rawValue > width else { return [] }
-        let first = previous.rawValue > width ? previous.rawValue - width + 1 : 1
-        let last = min(index.rawValue - width, previous.rawValue)
+        // The window of `previous` began at `first`. No command lies between `previous` and `index`.
+        let first: UInt64 = previous.rawValue > width ? previous.rawValue - width + 1 : 1
+        let last: UInt64 = min(index.rawValue - width, previous.rawValue)
         guard first <= last else { return [] }
-        let span = first / Self.entriesPerPage...last / Self.entriesPerPage
-        var leaving: [LogIndex] = []
-        if span.count <= pages.count {
-            for number in span { forget(inPage: number, through: LogIndex(last), &leaving) }
+
+        let pageNumbers: ClosedRange<UInt64> = (first / Self.entriesPerPage)...(last / Self.entriesPerPage)
+        var evicted: [LogIndex] = []
+        // Walk the range of page numbers or the existing pages, whichever is shorter.
+        if pageNumbers.count <= pages.count {
+            for number in pageNumbers { forget(inPage: number, through: LogIndex(last), addingTo: &evicted) }
         } else {
-            for number in pages.keys.sorted() + [newest.number] where number <= span.upperBound {
-                forget(inPage: number, through: LogIndex(last), &leaving)
+            for number in pages.keys.sorted() + [newestPageNumber] where number <= pageNumbers.upperBound {
+                forget(inPage: number, through: LogIndex(last), addingTo: &evicted)
             }
         }
         forgottenThrough = LogIndex(last)
-        return leaving
+        return evicted
     }
 
-    private mutating func forget(inPage number: UInt64, through last: LogIndex, _ leaving: inout [LogIndex]) {
+    /// Evicts a page's outcomes up to `last`. The page itself is removed only once all of its outcomes are evicted.
+    private mutating func forget(inPage number: UInt64, through last: LogIndex, addingTo evicted: inout [LogIndex]) {
         guard let page = page(number) else { return }
-        for place in page.indices where page[place].index > forgottenThrough {
-            guard page[place].index <= last else { return }
-            indexes.remove(page[place].requestID)
-            leaving.append(page[place].index)
+        for position in page.indices where page[position].index > forgottenThrough {
+            guard page[position].index <= last else { return }
+            indexes.remove(page[position].requestID)
+            evicted.append(page[position].index)
         }
-        if number == newest.number { newest.page = [] } else { pages[number] = nil }
+        if number == newestPageNumber {
+            newestPage = []
+        } else {
+            pages[number] = nil
+        }
     }
 }
 
 extension RequestWindow: Equatable {
     /// Ignores evicted outcomes, because a state that was loaded from disk does not have them.
-    static func == (one: RequestWindow, other: RequestWindow) -> Bool {
-        one.isForReaders == other.isForReaders && one.indexes == other.indexes && one.records == other.records
+    static func == (left: RequestWindow, right: RequestWindow) -> Bool {
+        left.isForReaders == right.isForReaders && left.indexes == right.indexes && left.records == right.records
     }
 
     private var records: [RequestRecord] {
-        (pages.sorted { $0.key < $1.key }.flatMap(\.value) + newest.page).filter { $0.index > forgottenThrough }
+        let olderRecords: [RequestRecord] = pages.sorted { $0.key < $1.key }.flatMap(\.value)
+        return (olderRecords + newestPage).filter { $0.index > forgottenThrough }
     }
 }
 

@@ -5,6 +5,7 @@ import Raft
 protocol Row: Record {
     static var collection: StateCollection { get }
     var rowKey: String { get }
+    /// Stores the record in the in-memory state.
     func put(into state: inout TrustState)
     /// Lets a record save the index of the log entry that stores it.
     mutating func willBeStored(by index: LogIndex)
@@ -19,10 +20,12 @@ extension Row {
 protocol TableRow: Row {
     associatedtype Key: RowKey
     var key: Key { get }
+    /// The table's own property. Nil stores the table in `OtherTables`.
     static var table: WritableKeyPath<TrustState, TreeDictionary<Key, Self>>? { get }
     static var indexes: [TableIndex<Self>] { get }
 }
 
+/// The key of a table, which has a string form for its stored rows.
 protocol RowKey: Hashable, Sendable {
     var rowKey: String { get }
 }
@@ -43,9 +46,19 @@ extension TableRow {
 }
 
 extension TrustState {
+    /// The table of a record type. Change it through `set`, which also updates its indexes.
     subscript<Record: TableRow>(type: Record.Type) -> TreeDictionary<Record.Key, Record> {
-        get { Record.table.map { self[keyPath: $0] } ?? others[type] }
-        set { if let table = Record.table { self[keyPath: table] = newValue } else { others[type] = newValue } }
+        get {
+            guard let table = Record.table else { return others[type] }
+            return self[keyPath: table]
+        }
+        set {
+            if let table = Record.table {
+                self[keyPath: table] = newValue
+            } else {
+                others[type] = newValue
+            }
+        }
     }
 
     /// Nil removes the record. This is compiled once for all tables, because specializing the tree code takes the
@@ -71,9 +84,12 @@ struct OtherTables: Sendable, Equatable {
         set { tables[Record.collection] = newValue.isEmpty ? nil : Table(records: newValue) }
     }
 
-    static func == (one: OtherTables, other: OtherTables) -> Bool {
-        one.tables.count == other.tables.count
-            && one.tables.allSatisfy { collection, table in other.tables[collection].map(table.isEqual) ?? false }
+    static func == (left: OtherTables, right: OtherTables) -> Bool {
+        guard left.tables.count == right.tables.count else { return false }
+        return left.tables.allSatisfy { collection, table in
+            guard let counterpart = right.tables[collection] else { return false }
+            return table.isEqual(counterpart)
+        }
     }
 
     private struct Table<Record: TableRow>: OtherTable {
@@ -83,6 +99,7 @@ struct OtherTables: Sendable, Equatable {
     }
 }
 
+/// Hides the record type of a table, so that one dictionary can hold all tables.
 private protocol OtherTable: Sendable {
     func isEqual(_ other: any OtherTable) -> Bool
 }

@@ -27,6 +27,7 @@ struct Step {
     /// The ID of the caller that requested the change.
     var author: String { command.actor.id }
 
+    /// The result of a change that this entry carried out.
     func done(_ id: String) -> CommandResult { CommandResult(id: id, index: index) }
 
     // MARK: The only places where the state changes
@@ -52,10 +53,9 @@ struct Step {
     /// Removes rows in sorted order, because the order of a hash map differs between processes. Compiled once, like
     /// `set`.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-    mutating func removeAll<Record: TableRow>(_ type: Record.Type, where isGone: (Record) -> Bool = { _ in true }) {
-        for key in state[type].values.filter(isGone).map({ ($0.rowKey, $0.key) }).sorted(by: { $0.0 < $1.0 }) {
-            remove(type, key.1)
-        }
+    mutating func removeAll<Record: TableRow>(_ type: Record.Type, where isRemoved: (Record) -> Bool = { _ in true }) {
+        let keys = state[type].values.filter(isRemoved).map { (text: $0.rowKey, value: $0.key) }
+        for key in keys.sorted(by: { $0.text < $1.text }) { remove(type, key.value) }
     }
 
     /// Removes the records whose rank is below `limit`. They are removed in the order of their keys, which the state's
@@ -82,11 +82,12 @@ struct Step {
         state.revokedSerials[id] = nil
     }
 
+    /// Records a changed row. A nil value removes the row.
     private mutating func note(
         _ collection: StateCollection, _ key: String, _ value: [UInt8]?, _ origin: RowOrigin? = nil
     ) {
-        let said = state.supports(.rowOrigins) ? origin : nil
-        changes.append(StateChange(collection: collection, key: key, value: value, origin: said))
+        let supportedOrigin: RowOrigin? = state.supports(.rowOrigins) ? origin : nil
+        changes.append(StateChange(collection: collection, key: key, value: value, origin: supportedOrigin))
     }
 
     /// Updates the state-wide values in `MetaRecord`.
@@ -111,6 +112,7 @@ struct Step {
         }
     }
 
+    /// Stores the outcome, so that a retry of the request gets the same one.
     mutating func remember(_ outcome: CommandOutcome) {
         let record = RequestRecord(
             requestID: command.requestID, index: index, kind: command.kind.name, outcome: outcome)
@@ -123,18 +125,21 @@ struct Step {
     /// Applies the command and returns its outcome. If the command is rejected partway, its changes are rolled back.
     mutating func attempt() -> CommandOutcome {
         let change = command.proposal.applied
-        guard type(of: change).refusesFirst else {
-            let before = (state: state, count: changes.count)
+        let changesCountBefore: Int = changes.count
+        if type(of: change).refusesFirst {
             let outcome = outcome(of: change)
             if case .refused = outcome {
-                state = before.state
-                changes.removeLast(changes.count - before.count)
+                precondition(changes.count == changesCountBefore, "\(change.kind.name) refused half-way")
             }
             return outcome
         }
-        let count = changes.count
+
+        let stateBefore: TrustState = state
         let outcome = outcome(of: change)
-        if case .refused = outcome { precondition(changes.count == count, "\(change.kind.name) refused half-way") }
+        if case .refused = outcome {
+            state = stateBefore
+            changes.removeLast(changes.count - changesCountBefore)
+        }
         return outcome
     }
 
@@ -142,13 +147,15 @@ struct Step {
         do throws(CommandRefusal) { return .done(try perform(change)) } catch { return .refused(error) }
     }
 
+    /// The first check that fails is stored as the outcome, so all members must run the checks in this order.
     private mutating func perform(_ change: any AppliedChange) throws(CommandRefusal) -> CommandResult {
         try checkAge()
         try command.actor.checkFields()
         try change.checkFields()
-        if state.cluster == nil, !(change is FoundCluster) { _ = try cluster() }
+        if state.cluster == nil, !(change is FoundCluster) { throw Self.clusterNotFounded }
         if change.recordsTrace { try checkTrace() }
         if let role = command.actor.role { try check(change, against: role) }
+
         let trustChanges: [TrustChangeRecord] = trustChanges(of: change)
         let result: CommandResult = try change.apply(to: &self)
         for record in trustChanges { store(record) }
@@ -171,11 +178,14 @@ struct Step {
 
     // MARK: Checks shared by many changes
 
+    private static let clusterNotFounded = CommandRefusal(.clusterNotFounded, "there is no cluster yet")
+
     func cluster() throws(CommandRefusal) -> ClusterRecord {
-        guard let cluster = state.cluster else { throw CommandRefusal(.clusterNotFounded, "there is no cluster yet") }
+        guard let cluster = state.cluster else { throw Self.clusterNotFounded }
         return cluster
     }
 
+    /// Throws unless a table with `count` entries has room for another. `noun` names the entries in the refusal.
     func checkRoom(_ count: Int, below max: Int, _ noun: String) throws(CommandRefusal) {
         guard count < max else {
             throw CommandRefusal(.limitReached, "there are \(max) \(noun) already, which is the most there can be")
@@ -193,6 +203,8 @@ struct Step {
     /// Compares in constant time, so that the timing does not reveal where the bytes differ.
     static func isEqual(_ left: [UInt8], _ right: [UInt8]) -> Bool {
         guard left.count == right.count else { return false }
-        return zip(left, right).reduce(UInt8(0)) { $0 | ($1.0 ^ $1.1) } == 0
+        var difference: UInt8 = 0
+        for (leftByte, rightByte) in zip(left, right) { difference |= leftByte ^ rightByte }
+        return difference == 0
     }
 }

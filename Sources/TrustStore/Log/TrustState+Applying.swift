@@ -16,15 +16,16 @@ extension TrustState {
         _ command: Command, at index: LogIndex
     ) -> (changes: [StateChange], outcome: CommandOutcome, isRepeat: Bool) {
         precondition(index > lastCommandIndex, "entry \(index) applied after \(lastCommandIndex)")
+        // The step takes the state, so that no second reference forces a copy of the tables that it changes.
         var step = Step(state: exchange(&self, with: TrustState()), command: command, index: index)
         defer { step.finish(into: &self) }
         step.advance()
         if let earlier = step.state.requests[command.requestID] {
-            return (step.changes, Self.answer(to: command.kind, from: earlier), true)
+            return (changes: step.changes, outcome: Self.answer(to: command.kind, from: earlier), isRepeat: true)
         }
         let outcome = step.attempt()
         step.remember(outcome)
-        return (step.changes, outcome, false)
+        return (changes: step.changes, outcome: outcome, isRepeat: false)
     }
 
     /// The outcome of the request with this ID, if it is still remembered. Returns a rejection if the ID was used for
