@@ -9,6 +9,7 @@ package struct RevokeDescendants: AppliedChange {
     static let kind = ChangeKind("revoke_descendants", event: "revocation-created", since: 3)
     var facts: ChangeFacts { .removal }
 
+    /// One principal whose descendants are revoked.
     package struct Source: Sendable, Equatable, Record {
         /// The principal's name, for lists and the audit log.
         package var name = ""
@@ -76,7 +77,7 @@ package struct RevokeDescendants: AppliedChange {
             var record = DescendantRevocationRecord(
                 principal: source.principal, name: source.name, periods: earlier?.periods ?? [], reason: reason,
                 createdAt: step.now, createdBy: step.author, index: step.index, ordinal: UInt16(ordinal))
-            record.add(.init(since: source.since, index: step.index, seconds: step.now))
+            record.add(DescendantRevocationRecord.Period(since: source.since, index: step.index, seconds: step.now))
             step.put(record)
         }
         return step.done(String(step.index.rawValue))
@@ -86,6 +87,7 @@ package struct RevokeDescendants: AppliedChange {
 /// The periods in which everything that one principal issued is revoked.
 package struct DescendantRevocationRecord: Sendable, Equatable {
     package struct Period: Sendable, Equatable, Record {
+        /// The first second of the period.
         package var since: Int64 = 0
         /// The log entry that ends the period.
         var index = LogIndex.zero
@@ -98,7 +100,9 @@ package struct DescendantRevocationRecord: Sendable, Equatable {
         /// The index decides, because a member that lags can still authenticate the principal after the revocation's
         /// time. The time matters only after a restore from a backup, which reuses indexes.
         func covers(_ step: IssuanceTrace.Step) -> Bool {
-            step.seconds >= since && (step.index < index || step.seconds < seconds - Self.clockToleranceSeconds)
+            guard step.seconds >= since else { return false }
+            let isEarlierInLog: Bool = step.index < index
+            return isEarlierInLog || step.seconds < seconds - Self.clockToleranceSeconds
         }
 
         mutating func fields(_ visit: inout some FieldVisitor) {
@@ -126,7 +130,8 @@ package struct DescendantRevocationRecord: Sendable, Equatable {
     package var place: RevocationPlace { RevocationPlace(index: index, ordinal: ordinal) }
     package var id: String { place.id }
 
-    fileprivate mutating func add(_ period: Period) {
+    /// Appends the newest period, and drops the earlier ones that it contains.
+    mutating func add(_ period: Period) {
         periods.removeAll { $0.since >= period.since }
         periods.append(period)
         guard periods.count > Self.periodsMax else { return }
@@ -169,11 +174,12 @@ extension Step {
     /// When the cluster's time is set back, a period that ends in the future would cover credentials not yet issued.
     mutating func redateDescendantRevocations() {
         let now = now
-        let ahead = state.descendantRevocations.values.filter { $0.createdAt > now }
-        for var record in ahead.sorted(by: { $0.principal < $1.principal }) {
+        let futureRecords = state.descendantRevocations.values.filter { $0.createdAt > now }
+        for var record in futureRecords.sorted(by: { $0.principal < $1.principal }) {
             record.createdAt = now
-            record.periods = record.periods.map {
-                .init(since: min($0.since, now), index: $0.index, seconds: min($0.seconds, now))
+            record.periods = record.periods.map { period in
+                DescendantRevocationRecord.Period(
+                    since: min(period.since, now), index: period.index, seconds: min(period.seconds, now))
             }
             put(record)
         }

@@ -40,11 +40,13 @@ package struct IssuanceTrace: Sendable, Hashable {
     /// took the later step was already revoked, or was authenticated by a state that did not have the revocation yet.
     package mutating func add(_ step: Step) {
         guard let position = steps.firstIndex(where: { $0.principal == step.principal }) else {
-            return steps.append(step)
+            steps.append(step)
+            return
         }
-        let known = steps[position]
+        let existing: Step = steps[position]
         steps[position] = Step(
-            principal: step.principal, index: max(known.index, step.index), seconds: max(known.seconds, step.seconds))
+            principal: step.principal, index: max(existing.index, step.index),
+            seconds: max(existing.seconds, step.seconds))
     }
 
     /// Keeps the principals, and replaces the index and the time of the step at each position.
@@ -77,11 +79,16 @@ extension IssuanceTrace {
 
     private static func step(_ text: String) -> Step? {
         let parts = text.utf8.split(separator: UInt8(ascii: "."), maxSplits: 3, omittingEmptySubsequences: false)
-        guard parts.count == 3, parts[0].count == principalBytes, parts[0].allSatisfy({ $0 > 0x20 && $0 < 0x7F }),
-            let index = number(parts[1]), UInt64(index) <= LogIndex.max.rawValue, let seconds = number(parts[2])
-        else { return nil }
-        return Step(
-            principal: String(decoding: parts[0], as: UTF8.self), index: LogIndex(UInt64(index)), seconds: seconds)
+        guard parts.count == 3, isPrincipal(parts[0]) else { return nil }
+        guard let index: Int64 = number(parts[1]), UInt64(index) <= LogIndex.max.rawValue else { return nil }
+        guard let seconds: Int64 = number(parts[2]) else { return nil }
+        let principal = String(decoding: parts[0], as: UTF8.self)
+        return Step(principal: principal, index: LogIndex(UInt64(index)), seconds: seconds)
+    }
+
+    /// A principal's digest has a fixed length and consists of visible ASCII.
+    private static func isPrincipal(_ bytes: Substring.UTF8View) -> Bool {
+        bytes.count == principalBytes && bytes.allSatisfy { $0 > 0x20 && $0 < 0x7F }
     }
 
     private static func number(_ digits: Substring.UTF8View) -> Int64? {

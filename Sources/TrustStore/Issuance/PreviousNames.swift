@@ -1,12 +1,19 @@
-/// A renamed certificate or client can still be revoked by the names that it had, so that a thief cannot hide it.
+/// Maintains the earlier names of a certificate or an OAuth client. It can still be revoked by those names, so that an
+/// attacker cannot hide it by renaming it.
 enum PreviousNames {
     /// The first name and the most recent ones are kept.
-    static let countMax = 4
+    static let countMax: Int = 4
 
+    /// The list after a rename from `old` to `new`. Names are compared by their bytes.
     static func updated(_ names: [String], renaming old: String, to new: String, in state: TrustState) -> [String] {
-        guard state.supports(.issuanceTraces), !old.utf8.elementsEqual(new.utf8),
-            !names.contains(where: { $0.utf8.elementsEqual(old.utf8) })
-        else { return names }
-        return names.count < countMax ? names + [old] : [names[0]] + names.dropFirst(2) + [old]
+        guard state.supports(.issuanceTraces) else { return names }
+        let isUnchanged: Bool = old.utf8.elementsEqual(new.utf8)
+        let isAlreadyListed: Bool = names.contains { $0.utf8.elementsEqual(old.utf8) }
+        if isUnchanged || isAlreadyListed { return names }
+
+        var updated: [String] = names
+        if updated.count >= countMax { updated.remove(at: 1) }
+        updated.append(old)
+        return updated
     }
 }

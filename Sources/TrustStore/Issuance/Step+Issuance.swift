@@ -4,7 +4,9 @@ import Raft
 extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
     package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
-        guard !trace.isEmpty, level < Feature.issuanceTraces.level || !change.applied.recordsTrace else { return self }
+        guard !trace.isEmpty else { return self }
+        // The trace is stored either with a new credential or in a `TrustChangeRecord`.
+        if level >= Feature.issuanceTraces.level, change.applied.recordsTrace { return self }
         if level >= Feature.trustChangeRecords.level, change.applied.facts.recordedKind != nil { return self }
         var actor = self
         actor.trace = IssuanceTrace()
@@ -21,6 +23,8 @@ extension Step {
         state.supports(.trustChangeRecords) ? trace : IssuanceTrace()
     }
 
+    /// Rejects a caller whose trace is too long or is covered by a revocation.
+    ///
     /// A member can authenticate a caller just before a revocation, and its proposal can reach the log just after it.
     func checkTrace() throws(CommandRefusal) {
         guard trace.steps.count <= IssuanceTrace.stepsMax else {

@@ -5,31 +5,26 @@ extension Step {
     /// The records to store if the change succeeds. Call it before the change is applied.
     func trustChanges(of change: any AppliedChange) -> [TrustChangeRecord] {
         guard state.supports(.trustChangeRecords) else { return [] }
-        var records: [TrustChangeRecord] = change.remnant(in: state).map { [$0] } ?? []
+        var records: [TrustChangeRecord] = []
+        if let remnant: TrustChangeRecord = change.remnant(in: state) { records.append(remnant) }
         if !trace.isEmpty, let kind: TrustChangeRecord.Kind = change.facts.recordedKind, !isRenewalOnly(change) {
-            let id: String = change.subject(nil).id ?? ""
-            let stableID: String = (kind == .certificate ? state.certificates[id]?.firstFingerprint : nil) ?? id
-            records.append(TrustChangeRecord(kind: kind, id: stableID, trace: trace))
+            records.append(TrustChangeRecord(kind: kind, id: resourceID(of: change, kind: kind), trace: trace))
         }
         return records
     }
 
+    /// Stores a record in place of any earlier one with the same identity.
     mutating func store(_ change: TrustChangeRecord) {
         var record: TrustChangeRecord = change
         record.changedAt = now
         record.changedBy = author
         record.index = index
-        for earlier in state.records(TrustChangeRecord.byResource, at: IndexRank(hashing: record.identity))
-        where earlier.identity == record.identity {
+        let sameHash = state.records(TrustChangeRecord.byResource, at: IndexRank(hashing: record.identity))
+        for earlier in sameHash where earlier.identity == record.identity {
             record.trace = record.trace.merging(earlier.trace)
             remove(TrustChangeRecord.self, earlier.key)
         }
-        if state[TrustChangeRecord.self].count >= TrustChangeRecord.countMax,
-            let oldest = state.trustChanges.makeIterator().next()
-        {
-            remove(TrustChangeRecord.self, oldest.key)
-            put(TrustChangeRecord(kind: .gap, changedAt: oldest.changedAt))
-        }
+        if state[TrustChangeRecord.self].count >= TrustChangeRecord.countMax { replaceOldestTrustChangeWithGap() }
         put(record)
     }
 
@@ -39,11 +34,26 @@ extension Step {
         put(TrustChangeRecord(kind: .gap, changedAt: now))
     }
 
-    private func isRenewalOnly(_ change: any Change) -> Bool {
-        guard let update = change as? ChangeCertificate, update.replacement?.allowance != nil else { return false }
-        return update.name == nil || update.name == state.certificates[update.fingerprint]?.name
+    private mutating func replaceOldestTrustChangeWithGap() {
+        guard let oldest: TrustChangeRecord = state.trustChanges.makeIterator().next() else { return }
+        remove(TrustChangeRecord.self, oldest.key)
+        put(TrustChangeRecord(kind: .gap, changedAt: oldest.changedAt))
     }
 
+    /// A certificate is identified by its first fingerprint, because each renewal changes the current one.
+    private func resourceID(of change: any AppliedChange, kind: TrustChangeRecord.Kind) -> String {
+        let id: String = change.subject(nil).id ?? ""
+        guard kind == .certificate, let certificate = state.certificates[id] else { return id }
+        return certificate.firstFingerprint
+    }
+
+    /// Whether the owner of a certificate renews it without changing its name.
+    private func isRenewalOnly(_ change: any Change) -> Bool {
+        guard let update = change as? ChangeCertificate else { return false }
+        let isRenewalByOwner: Bool = update.replacement?.allowance != nil
+        guard isRenewalByOwner else { return false }
+        return update.name == nil || update.name == state.certificates[update.fingerprint]?.name
+    }
 }
 
 extension TrustedCertificateRecord {

@@ -1,7 +1,7 @@
 import HashTreeCollections
 package import Raft
 
-/// Records who changed a source of trust. Such a change can give access that no revocation of a credential ends, so
+/// Records who changed a source of trust. Such a change can give access that revoking a credential does not remove, so
 /// a revocation reports it. The record outlives its resource and the retention of the audit log.
 package struct TrustChangeRecord: Sendable, Equatable {
     package enum Kind: String, Sendable, FieldValue {
@@ -11,7 +11,7 @@ package struct TrustChangeRecord: Sendable, Equatable {
         case member
         /// An enrollment token was redeemed. The trace is the token's, `id` is its role, and `name` is the fingerprint.
         case enrollment
-        /// A credential that could issue others was deleted. It remains identifiable, so a thief cannot hide it.
+        /// A credential that could issue others was deleted. It remains identifiable, so an attacker cannot hide it.
         case deletedToken = "deleted_token"
         case deletedCertificate = "deleted_certificate"
         case deletedClient = "deleted_client"
@@ -25,6 +25,9 @@ package struct TrustChangeRecord: Sendable, Equatable {
 
     /// Beyond this number, the oldest record is replaced with a gap.
     static let countMax: Int = 20_000
+
+    /// There is at most one gap record, because it is always stored with index zero.
+    fileprivate static let gapKey: String = TrustChangeRecord(kind: .gap).key
 
     package var kind: Kind = .gap
     package var id: String = ""
@@ -71,6 +74,6 @@ extension TrustState {
     /// Changes up to this second can be missing from `trustChanges`. Nil if none is missing.
     package var trustChangesMissingUntil: Int64? {
         guard supports(.trustChangeRecords) else { return .max }
-        return self[TrustChangeRecord.self][TrustChangeRecord().key]?.changedAt
+        return self[TrustChangeRecord.self][TrustChangeRecord.gapKey]?.changedAt
     }
 }
