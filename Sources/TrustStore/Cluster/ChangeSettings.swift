@@ -5,8 +5,8 @@ import JOSE
 package struct ChangeSettings: AppliedChange {
     static let kind = ChangeKind("change_settings", event: "config-updated")
     var facts: ChangeFacts {
-        ChangeFacts(
-            access: Self.neutral.isSuperset(of: settings.values.keys) ? .kept : .removed, trust: .recorded(.settings))
+        let keepsAccess: Bool = Self.accessNeutralSettings.isSuperset(of: settings.values.keys)
+        return ChangeFacts(access: keepsAccess ? .kept : .removed, trust: .recorded(.settings))
     }
 
     var settings = SettingsChange()
@@ -31,7 +31,7 @@ package struct ChangeSettings: AppliedChange {
     }
 
     /// These settings do not decide which existing credentials are accepted.
-    private static let neutral: Set<ClusterSetting> = [
+    private static let accessNeutralSettings: Set<ClusterSetting> = [
         .joinTokenSeconds, .addTokenSeconds, .tokenSecondsDefault, .keyRotationSeconds, .votersMax,
         .replaceAfterSeconds, .forgetAfterSeconds, .tokenAlgorithm, .auditTokens, .trackUse, .useReportSeconds,
     ]
@@ -40,29 +40,39 @@ package struct ChangeSettings: AppliedChange {
 
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var cluster = try step.cluster()
-        guard expected.map({ $0 == ExpectedSettings(cluster) }) ?? true else {
+        if let expected, expected != ExpectedSettings(cluster) {
             throw CommandRefusal(.settingsChanged, "the settings were changed meanwhile; read them, and decide anew")
         }
-        let former = cluster.settings
-        cluster.settings = try settings.applied(to: former)
-        if let algorithm = settings.values[.tokenAlgorithm]?.stringValue, algorithm != ClusterSettings.automatic,
-            !step.state.signingKeys.values.contains(where: { $0.state == .active && $0.algorithm.rawValue == algorithm }
-            )
-        {
+        let old: ClusterSettings = cluster.settings
+        let new: ClusterSettings = try settings.applied(to: old)
+        if let algorithm = settings.values[.tokenAlgorithm]?.stringValue {
+            try Self.checkTokenAlgorithm(algorithm, in: step.state)
+        }
+
+        cluster.settings = new
+        let changesFreshness: Bool =
+            new.maxStalenessMilliseconds != old.maxStalenessMilliseconds || new.stalenessPolicy != old.stalenessPolicy
+        if changesFreshness { cluster.freshnessSince = step.index }
+        if let issuer = settings.values[.issuer]?.stringValue { try ClusterIssuer.rename(&cluster, to: issuer, step) }
+        step.put(cluster)
+
+        // This has an effect only if the change turns tracking on.
+        if !old.trackUse { step.restartUseTracking() }
+        step.tokensMayLive(for: new.tokenSecondsMax)
+        return step.done("")
+    }
+
+    private static func checkTokenAlgorithm(_ algorithm: String, in state: TrustState) throws(CommandRefusal) {
+        guard algorithm != ClusterSettings.automatic else { return }
+        let hasActiveKey: Bool = state.signingKeys.values.contains { key in
+            key.state == .active && key.algorithm.rawValue == algorithm
+        }
+        guard hasActiveKey else {
             throw .invalid(
                 "settings.token_algorithm",
                 "must be an algorithm that a key of the cluster signs with; make one first: credence key rotate --algorithm \(algorithm)"
             )
         }
-        let isAboutFreshness =
-            cluster.settings.maxStalenessMilliseconds != former.maxStalenessMilliseconds
-            || cluster.settings.stalenessPolicy != former.stalenessPolicy
-        if isAboutFreshness { cluster.freshnessSince = step.index }
-        if let issuer = settings.values[.issuer]?.stringValue { try Issuer.rename(&cluster, to: issuer, step) }
-        step.put(cluster)
-        if !former.trackUse { step.restartUseTracking() }
-        step.tokensMayLive(for: cluster.settings.tokenSecondsMax)
-        return step.done("")
     }
 }
 
@@ -79,15 +89,17 @@ package struct FormerIssuerRecord: Sendable, Equatable, Record {
 }
 
 /// Rules for the cluster's issuer URL, at which clients reach the cluster and fetch its discovery documents.
-enum Issuer {
+enum ClusterIssuer {
     private static let scheme = "https://"
 
     static func isValid(_ text: String) -> Bool {
         guard text.hasPrefix(scheme) else { return false }
         let authority = text.dropFirst(scheme.count)
+        guard !authority.contains("%") else { return false }
+        let isIPv6: Bool = authority.hasPrefix("[")
+        let hasPort: Bool = isIPv6 ? !authority.hasSuffix("]") : authority.contains(":")
         // `MemberAddress` requires a port.
-        let hasPort = authority.hasPrefix("[") ? !authority.hasSuffix("]") : authority.contains(":")
-        return !authority.contains("%") && MemberAddress.isValid(hasPort ? String(authority) : "\(authority):443")
+        return MemberAddress.isValid(hasPort ? String(authority) : "\(authority):443")
     }
 
     /// Tokens with the previous issuer URL remain valid until they expire.
@@ -107,10 +119,11 @@ enum Issuer {
                 "tokens of \(StateLimits.formerIssuersMax) former issuers may be good yet, which is the most there can be"
             )
         }
-        let longest = step.state.signingKeys.values.map(\.tokenSecondsMax).max() ?? 0
-        cluster.formerIssuers.append(
-            FormerIssuerRecord(issuer: cluster.issuer, goodUntil: now + max(longest, cluster.settings.tokenSecondsMax)))
-        cluster.foundingIssuer = cluster.foundingIssuer ?? cluster.issuer
+        // A key may have signed tokens while the setting allowed a longer lifetime than it does now.
+        let keySecondsMax: Int64 = step.state.signingKeys.values.map(\.tokenSecondsMax).max() ?? 0
+        let lastExpiry: Int64 = now + max(keySecondsMax, cluster.settings.tokenSecondsMax)
+        cluster.formerIssuers.append(FormerIssuerRecord(issuer: cluster.issuer, goodUntil: lastExpiry))
+        if cluster.foundingIssuer == nil { cluster.foundingIssuer = cluster.issuer }
         cluster.issuer = issuer
     }
 }

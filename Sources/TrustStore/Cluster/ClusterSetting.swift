@@ -25,104 +25,87 @@ package enum ClusterSetting: String, Sendable, Hashable, CaseIterable {
     /// Stored in `ClusterRecord` and not in `ClusterSettings`, because each cluster gets its own value at bootstrap.
     case issuer
 
-    /// A description for users, without a trailing period.
-    package var summary: String { facts.summary }
-    package var bounds: SettingBounds { facts.bounds }
+    // Durations in seconds.
+    private static let hour: Int64 = 3_600
+    private static let day: Int64 = 86_400
 
-    private var facts: (bounds: SettingBounds, summary: String) {
+    /// A description for users, without a trailing period.
+    package var summary: String {
         switch self {
-        case .nbfLeewaySeconds: (.range(0...600), "Clock skew allowed when checking a token's nbf (not before) claim")
+        case .nbfLeewaySeconds:
+            "Clock skew allowed when checking a token's nbf (not before) claim"
+        case .maxStalenessMilliseconds:
+            "Maximum age of a member's state when it accepts a token, and therefore the maximum delay before a revocation takes effect"
+        case .stalenessPolicy:
+            "What a member does when its state is older than the staleness limit: refuse (reject tokens) or serve (respond with a warning)"
+        case .joinTokenSeconds:
+            "Lifetime of a join token"
+        case .addTokenSeconds:
+            "Lifetime of an enrollment token; 0 means valid until used or revoked"
+        case .tokenSecondsDefault:
+            "Default lifetime of a token"
+        case .tokenSecondsMax:
+            "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long"
+        case .apiKeySecondsMax:
+            "Maximum and default lifetime of a new API key; 0 allows keys that do not expire"
+        case .keyRotationSeconds:
+            "Interval between automatic rotations of a signing key pair; 0 disables automatic rotation"
+        case .votersMax:
+            "Maximum number of voters (1, 3, 5 or 7); other members are replicas"
+        case .replaceAfterSeconds:
+            "How long a voter may be offline before a replica is promoted in its place; 0 disables automatic replacement"
+        case .forgetAfterSeconds:
+            "How long a verifier, or a member with the role replica, may be offline before it is removed; 0 disables automatic removal"
+        case .tokenAlgorithm:
+            "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256"
+        case .clientAudiences:
+            "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself"
+        case .apiAudience:
+            "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too"
+        case .auditTokens:
+            "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry"
+        case .trackUse:
+            "Whether to record the day on which each stored token, certificate and client secret was last used"
+        case .useReportSeconds:
+            "Interval at which members report used credentials to the leader, and at which the leader records them"
+        case .renewAfterExpirySeconds:
+            "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time"
+        case .issuer:
+            "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid"
+        }
+    }
+
+    /// The values that the setting may have.
+    package var bounds: SettingBounds {
+        switch self {
+        case .nbfLeewaySeconds: .range(0...600)
         // Below two election timeouts, every election would interrupt verification. Above ten minutes, revocations
         // would take effect too late to be relied on.
-        case .maxStalenessMilliseconds:
-            (
-                .range(ClusterSettings.maxStalenessRange),
-                "Maximum age of a member's state when it accepts a token, and therefore the maximum delay before a revocation takes effect"
-            )
-        case .stalenessPolicy:
-            (
-                .words(StalenessPolicy.allCases.map(\.rawValue)),
-                "What a member does when its state is older than the staleness limit: refuse (reject tokens) or serve (respond with a warning)"
-            )
-        case .joinTokenSeconds: (.range(1...2_592_000), "Lifetime of a join token")
-        case .addTokenSeconds:
-            (
-                .range(0...StateLimits.secondsMax),
-                "Lifetime of an enrollment token; 0 means valid until used or revoked"
-            )
-        case .tokenSecondsDefault: (.upTo(.tokenSecondsMax), "Default lifetime of a token")
-        case .tokenSecondsMax:
-            (
-                .range(1...StateLimits.secondsMax),
-                "Maximum lifetime of a token; a rotated key keeps verifying tokens for this long"
-            )
-        case .apiKeySecondsMax:
-            (
-                .range(0...StateLimits.secondsMax),
-                "Maximum and default lifetime of a new API key; 0 allows keys that do not expire"
-            )
-        case .keyRotationSeconds:
-            (
-                .zeroOr(3_600...StateLimits.secondsMax),
-                "Interval between automatic rotations of a signing key pair; 0 disables automatic rotation"
-            )
-        case .votersMax: (.oneOf([1, 3, 5, 7]), "Maximum number of voters (1, 3, 5 or 7); other members are replicas")
+        case .maxStalenessMilliseconds: .range(ClusterSettings.maxStalenessRange)
+        case .stalenessPolicy: .words(StalenessPolicy.allCases.map(\.rawValue))
+        case .joinTokenSeconds: .range(1...(30 * Self.day))
+        case .addTokenSeconds: .range(0...StateLimits.secondsMax)
+        case .tokenSecondsDefault: .upTo(.tokenSecondsMax)
+        case .tokenSecondsMax: .range(1...StateLimits.secondsMax)
+        case .apiKeySecondsMax: .range(0...StateLimits.secondsMax)
+        case .keyRotationSeconds: .zeroOr(Self.hour...StateLimits.secondsMax)
+        case .votersMax: .oneOf([1, 3, 5, 7])
         // Below a few election timeouts, every restart would cause a voter to be replaced.
-        case .replaceAfterSeconds:
-            (
-                .zeroOr(10...2_592_000),
-                "How long a voter may be offline before a replica is promoted in its place; 0 disables automatic replacement"
-            )
-        case .forgetAfterSeconds:
-            (
-                .zeroOr(10...StateLimits.secondsMax),
-                "How long a verifier, or a member with the role replica, may be offline before it is removed; 0 disables automatic removal"
-            )
-        case .tokenAlgorithm:
-            (
-                .words([ClusterSettings.automatic] + SigningKeyAlgorithm.allCases.map(\.rawValue)),
-                "Default signing algorithm for tokens; automatic uses a key pair, preferring ES256"
-            )
-        case .clientAudiences:
-            (
-                .words([ClusterSettings.audienceOptional, ClusterSettings.audienceRequired]),
-                "Whether OAuth clients, issuer rules and restricted certificates need a list of audiences. With required, those without one get tokens only for the cluster itself"
-            )
-        case .apiAudience:
-            (
-                .words([ClusterSettings.audienceOptional, ClusterSettings.audienceRequired]),
-                "Whether a token needs the cluster's issuer URL as its audience to call the API. With optional, tokens without an audience can call it too"
-            )
-        case .auditTokens:
-            (
-                .words([ClusterSettings.auditStored, ClusterSettings.auditAll]),
-                "Which issued tokens the audit log records: only stored (named and admin) tokens, or all. With all, issuing any token writes a log entry"
-            )
-        case .trackUse:
-            (
-                .boolean,
-                "Whether to record the day on which each stored token, certificate and client secret was last used"
-            )
-        case .useReportSeconds:
-            (
-                .range(1...86_400),
-                "Interval at which members report used credentials to the leader, and at which the leader records them"
-            )
-        case .renewAfterExpirySeconds:
-            (
-                .range(0...31_536_000),
-                "How long after its expiry a renewable client certificate can still be renewed; it can do nothing else in that time"
-            )
-        case .issuer:
-            (
-                .issuer,
-                "Issuer URL (iss) of tokens, at which clients discover the public keys. Tokens with a previous issuer URL stay valid"
-            )
+        case .replaceAfterSeconds: .zeroOr(10...(30 * Self.day))
+        case .forgetAfterSeconds: .zeroOr(10...StateLimits.secondsMax)
+        case .tokenAlgorithm: .words([ClusterSettings.automatic] + SigningKeyAlgorithm.allCases.map(\.rawValue))
+        case .clientAudiences: .words([ClusterSettings.audienceOptional, ClusterSettings.audienceRequired])
+        case .apiAudience: .words([ClusterSettings.audienceOptional, ClusterSettings.audienceRequired])
+        case .auditTokens: .words([ClusterSettings.auditStored, ClusterSettings.auditAll])
+        case .trackUse: .boolean
+        case .useReportSeconds: .range(1...Self.day)
+        case .renewAfterExpirySeconds: .range(0...(365 * Self.day))
+        case .issuer: .issuer
         }
     }
 
     /// The feature level that introduced the setting.
-    fileprivate var featureLevel: Int64 {
+    var featureLevel: Int64 {
         switch self {
         case .clientAudiences: Feature.clientAudiences.level
         case .renewAfterExpirySeconds: Feature.renewalTerms.level
@@ -146,6 +129,7 @@ package enum SettingBounds: Sendable, Equatable {
     case boolean
     case issuer
 
+    /// Whether the setting's value is a string.
     package var areWords: Bool {
         switch self {
         case .words, .issuer: true
@@ -153,28 +137,40 @@ package enum SettingBounds: Sendable, Equatable {
         }
     }
 
+    /// Whether the bounds depend on the value of another setting.
+    var isRelative: Bool {
+        guard case .upTo = self else { return false }
+        return true
+    }
+
     /// A description for users, such as `1 to 600`.
     package var text: String {
-        func list(_ items: [String]) -> String {
-            items.dropLast().joined(separator: ", ") + items.suffix(1).map { " or \($0)" }.joined()
-        }
-        return switch self {
+        switch self {
         case .range(let range): "\(range.lowerBound) to \(range.upperBound)"
         case .zeroOr(let range): "0, or \(range.lowerBound) to \(range.upperBound)"
         case .upTo(let setting): "1 to \(setting.rawValue)"
-        case .oneOf(let values): list(values.map(String.init))
-        case .words(let words): list(words)
+        case .oneOf(let values): Self.alternatives(values.map(String.init))
+        case .words(let words): Self.alternatives(words)
         case .boolean: "true or false"
         case .issuer: "https://HOST or https://HOST:PORT"
         }
     }
 
+    /// For example, "1, 3 or 5".
+    private static func alternatives(_ items: [String]) -> String {
+        guard let last: String = items.last else { return "" }
+        return items.dropLast().joined(separator: ", ") + " or \(last)"
+    }
+
+    /// Throws unless the value has the right type and is within the bounds.
+    ///
     /// - Parameter settings: All settings, needed when the bound is another setting.
     func check(_ value: JSON, _ field: String, in settings: ClusterSettings) throws(CommandRefusal) {
         switch (self, value) {
         case (.range(let range), .integer(let number)): try Check.range(number, range, field)
         case (.upTo(let setting), .integer(let number)):
-            try Check.range(number, 1...max(1, settings[setting].integerValue ?? 1), field)
+            let upperBound: Int64 = settings[setting].integerValue ?? 1
+            try Check.range(number, 1...max(1, upperBound), field)
         case (.zeroOr(let range), .integer(let number)) where number == 0 || range.contains(number): break
         case (.zeroOr(let range), _):
             throw .invalid(field, "must be 0, or from \(range.lowerBound) to \(range.upperBound)")
@@ -182,7 +178,7 @@ package enum SettingBounds: Sendable, Equatable {
         case (.words(let words), .string(let word)) where words.contains(word): break
         case (.boolean, .bool): break
         case (.issuer, .string(let issuer)):
-            guard issuer.isEmpty || Issuer.isValid(issuer) else {
+            guard issuer.isEmpty || ClusterIssuer.isValid(issuer) else {
                 throw .invalid(field, "must be \(text), without a slash at the end")
             }
         default: throw .invalid(field, "must be \(text)")
@@ -191,9 +187,11 @@ package enum SettingBounds: Sendable, Equatable {
 }
 
 extension ClusterSettings {
+    /// The value of one setting. The issuer is empty here, because `ClusterRecord` stores it.
     package subscript(setting: ClusterSetting) -> JSON {
         switch setting {
         case .issuer: ""
+        // `json` omits these settings while they have their default values.
         case .tokenAlgorithm: .string(tokenAlgorithm)
         case .apiAudience: .string(apiAudience)
         case .clientAudiences: .string(clientAudiences)
@@ -227,8 +225,11 @@ package struct SettingsChange: Sendable, Equatable, Record {
         reader = visit.reader
         guard let error = visit.error else { return }
         let policy = ClusterSetting.stalenessPolicy
-        throw error.field == reader.path(policy.rawValue)
-            ? reader.error(policy.rawValue, "must be \(policy.bounds.text)") : error
+        // The generic error for an unknown enum value does not list the allowed ones.
+        if error.field == reader.path(policy.rawValue) {
+            throw reader.error(policy.rawValue, "must be \(policy.bounds.text)")
+        }
+        throw error
     }
 
     package var isEmpty: Bool { values.isEmpty }
@@ -257,6 +258,7 @@ package struct SettingsChange: Sendable, Equatable, Record {
         }
     }
 
+    /// Returns the settings with the new values, and throws if the result is invalid. The issuer is not applied.
     func applied(to settings: ClusterSettings) throws(CommandRefusal) -> ClusterSettings {
         guard case .object(var object) = settings.json else { return settings }
         for (setting, value) in values where setting != .issuer { object[setting.rawValue] = value }

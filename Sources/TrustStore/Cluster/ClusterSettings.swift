@@ -67,9 +67,9 @@ extension ClusterSettings: Record {
 
     func checkWhole() throws(CommandRefusal) {
         // Check relative bounds last, because they depend on another setting being valid.
-        let isRelative = { (setting: ClusterSetting) in if case .upTo = setting.bounds { true } else { false } }
-        for setting in ClusterSetting.allCases.filter({ !isRelative($0) }) + ClusterSetting.allCases.filter(isRelative)
-        {
+        let absolute: [ClusterSetting] = ClusterSetting.allCases.filter { !$0.bounds.isRelative }
+        let relative: [ClusterSetting] = ClusterSetting.allCases.filter { $0.bounds.isRelative }
+        for setting in absolute + relative {
             try setting.bounds.check(self[setting], "settings.\(setting.rawValue)", in: self)
         }
     }

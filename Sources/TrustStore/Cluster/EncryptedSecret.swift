@@ -30,19 +30,23 @@ extension TrustState {
     }
 
     private func secrets(_ kind: EncryptedSecret.Kind) -> [EncryptedSecret] {
+        /// One secret for each marker that is not nil.
         func marked(_ markers: [UInt8]?...) -> [EncryptedSecret] {
             markers.compactMap(\.self).map { EncryptedSecret(kind: kind, marker: $0) }
         }
+        func imported(where isIncluded: (ImportedKeyRecord) -> Bool) -> [EncryptedSecret] {
+            importedKeys.values.filter(isIncluded).map { EncryptedSecret(kind: kind, id: $0.id, name: $0.name ?? "") }
+        }
+
         switch kind {
         case .joinToken: return joinTokens.values.map { EncryptedSecret(kind: kind, id: $0.id, name: $0.memberName) }
         case .addToken: return addTokens.values.map { EncryptedSecret(kind: kind, id: $0.id, name: $0.name) }
         case .encryptionKey: return marked(cluster?.dataKeyID)
         case .signingKey:
-            return signingKeys.values.filter { $0.state != .retired }
-                .map { EncryptedSecret(kind: kind, id: $0.kid, name: $0.algorithm.rawValue) }
-        case .nodeSecret, .importedKey:
-            return importedKeys.values.filter { ($0.origin == .cluster) == (kind == .nodeSecret) }
-                .map { EncryptedSecret(kind: kind, id: $0.id, name: $0.name ?? "") }
+            let usableKeys: [SigningKeyRecord] = signingKeys.values.filter { $0.state != .retired }
+            return usableKeys.map { EncryptedSecret(kind: kind, id: $0.kid, name: $0.algorithm.rawValue) }
+        case .nodeSecret: return imported { $0.origin == .cluster }
+        case .importedKey: return imported { $0.origin != .cluster }
         case .clusterAuthority: return marked(cluster?.caCertificate, cluster?.formerAuthority?.certificate)
         case .serverCertificate: return marked(cluster?.serverCertificate.first)
         }

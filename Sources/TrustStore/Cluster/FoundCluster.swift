@@ -48,6 +48,7 @@ package struct FoundCluster: AppliedChange {
     }
 
     func checkWhole() throws(CommandRefusal) {
+        // A cluster's ID has the same format as a request's ID.
         guard RequestID(id) != nil else { throw .invalid("id", "must be 32 lower hexadecimal digits") }
         guard signingKeys.count <= StateLimits.foundingKeysMax else {
             throw .invalid("signing_keys", "must hold at most \(StateLimits.foundingKeysMax) keys")

@@ -7,6 +7,7 @@ package struct RebuildCluster: AppliedChange {
     static let kind = ChangeKind("rebuild_cluster", event: "cluster-rebuilt")
     var facts: ChangeFacts { ChangeFacts(access: .removed, trust: .added) }
 
+    /// Where the state of the rebuilt cluster comes from.
     package enum Origin: String, Sendable, CaseIterable, FieldValue {
         case backup
         /// A member that lost its quorum.
@@ -44,29 +45,40 @@ package struct RebuildCluster: AppliedChange {
     /// Removes all other members. Also removes all join and enrollment tokens, because they may have been used or
     /// revoked in the lost log entries. Ephemeral verifiers keep theirs, so that they can join again.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let former = step.state.members[member.id]
-        // Sorted, because the order of a hash map differs from process to process.
-        for other in step.state.members.values.filter({ $0.id != member.id }).sorted(by: { $0.id < $1.id }) {
-            if other.isEphemeral { step.remove(ephemeral: other) } else { leaveBehind(other, &step) }
-        }
+        let survivor: MemberRecord? = step.state.members[member.id]
+        removeOtherMembers(&step)
         step.removeAll(JoinTokenRecord.self) { !$0.admission.isEphemeral }
         step.removeAll(AddTokenRecord.self)
-        readmit(former?.publicKey ?? member.publicKey, &step)
-        var record = former ?? MemberRecord(member, joinedAt: step.now, joinedIndex: step.index)
+        readmit(survivor?.publicKey ?? member.publicKey, &step)
+
+        var record = survivor ?? MemberRecord(member, joinedAt: step.now, joinedIndex: step.index)
         // Reset the role and any pending removal, which only made sense while there were other members.
         record.role = .automatic
         record.isLeaving = false
         record.version = step.index
         step.put(record)
+
         step.putMeta { $0.statusIndexesUsed += Self.statusIndexesSkipped }
         step.restartUseTracking()
         step.recordRebuild()
         if let revokeBefore {
-            _ = try Revoke(
-                .everything(before: revokeBefore), reason: "the cluster was rebuilt; later revocations may be lost"
-            ).apply(to: &step)
+            let revocation = Revoke(
+                .everything(before: revokeBefore), reason: "the cluster was rebuilt; later revocations may be lost")
+            _ = try revocation.apply(to: &step)
         }
         return step.done(member.id.description)
+    }
+
+    private func removeOtherMembers(_ step: inout Step) {
+        let others: [MemberRecord] = step.state.members.values.filter { $0.id != member.id }
+        // Sorted, because the order of a hash map differs from process to process.
+        for other in others.sorted(by: { $0.id < $1.id }) {
+            if other.isEphemeral {
+                step.remove(ephemeral: other)
+            } else {
+                leaveBehind(other, &step)
+            }
+        }
     }
 
     /// The last entries of a survivor's log may include its own removal. While that record exists, the member rejects
@@ -75,6 +87,7 @@ package struct RebuildCluster: AppliedChange {
         step.removeAll(RemovedMemberRecord.self) { $0.id == member.id || $0.publicKey == publicKey }
     }
 
+    /// Removes a member, and keeps a record of it for as long as its certificate can be valid.
     private func leaveBehind(_ other: MemberRecord, _ step: inout Step) {
         step.remove(MemberRecord.self, other.id)
         step.forgetRemovedMembers(leavingRoom: true)

@@ -86,8 +86,12 @@ package struct RotateAuthority: AppliedChange {
         cluster.caCertificate = certificate
         cluster.sealedCAKey = sealedKey
         cluster.caSince = step.now
-        cluster.endorsements =
-            endorsement.map { (cluster.endorsements + [former, $0]).suffix(2 * Self.endorsementsMax) } ?? []
+        if let endorsement {
+            // Each rotation adds two elements: the previous CA, and its certificate for the new CA's key.
+            cluster.endorsements = (cluster.endorsements + [former, endorsement]).suffix(2 * Self.endorsementsMax)
+        } else {
+            cluster.endorsements = []
+        }
         step.put(cluster)
         return step.done(fingerprint)
     }

@@ -85,9 +85,8 @@ package struct RotateDataKey: AppliedChange {
         guard formerID.isEmpty || formerID.count == Self.idByteCount else {
             throw .invalid("former_id", "must be \(Self.idByteCount) bytes, or missing")
         }
-        let sealed =
-            (signingKeys + importedKeys).map(\.sealed) + [sealedCAKey, sealedServerKey]
-            + (sealedFormerCAKey.map { [$0] } ?? [])
+        var sealed: [[UInt8]] = (signingKeys + importedKeys).map(\.sealed) + [sealedCAKey, sealedServerKey]
+        if let sealedFormerCAKey { sealed.append(sealedFormerCAKey) }
         guard sealed.allSatisfy({ $0.starts(with: id) }) else {
             throw .invalid("sealed", "must be sealed under the new key")
         }
@@ -105,40 +104,15 @@ package struct RotateDataKey: AppliedChange {
     /// decrypted, and a member added in the meantime would have no key.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
         var cluster = try step.cluster()
-        let state = step.state
-        guard formerID == cluster.dataKeyID, caCertificate == cluster.caCertificate,
-            (sealedFormerCAKey != nil) == (cluster.formerAuthority != nil),
-            serverCertificate == cluster.serverCertificate.first,
-            Self.names(members) == state.keyHolders.map(\.id.description).sorted(),
-            Self.names(signingKeys) == state.signingKeys.keys.sorted(),
-            Self.names(importedKeys) == state.importedKeys.keys.sorted()
-        else { throw CommandRefusal(.dataKeyChanged, "keys or members changed at the same moment; try again") }
-        for member in members {
-            guard let id = MemberID(member.name), var record = state.members[id] else { continue }
-            record.sealedDataKey = member.sealed
-            step.put(record)
+        guard matchesKeys(of: cluster), matchesRecords(in: step.state) else {
+            throw CommandRefusal(.dataKeyChanged, "keys or members changed at the same moment; try again")
         }
-        for key in signingKeys {
-            guard var record = state.signingKeys[key.name] else { continue }
-            record.sealedPrivateKey = key.sealed
-            step.put(record)
-        }
-        for key in importedKeys {
-            guard var record = state.importedKeys[key.name] else { continue }
-            record.imported.sealedSecret = key.sealed
-            step.put(record)
-        }
-        // The stored secrets of join and enrollment tokens are dropped, not re-encrypted. Their owners have the tokens,
-        // and a lost token can be replaced.
-        for token in state.joinTokens.values.sorted(by: { $0.id < $1.id }) where token.sealedSecret != nil {
-            step.put(token.withoutSecret)
-        }
-        for token in state.addTokens.values.sorted(by: { $0.id < $1.id }) where token.sealedSecret != nil {
-            step.put(token.withoutSecret)
-        }
+        storeReencryptedKeys(&step)
+        Self.dropTokenSecrets(&step)
+
         cluster.dataKeyID = id
         cluster.dataKeySince = step.now
-        if state.supports(.backupReminders) { cluster.backupNeededFrom = step.index }
+        if step.state.supports(.backupReminders) { cluster.backupNeededFrom = step.index }
         cluster.sealedCAKey = sealedCAKey
         if let sealedFormerCAKey { cluster.formerAuthority?.sealedKey = sealedFormerCAKey }
         cluster.sealedServerKey = sealedServerKey
@@ -146,5 +120,48 @@ package struct RotateDataKey: AppliedChange {
         return step.done(cluster.id)
     }
 
-    private static func names(_ resealed: [Resealed]) -> [String] { resealed.map(\.name).sorted() }
+    /// Whether the data key, the CAs and the server certificate are still those that the proposer saw.
+    private func matchesKeys(of cluster: ClusterRecord) -> Bool {
+        let agreesOnFormerCA: Bool = (sealedFormerCAKey != nil) == (cluster.formerAuthority != nil)
+        return formerID == cluster.dataKeyID && caCertificate == cluster.caCertificate && agreesOnFormerCA
+            && serverCertificate == cluster.serverCertificate.first
+    }
+
+    /// Whether the change names exactly the current key holders, signing keys and imported keys.
+    private func matchesRecords(in state: TrustState) -> Bool {
+        Self.sortedNames(members) == state.keyHolders.map(\.id.description).sorted()
+            && Self.sortedNames(signingKeys) == state.signingKeys.keys.sorted()
+            && Self.sortedNames(importedKeys) == state.importedKeys.keys.sorted()
+    }
+
+    private func storeReencryptedKeys(_ step: inout Step) {
+        for member in members {
+            guard let id = MemberID(member.name), var record = step.state.members[id] else { continue }
+            record.sealedDataKey = member.sealed
+            step.put(record)
+        }
+        for key in signingKeys {
+            guard var record = step.state.signingKeys[key.name] else { continue }
+            record.sealedPrivateKey = key.sealed
+            step.put(record)
+        }
+        for key in importedKeys {
+            guard var record = step.state.importedKeys[key.name] else { continue }
+            record.imported.sealedSecret = key.sealed
+            step.put(record)
+        }
+    }
+
+    /// The stored secrets of join and enrollment tokens are dropped, not re-encrypted. Their owners have the tokens,
+    /// and a lost token can be replaced.
+    private static func dropTokenSecrets(_ step: inout Step) {
+        for token in step.state.joinTokens.values.sorted(by: { $0.id < $1.id }) where token.sealedSecret != nil {
+            step.put(token.withoutSecret)
+        }
+        for token in step.state.addTokens.values.sorted(by: { $0.id < $1.id }) where token.sealedSecret != nil {
+            step.put(token.withoutSecret)
+        }
+    }
+
+    private static func sortedNames(_ resealed: [Resealed]) -> [String] { resealed.map(\.name).sorted() }
 }

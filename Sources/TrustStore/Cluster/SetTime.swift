@@ -33,11 +33,30 @@ package struct SetTime: AppliedChange {
     /// This is the only change that moves time backward. Records that depend on a future timestamp are removed or get
     /// the new time.
     func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
-        let former = step.now
-        guard former - seconds >= Self.aheadSecondsMin else {
+        let previousTime: Int64 = step.now
+        try check(in: step)
+
+        // From here on, `step.now` is the corrected time.
+        step.putMeta { $0.appliedAtMilliseconds = seconds * 1_000 }
+        activateOrRetireKeys(&step)
+        step.removeAll(JoinTokenRecord.self)
+        step.removeAll(AddTokenRecord.self)
+        redateRevocations(&step)
+        step.redateDescendantRevocations()
+        dropFormerSecrets(&step)
+        step.redateUses()
+        step.redateAPIKeys()
+        redateAuthorityOverlap(previousTime: previousTime, &step)
+        try revokeAllTokens(&step)
+        return step.done("")
+    }
+
+    private func check(in step: Step) throws(CommandRefusal) {
+        let aheadSeconds: Int64 = step.now - seconds
+        guard aheadSeconds >= Self.aheadSecondsMin else {
             throw .invalid(
                 "seconds",
-                "must be \(Self.aheadSecondsMin) or more before the log's time: a difference of \(former - seconds) s passes by itself"
+                "must be \(Self.aheadSecondsMin) or more before the log's time: a difference of \(aheadSeconds) s passes by itself"
             )
         }
         for kid in keyIDs {
@@ -45,28 +64,10 @@ package struct SetTime: AppliedChange {
                 throw CommandRefusal(.signingKeyUnknown, "a key that is to go on is not there any more; try again")
             }
         }
-        step.putMeta { $0.appliedAtMilliseconds = seconds * 1_000 }
-        endKeys(&step)
-        step.removeAll(JoinTokenRecord.self)
-        step.removeAll(AddTokenRecord.self)
-        redateRevocations(&step)
-        step.redateDescendantRevocations()
-        endFormerSecrets(&step)
-        step.redateUses()
-        step.redateAPIKeys()
-        if var cluster = step.state.cluster, let overlap = cluster.formerAuthority, overlap.overlapEndsAt > former {
-            cluster.formerAuthority?.overlapEndsAt = overlap.overlapEndsAt - (former - seconds)
-            step.put(cluster)
-        }
-        // Remove any earlier revocation of all tokens. It may have the same cutoff by now, and `Revoke` would then
-        // return it without revoking what was created after it.
-        let everything = RevocationTarget.nameOfEverything
-        if step.state.broadRevocations[everything] != nil { step.remove(BroadRevocationRecord.self, everything) }
-        _ = try Revoke(.everything(before: seconds), reason: "the cluster's time was set back").apply(to: &step)
-        return step.done("")
     }
 
-    private func endKeys(_ step: inout Step) {
+    /// Activates the keys in `keyIDs`, and retires all others.
+    private func activateOrRetireKeys(_ step: inout Step) {
         let now = step.now
         for key in step.state.signingKeys.values.sorted(by: { $0.kid < $1.kid }) {
             var changed = key
@@ -88,8 +89,10 @@ package struct SetTime: AppliedChange {
     /// Moves future cutoffs back to now. Otherwise a revoked subject could not get a valid token until the cutoff.
     private func redateRevocations(_ step: inout Step) {
         let now = step.now
-        let ahead = step.state.broadRevocations.values.filter { ($0.target.before ?? 0) > now || $0.createdAt > now }
-        for record in ahead.sorted(by: { $0.key < $1.key }) {
+        let futureRecords = step.state.broadRevocations.values.filter { record in
+            (record.target.before ?? 0) > now || record.createdAt > now
+        }
+        for record in futureRecords.sorted(by: { $0.key < $1.key }) {
             var changed = record
             switch record.target {
             case .subject(let subject, let before): changed.target = .subject(subject, before: min(before, now))
@@ -103,11 +106,28 @@ package struct SetTime: AppliedChange {
     }
 
     /// Drops previous client secrets. Otherwise their overlap would be extended by the amount that the time was ahead.
-    private func endFormerSecrets(_ step: inout Step) {
+    private func dropFormerSecrets(_ step: inout Step) {
         for record in step.state.oauthClients.values.sorted(by: { $0.id < $1.id }) where !record.formerSecrets.isEmpty {
             var changed = record
             changed.formerSecrets = []
             step.put(changed)
         }
+    }
+
+    /// The overlap of a CA rotation keeps its remaining duration.
+    private func redateAuthorityOverlap(previousTime: Int64, _ step: inout Step) {
+        guard var cluster = step.state.cluster, let formerAuthority = cluster.formerAuthority else { return }
+        guard formerAuthority.overlapEndsAt > previousTime else { return }
+        let remainingSeconds: Int64 = formerAuthority.overlapEndsAt - previousTime
+        cluster.formerAuthority?.overlapEndsAt = seconds + remainingSeconds
+        step.put(cluster)
+    }
+
+    private func revokeAllTokens(_ step: inout Step) throws(CommandRefusal) {
+        // Remove any earlier revocation of all tokens. It may have the same cutoff by now, and `Revoke` would then
+        // return it without revoking what was created after it.
+        let everything: String = RevocationTarget.nameOfEverything
+        if step.state.broadRevocations[everything] != nil { step.remove(BroadRevocationRecord.self, everything) }
+        _ = try Revoke(.everything(before: seconds), reason: "the cluster's time was set back").apply(to: &step)
     }
 }
