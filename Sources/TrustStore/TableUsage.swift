@@ -21,7 +21,7 @@ package struct TableUsage: Sendable, Equatable {
     }
 
     private static func revocations(in state: TrustState) -> [TableUsage] {
-        let serials = state.revocationLists.values.reduce(0) { $0 + Int($1.contents.count) }
+        let serialCount: Int = state.revocationLists.values.reduce(0) { $0 + Int($1.contents.count) }
         return [
             TableUsage(
                 "revoked tokens", state.revokedTokens.count, of: StateLimits.revocationsMax,
@@ -42,7 +42,7 @@ package struct TableUsage: Sendable, Equatable {
                 of: DescendantRevocationRecord.countMax,
                 remedy: "Use --with-descendants only for credentials that may be compromised."),
             TableUsage(
-                "serial numbers in imported CRLs", serials, of: StateLimits.revokedSerialsTotalMax,
+                "serial numbers in imported CRLs", serialCount, of: StateLimits.revokedSerialsTotalMax,
                 remedy: "Remove CAs that you no longer use."),
             TableUsage(
                 "bytes in the cluster's CRL", state.clusterList?.usedBytes ?? 0, of: state.clusterListBytesMax,

@@ -26,7 +26,11 @@ struct Shown: ExpressibleByBooleanLiteral, ExpressibleByStringLiteral {
         self.name = name
     }
 
-    func name(of field: String) -> String? { isShown ? name ?? field : nil }
+    /// The name under which the field is shown. Nil if it is not shown.
+    func name(of field: String) -> String? {
+        guard isShown else { return nil }
+        return name ?? field
+    }
 }
 
 /// Visits the fields of a record to read, write, validate or summarize them. A record thus lists its fields only once.
@@ -43,11 +47,11 @@ extension FieldVisitor {
 
     mutating func leave(_ record: some Record) {}
 
+    /// Lets a record declare a field as `visit("name", &value)`. `Field` describes the parameters.
     @inline(__always)
     mutating func callAsFunction<Value: FieldValue>(
         _ name: String, _ value: inout Value, _ rule: Rule<Value.Ruled>? = nil, shown: Shown = false,
-        absent: Value? = nil, max: Int? = nil,
-        since level: Int64 = 1
+        absent: Value? = nil, max: Int? = nil, since level: Int64 = 1
     ) {
         visit(Field(name: name, rule: rule, shown: shown, absent: absent, max: max, level: level), &value)
     }

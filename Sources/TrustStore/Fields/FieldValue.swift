@@ -66,7 +66,8 @@ extension Bool: FieldValue {
 extension Int64: FieldValue {
     var stored: JSON? { .integer(self) }
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> Int64 {
-        try reader.integer(name, in: max.map { 0...Int64($0) } ?? Int64.min...Int64.max)
+        guard let max else { return try reader.integer(name, in: Int64.min...Int64.max) }
+        return try reader.integer(name, in: 0...Int64(max))
     }
 }
 
@@ -131,14 +132,16 @@ extension UInt8: FieldElement {
     }
 }
 
+/// A list of byte arrays, such as a certificate chain, is stored as an array of base64url strings.
 extension Array: FieldElement where Element == UInt8 {
     static func stored(_ all: [[UInt8]]) -> JSON { .strings(all.map { Base64URL.encode($0) }) }
     static func readAll(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError)
         -> [[UInt8]]
     {
+        let texts: [String] = try reader.strings(
+            name, max: max ?? StateLimits.chainCountMax, each: StateLimits.blobBytesMax * 2)
         var blobs: [[UInt8]] = []
-        for text in try reader.strings(name, max: max ?? StateLimits.chainCountMax, each: StateLimits.blobBytesMax * 2)
-        {
+        for text in texts {
             guard let blob = Base64URL.decode(text), blob.count <= StateLimits.blobBytesMax else {
                 throw reader.error(name, "must hold at most \(StateLimits.blobBytesMax) bytes in unpadded base64url")
             }
@@ -164,7 +167,8 @@ extension Optional: FieldValue where Wrapped: FieldValue {
     var stored: JSON? { self?.stored }
     static func read(_ name: String, max: Int?, from reader: inout JSONObjectReader) throws(JSONFieldError) -> Wrapped?
     {
-        reader.has(name) ? try Wrapped.read(name, max: max, from: &reader) : nil
+        guard reader.has(name) else { return nil }
+        return try Wrapped.read(name, max: max, from: &reader)
     }
     mutating func visitInside(_ visit: inout some FieldVisitor) {
         guard var value = self else { return }

@@ -31,12 +31,14 @@ struct PlainRecordText {
     /// The range of the string that follows `literal`. The literal must end with the string's opening quote.
     @inline(__always)
     mutating func text(after literal: StaticString, _ bytes: Span<UInt8>) -> Range<Int>? {
-        skip(literal, bytes) ? text(bytes) : nil
+        guard skip(literal, bytes) else { return nil }
+        return text(bytes)
     }
 
     @inline(__always)
     mutating func number(after literal: StaticString, _ bytes: Span<UInt8>) -> Int64? {
-        skip(literal, bytes) ? number(bytes) : nil
+        guard skip(literal, bytes) else { return nil }
+        return number(bytes)
     }
 
     /// The range of an array of strings. The literal must end with the opening bracket.
@@ -44,7 +46,9 @@ struct PlainRecordText {
         guard skip(literal, bytes) else { return nil }
         let start: Int = position
         while !skip("]", bytes) {
-            guard position == start || skip(",", bytes), text(after: "\"", bytes) != nil else { return nil }
+            let isFirstElement: Bool = position == start
+            guard isFirstElement || skip(",", bytes) else { return nil }
+            guard text(after: "\"", bytes) != nil else { return nil }
         }
         return start..<position
     }
@@ -63,12 +67,15 @@ struct PlainRecordText {
         let start = position
         var end = start
         var value = Int64(0)
+        // A byte below "0" wraps around, so one comparison tests for a digit.
         while end < bytes.count, bytes[end] &- UInt8(ascii: "0") < 10 {
             guard end - start < Self.digitsMax else { return nil }
             value = value &* 10 &+ Int64(bytes[end] &- UInt8(ascii: "0"))
             end += 1
         }
-        guard end > start, end - start == 1 || bytes[start] != UInt8(ascii: "0") else { return nil }
+        guard end > start else { return nil }
+        let hasLeadingZero: Bool = end - start > 1 && bytes[start] == UInt8(ascii: "0")
+        guard !hasLeadingZero else { return nil }
         position = end
         return value
     }
@@ -79,34 +86,42 @@ extension Span<UInt8> {
     @inline(__always)
     func hasSameBytes(as other: Span<UInt8>) -> Bool {
         guard count == other.count else { return false }
-        var at = 0
+        var offset = 0
         var difference = UInt64(0)
-        while at + 8 <= count {
-            difference |= word(at: at) ^ other.word(at: at)
-            at += 8
+        while offset + 8 <= count {
+            difference |= word(at: offset) ^ other.word(at: offset)
+            offset += 8
         }
+        // The last word overlaps the previous one, and covers the remaining bytes.
         if count >= 8 { return difference == 0 && word(at: count - 8) == other.word(at: count - 8) }
-        for place in at..<count { difference |= UInt64(self[place] ^ other[place]) }
+        for position in offset..<count { difference |= UInt64(self[position] ^ other[position]) }
         return difference == 0
     }
 
     /// The position of the first byte at or after `start` that is a quote, a backslash, or not printable ASCII.
     fileprivate func endOfPrintableText(from start: Int) -> Int {
+        // Multiplying a byte by this repeats it in all eight bytes of a word.
         let ones: UInt64 = 0x0101_0101_0101_0101
-        var at = start
-        while at + 8 <= count {
-            let word = word(at: at)
+        var offset = start
+        while offset + 8 <= count {
+            let word = word(at: offset)
             // Together, these masks set the high bit of the first such byte and of no earlier byte.
             let quotes = (word ^ (ones &* 0x22)) &- ones
             let backslashes = (word ^ (ones &* 0x5C)) &- ones
-            let controls = word &- ones &* 0x20
-            let beyond = word | (word &+ ones)
-            let found = (quotes | backslashes | controls | beyond) & (ones &* 0x80)
-            if found != 0 { return at + found.trailingZeroBitCount / 8 }
-            at += 8
+            let controls = word &- (ones &* 0x20)
+            let aboveTilde = word | (word &+ ones)
+            let found = (quotes | backslashes | controls | aboveTilde) & (ones &* 0x80)
+            if found != 0 { return offset + found.trailingZeroBitCount / 8 }
+            offset += 8
         }
-        while at < count, self[at] >= 0x20, self[at] < 0x7F, self[at] != 0x22, self[at] != 0x5C { at += 1 }
-        return at
+        while offset < count, Self.isPlainText(self[offset]) { offset += 1 }
+        return offset
+    }
+
+    @inline(__always)
+    private static func isPlainText(_ byte: UInt8) -> Bool {
+        let isPrintable: Bool = byte >= 0x20 && byte < 0x7F
+        return isPrintable && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
     }
 
     @inline(__always)

@@ -8,7 +8,7 @@ struct RecordEncoder: FieldVisitor {
 
     private var bytes: [UInt8] = []
     /// The byte that precedes the next field: `{` for the first field of an object, otherwise `,`.
-    private var mark = UInt8(ascii: "{")
+    private var separator = UInt8(ascii: "{")
 
     static func encode(_ record: some Record) -> [UInt8] {
         var record = record
@@ -43,24 +43,26 @@ struct RecordEncoder: FieldVisitor {
     }
 
     private mutating func object(_ members: (inout RecordEncoder) -> Void) {
-        mark = UInt8(ascii: "{")
+        separator = UInt8(ascii: "{")
         members(&self)
-        if mark == UInt8(ascii: "{") { bytes.append(mark) }
+        // The first field writes the opening brace, so an empty object still lacks it.
+        let isEmpty: Bool = separator == UInt8(ascii: "{")
+        if isEmpty { bytes.append(separator) }
         bytes.append(UInt8(ascii: "}"))
-        mark = UInt8(ascii: ",")
+        separator = UInt8(ascii: ",")
     }
 
-    /// Field names are constants that never need escaping.
+    /// Writes everything that precedes a field's value. Field names are constants that never need escaping.
     private mutating func begin(_ name: String) {
-        let letters = name.utf8.span
-        let first = mark
-        bytes.append(addingCapacity: letters.count + 4) { (output: inout OutputSpan<UInt8>) in
-            output.append(first)
+        let nameBytes = name.utf8.span
+        let firstByte: UInt8 = separator
+        bytes.append(addingCapacity: nameBytes.count + 4) { (output: inout OutputSpan<UInt8>) in
+            output.append(firstByte)
             output.append(UInt8(ascii: "\""))
-            for place in letters.indices { output.append(letters[place]) }
+            for position in nameBytes.indices { output.append(nameBytes[position]) }
             output.append(UInt8(ascii: "\""))
             output.append(UInt8(ascii: ":"))
         }
-        mark = UInt8(ascii: ",")
+        separator = UInt8(ascii: ",")
     }
 }

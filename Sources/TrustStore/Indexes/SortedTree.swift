@@ -11,11 +11,16 @@ struct SortedTree<Element: Equatable & Sendable>: Sendable {
 
     /// This is several times faster than inserting the elements one by one, and leaves the nodes full.
     init(sorted elements: [Element]) {
-        func runs<Value>(_ all: [Value]) -> [[Value]] {
+        func chunks<Value>(_ all: [Value]) -> [[Value]] {
             stride(from: 0, to: all.count, by: Node.elementsMax).map { Array(all[$0...].prefix(Node.elementsMax)) }
         }
-        var level: [Node] = runs(elements).map { Node(elements: $0) }
-        while level.count > 1 { level = runs(level).map { Node(elements: $0.dropFirst().map(\.least), children: $0) } }
+        // Build the leaves, and then each level of branches above them.
+        var level: [Node] = chunks(elements).map { Node(elements: $0) }
+        while level.count > 1 {
+            level = chunks(level).map { children in
+                Node(elements: children.dropFirst().map(\.least), children: children)
+            }
+        }
         root = level.first ?? Node()
     }
 
@@ -25,8 +30,8 @@ struct SortedTree<Element: Equatable & Sendable>: Sendable {
     ///
     /// - Parameter precedes: is never called with an element that has been removed.
     mutating func insert(_ element: Element, by precedes: (Element, Element) -> Bool) {
-        guard let (separator, upper) = root.insert(element, isLast: true, precedes) else { return }
-        root = Node(elements: [separator], children: [root, upper])
+        guard let split: Split = root.insert(element, isLast: true, precedes) else { return }
+        root = Node(elements: [split.separator], children: [root, split.upper])
     }
 
     mutating func remove(_ element: Element, by precedes: (Element, Element) -> Bool) {
@@ -55,6 +60,7 @@ struct SortedTree<Element: Equatable & Sendable>: Sendable {
         return walk
     }
 
+    /// Iterates over the elements in one direction.
     struct Walk: Sequence, IteratorProtocol, Sendable {
         fileprivate let isAscending: Bool
         /// The rest of the current leaf.
@@ -71,15 +77,25 @@ struct SortedTree<Element: Equatable & Sendable>: Sendable {
             return isAscending ? run.popFirst() : run.popLast()
         }
 
+        /// Descends to the leaf with the first included element, and remembers the children that follow on the way.
         fileprivate mutating func enter(_ node: Node, _ isIncluded: (Element) -> Bool) {
+            // The included elements start here in an ascending walk, and end here in a descending one.
             let position: Int = node.elements.partitioningIndex { isIncluded($0) == isAscending }
-            if node.children.isEmpty {
+            if node.isLeaf {
                 run = isAscending ? node.elements[position...] : node.elements[..<position]
             } else {
                 pending.append(isAscending ? node.children[(position + 1)...] : node.children[..<position])
                 enter(node.children[position], isIncluded)
             }
         }
+    }
+
+    /// The part that an overfull node hands to its parent.
+    fileprivate struct Split {
+        /// The least element in `upper`.
+        let separator: Element
+        /// The new node, which holds the greater elements.
+        let upper: Node
     }
 
     fileprivate struct Node: Sendable {
@@ -90,61 +106,70 @@ struct SortedTree<Element: Equatable & Sendable>: Sendable {
         /// Empty in a leaf.
         var children: [Node] = []
 
+        var isLeaf: Bool { children.isEmpty }
         var isEmpty: Bool { elements.isEmpty && children.isEmpty }
         var least: Element { children.first?.least ?? elements[0] }
 
         /// - Parameter isLast: whether this node holds the greatest elements of the tree.
-        /// - Returns: the upper part and its lower bound, if the node was split.
-        mutating func insert(_ element: Element, isLast: Bool, _ precedes: (Element, Element) -> Bool) -> (
-            Element, Node
-        )? {
-            let isAppended: Bool = isLast && elements.last.map { precedes($0, element) } ?? true
+        /// - Returns: nil unless the node had to be split.
+        mutating func insert(_ element: Element, isLast: Bool, _ precedes: (Element, Element) -> Bool) -> Split? {
+            // Most indexes grow at the end, where no search is needed.
+            let isAppended: Bool = isLast && (elements.isEmpty || precedes(elements[elements.count - 1], element))
             let position: Int = isAppended ? elements.count : elements.partitioningIndex { precedes(element, $0) }
-            if children.isEmpty {
-                guard position == 0 || elements[position - 1] != element else { return nil }
+            if isLeaf {
+                if hasElement(element, before: position) { return nil }
                 elements.insert(element, at: position)
             } else {
                 let isLastChild: Bool = isLast && position == elements.count
-                guard let (separator, upper) = children[position].insert(element, isLast: isLastChild, precedes) else {
+                guard let split: Split = children[position].insert(element, isLast: isLastChild, precedes) else {
                     return nil
                 }
-                elements.insert(separator, at: position)
-                children.insert(upper, at: position + 1)
+                elements.insert(split.separator, at: position)
+                children.insert(split.upper, at: position + 1)
             }
             guard elements.count > Self.elementsMax else { return nil }
-            // Most indexes grow at the end. Splitting there leaves the nodes full.
+            // Splitting at the end leaves the nodes full when an index grows there.
             return split(at: isAppended ? elements.count - 1 : elements.count / 2)
         }
 
-        private mutating func split(at middle: Int) -> (Element, Node) {
+        /// In a leaf, the element at `middle` stays in the upper node. In a branch, it moves to the parent.
+        private mutating func split(at middle: Int) -> Split {
             let separator: Element = elements[middle]
-            var upper = Node(elements: Array(elements[(children.isEmpty ? middle : middle + 1)...]))
+            let upperStart: Int = isLeaf ? middle : middle + 1
+            var upper = Node(elements: Array(elements[upperStart...]))
             elements = Array(elements[..<middle])
-            if !children.isEmpty {
+            if !isLeaf {
                 upper.children = Array(children[(middle + 1)...])
                 children = Array(children[...middle])
             }
-            return (separator, upper)
+            return Split(separator: separator, upper: upper)
         }
 
         mutating func remove(_ element: Element, _ precedes: (Element, Element) -> Bool) {
             let position: Int = elements.partitioningIndex { precedes(element, $0) }
-            if children.isEmpty {
-                if position > 0, elements[position - 1] == element { elements.remove(at: position - 1) }
+            if isLeaf {
+                if hasElement(element, before: position) { elements.remove(at: position - 1) }
                 return
             }
             children[position].remove(element, precedes)
             if children[position].isEmpty {
                 children.remove(at: position)
                 if !elements.isEmpty { elements.remove(at: max(0, position - 1)) }
-            } else if position > 0, elements[position - 1] == element {
+            } else if hasElement(element, before: position) {
+                // A removed element must not remain as a separator, because `precedes` would be called with it.
                 elements[position - 1] = children[position].least
             }
         }
 
+        /// Whether `element` is directly before `position`.
+        private func hasElement(_ element: Element, before position: Int) -> Bool {
+            position > 0 && elements[position - 1] == element
+        }
+
         func first(_ isIncluded: (Element) -> Bool) -> Element? {
             let position: Int = elements.partitioningIndex(where: isIncluded)
-            if !children.isEmpty, let found: Element = children[position].first(isIncluded) { return found }
+            if !isLeaf, let found: Element = children[position].first(isIncluded) { return found }
+            // In a branch, this separator is the least element of the next child.
             return position < elements.count ? elements[position] : nil
         }
     }

@@ -17,6 +17,7 @@ struct TableIndex<Record: TableRow>: Sendable {
     func entry(of record: Record) -> IndexEntry? { rank(record).map { IndexEntry(rank: $0, key: record.rowKey) } }
 }
 
+/// The sort value of a record in an index. Records with the same `major` form a group, which `minor` sorts.
 struct IndexRank: Sendable, Comparable {
     let major: Int64
     let minor: Int64
@@ -34,6 +35,7 @@ struct IndexRank: Sendable, Comparable {
     }
 }
 
+/// The position of one record in an index, with the key under which its table stores it.
 struct IndexEntry: Sendable, Comparable {
     let rank: IndexRank
     let key: String
@@ -95,6 +97,10 @@ extension TrustState {
     /// The records whose rank is below `limit`, in the order of the index.
     func records<Record: TableRow>(_ index: TableIndex<Record>, below limit: Int64) -> AnySequence<Record>
     where Record.Key == String {
-        AnySequence(records(index).lazy.prefix { index.rank($0)?.major ?? limit < limit })
+        let belowLimit = records(index).lazy.prefix { record in
+            guard let rank: IndexRank = index.rank(record) else { return false }
+            return rank.major < limit
+        }
+        return AnySequence(belowLimit)
     }
 }

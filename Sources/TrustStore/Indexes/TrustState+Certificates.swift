@@ -26,6 +26,7 @@ extension IssuedCertificateRecord {
 }
 
 extension IssuanceTrace {
+    /// Equal for traces that have the same principals in the same order. It differs between processes.
     fileprivate var principalsHash: Int64 { Int64(steps.map(\.principal).hashValue) }
 }
 
@@ -37,13 +38,14 @@ extension TrustState {
         return (certificates(named: name) + renamed).map(\.fingerprint) + issued.map(\.fingerprint)
     }
 
+    /// The certificates whose fingerprints have this prefix.
     package func fingerprints(beginningWith digits: String) -> [String] {
         let entries = certificatesByFingerprint(from: digits).lazy.map(\.fingerprint)
         let issued = records(IssuedCertificateRecord.byFingerprint) { $0.key >= digits }.lazy.map(\.fingerprint)
         return Array(entries.prefix { $0.hasPrefix(digits) }) + issued.prefix { $0.hasPrefix(digits) }
     }
 
-    /// The entries whose holders have replaced the certificate with one of their own.
+    /// The entries whose owners have replaced the certificate with one of their own.
     package var replacedCertificates: AnySequence<TrustedCertificateRecord> {
         records(TrustedCertificateRecord.replaced)
     }
@@ -72,8 +74,7 @@ extension TrustState {
         let tree: SortedTree<IndexEntry> = indexes[index.name]
         guard let first: IndexEntry = tree.first(from: { _ in true }) else { return [] }
         let table: TreeDictionary<String, Record> = self[Record.self]
-        return sequence(first: first) { entry in tree.first { $0.rank.major > entry.rank.major } }.compactMap {
-            table[$0.key]
-        }
+        let groupStarts = sequence(first: first) { previous in tree.first { $0.rank.major > previous.rank.major } }
+        return groupStarts.compactMap { table[$0.key] }
     }
 }

@@ -24,9 +24,9 @@ extension IssuedCertificateRecord {
 
 extension TrustState {
     /// OAuth clients, sorted by creation time and then by ID.
-    package func clientsByCreation(after last: OAuthClientRecord? = nil, newestFirst: Bool = false) -> AnySequence<
-        OAuthClientRecord
-    > {
+    package func clientsByCreation(
+        after last: OAuthClientRecord? = nil, newestFirst: Bool = false
+    ) -> AnySequence<OAuthClientRecord> {
         records(OAuthClientRecord.byCreation, after: last, isDescending: newestFirst)
     }
 

@@ -16,7 +16,8 @@ extension BroadRevocationRecord {
         if case .formerCertificate(_, let until) = record.target { IndexRank(until) } else { nil }
     }
     static let logoutsByCutoff = TableIndex<Self>("logouts by cutoff") { record in
-        SignOuts.issuer(of: record) == nil ? nil : record.target.before.map { IndexRank($0) }
+        guard SignOuts.issuer(of: record) != nil, let cutoff: Int64 = record.target.before else { return nil }
+        return IndexRank(cutoff)
     }
     static let ofCertificates = TableIndex<Self>("revoked certificates") { record in
         switch record.target {
@@ -37,15 +38,16 @@ extension IndexRank {
 
 extension TrustState {
     /// The revocations that follow `place` in the given direction, or all of them if it is nil. The sequence is lazy.
-    package func broadRevocations(past place: RevocationPlace?, newestFirst: Bool) -> AnySequence<BroadRevocationRecord>
-    {
+    package func broadRevocations(
+        past place: RevocationPlace?, newestFirst: Bool
+    ) -> AnySequence<BroadRevocationRecord> {
         records(BroadRevocationRecord.byPlace, past: place, newestFirst: newestFirst)
     }
 
     /// The revocations that follow `place` in the given direction, or all of them if it is nil. The sequence is lazy.
-    package func descendantRevocations(past place: RevocationPlace?, newestFirst: Bool) -> AnySequence<
-        DescendantRevocationRecord
-    > {
+    package func descendantRevocations(
+        past place: RevocationPlace?, newestFirst: Bool
+    ) -> AnySequence<DescendantRevocationRecord> {
         records(DescendantRevocationRecord.byPlace, past: place, newestFirst: newestFirst)
     }
 

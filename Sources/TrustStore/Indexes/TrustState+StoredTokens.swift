@@ -2,15 +2,16 @@
 
 extension TrustState {
     /// Stored tokens, sorted by creation time and then by ID.
-    package func tokensByCreation(after last: NamedTokenRecord? = nil, newestFirst: Bool = false) -> AnySequence<
-        NamedTokenRecord
-    > {
+    package func tokensByCreation(
+        after last: NamedTokenRecord? = nil, newestFirst: Bool = false
+    ) -> AnySequence<NamedTokenRecord> {
         namedTokens.records(.creation, after: last, isDescending: newestFirst)
     }
 
     /// Stored tokens that expire after `time`, sorted by expiry time and then by ID. Keys without an expiry are omitted.
     package func tokensByExpiry(after time: Int64) -> AnySequence<NamedTokenRecord> {
-        namedTokens.records(.expiry, in: min(time, .max - 1) + 1 ... .max)
+        let nextSecond: Int64 = time == .max ? .max : time + 1
+        return namedTokens.records(.expiry, in: nextSecond...Int64.max)
     }
 
     /// False if no stored token has this name or subject. This costs much less than building an empty list.
@@ -20,37 +21,38 @@ extension TrustState {
     }
 
     /// In the order of `tokensByCreation`.
-    package func tokens(withNameOrID text: String, after last: NamedTokenRecord? = nil) -> AnySequence<NamedTokenRecord>
-    {
-        let named = AnySequence(tokens(.name, text, after: last).lazy.filter { $0.name == text })
-        guard let token: NamedTokenRecord = namedTokens[text], token.name != text, last?.precedes(token) ?? true else {
-            return named
-        }
-        return AnySequence { MergedSequence([named, AnySequence([token])]) { $0.precedes($1) } }
+    package func tokens(
+        withNameOrID text: String, after last: NamedTokenRecord? = nil
+    ) -> AnySequence<NamedTokenRecord> {
+        let named = AnySequence(candidates(in: .name, for: text, after: last).lazy.filter { $0.name == text })
+        // The token with this ID is added, unless its name already matches or it was on an earlier page.
+        guard let withID: NamedTokenRecord = namedTokens[text], withID.name != text else { return named }
+        if let last, !last.precedes(withID) { return named }
+        return AnySequence { MergedSequence([named, AnySequence([withID])]) { $0.precedes($1) } }
     }
 
     /// In the order of `tokensByCreation`.
-    package func tokens(ofSubject subject: String, after last: NamedTokenRecord? = nil, newestFirst: Bool = false)
-        -> AnySequence<NamedTokenRecord>
-    {
-        AnySequence(
-            tokens(.subject, subject, after: last, newestFirst).lazy.filter { $0.subject == subject })
+    package func tokens(
+        ofSubject subject: String, after last: NamedTokenRecord? = nil, newestFirst: Bool = false
+    ) -> AnySequence<NamedTokenRecord> {
+        let tokens = candidates(in: .subject, for: subject, after: last, newestFirst: newestFirst)
+        return AnySequence(tokens.lazy.filter { $0.subject == subject })
     }
 
     /// The stored tokens that were issued through these roles, in the order of `tokensByCreation`.
-    package func tokens(issuedThrough roleIDs: [String], after last: NamedTokenRecord? = nil, newestFirst: Bool = false)
-        -> AnySequence<NamedTokenRecord>
-    {
+    package func tokens(
+        issuedThrough roleIDs: [String], after last: NamedTokenRecord? = nil, newestFirst: Bool = false
+    ) -> AnySequence<NamedTokenRecord> {
         let lists: [AnySequence<NamedTokenRecord>] = roleIDs.map { id in
-            AnySequence(tokens(.role, id, after: last, newestFirst).lazy.filter { $0.roleID == id })
+            let tokens = candidates(in: .role, for: id, after: last, newestFirst: newestFirst)
+            return AnySequence(tokens.lazy.filter { $0.roleID == id })
         }
         return AnySequence { MergedSequence(lists) { newestFirst ? $1.precedes($0) : $0.precedes($1) } }
     }
 
+    /// The stored tokens that are bound to this certificate.
     package func tokens(boundTo fingerprint: String) -> [NamedTokenRecord] {
-        tokens(.certificate, fingerprint, after: nil).filter {
-            $0.certificateFingerprint == fingerprint
-        }
+        candidates(in: .certificate, for: fingerprint, after: nil).filter { $0.certificateFingerprint == fingerprint }
     }
 
     /// The stored tokens that are not API keys and whose status index is in the range.
@@ -59,12 +61,13 @@ extension TrustState {
     }
 
     /// The API keys that have a secret with these last characters, in the order of `tokensByCreation`.
-    package func apiKeys(endingIn text: String, after last: NamedTokenRecord?, newestFirst: Bool) -> AnySequence<
-        NamedTokenRecord
-    > {
-        tokens(.lastFour, text, after: last, newestFirst)
+    package func apiKeys(
+        endingIn text: String, after last: NamedTokenRecord?, newestFirst: Bool
+    ) -> AnySequence<NamedTokenRecord> {
+        candidates(in: .lastFour, for: text, after: last, newestFirst: newestFirst)
     }
 
+    /// The stored tokens that have the admin scope.
     package var administratorTokens: AnySequence<NamedTokenRecord> { namedTokens.records(.administrators) }
 
     /// One stored token for each combination of a creator and the principals of a trace, in no particular order.
@@ -76,9 +79,9 @@ extension TrustState {
         return namedTokens.records(.issuer, in: rank...rank)
     }
 
-    private func tokens(
-        _ index: TokenIndex, _ text: String, after last: NamedTokenRecord?,
-        _ newestFirst: Bool = false
+    /// The tokens whose indexed value has the same hash as `text`. Different values can share a hash.
+    private func candidates(
+        in index: TokenIndex, for text: String, after last: NamedTokenRecord?, newestFirst: Bool = false
     ) -> AnySequence<NamedTokenRecord> {
         let rank: Int64 = TokenIndex.rank(text)
         return namedTokens.records(index, in: rank...rank, after: last, isDescending: newestFirst)
