@@ -1,15 +1,21 @@
 import Raft
 import Storage
 
-/// The entries that a cluster logged after a known state, as audit exports have them.
+/// Collects from audit exports the entries that a cluster logged after a known state. That state is a backup, or the
+/// applied state of the surviving member in a recovery.
 package struct LaterEntries: Sendable {
     /// The entries are held in memory. An import of a million API keys takes a tenth of this.
     var bytesMax: Int = 4 << 30
     private(set) var entries: [Entry] = []
+    /// Verifies the hash chain, and holds its current end.
     private var walk: AuditWalk
     private var byteCount: Int = 0
-    /// A survivor's unapplied entries, which bridge the distance to an export that starts later.
-    private let own: [Entry]
+    /// The entries that the surviving member has logged but not applied. They fill the gap before an export that starts
+    /// later than the known state.
+    private let survivorEntries: [Entry]
+
+    /// An entry's term must be lower than this.
+    private static let termLimit: UInt64 = 1 << 62
 
     /// The index of the last entry, or of the known state if no entry follows it.
     package var lastIndex: UInt64 { walk.index }
@@ -19,7 +25,7 @@ package struct LaterEntries: Sendable {
 
     init(after index: UInt64, chain: [UInt8], own: [Entry] = []) {
         walk = AuditWalk(after: index, chain: chain)
-        self.own = own
+        survivorEntries = own
     }
 
     /// Ignores an entry that is known already. Any other entry must continue the hash chain, which rejects the export of
@@ -28,10 +34,7 @@ package struct LaterEntries: Sendable {
         index: UInt64, term: UInt64, kind: UInt64, bytes: [UInt8], chain: [UInt8]
     ) throws(AuditFault) {
         guard index > walk.index else { return }
-        for entry in own.dropFirst(entries.count).prefix(while: { $0.index.rawValue < index }) {
-            walk = AuditWalk(after: entry.index.rawValue, chain: LogChain.link(entry, after: walk.chain))
-            entries.append(entry)
-        }
+        takeSurvivorEntries(before: index)
         guard index == walk.index + 1 else {
             throw .unreadable("it lacks entry \(walk.index + 1); use an export that starts earlier, or a newer backup")
         }
@@ -40,21 +43,39 @@ package struct LaterEntries: Sendable {
         } catch {
             throw .unreadable("it does not continue this log; it comes from another cluster, or from another restore")
         }
-        guard let kind = UInt8(exactly: kind).flatMap(EntryKind.init), term < 1 << 62,
-            kind != .configuration || (try? Configuration(decoding: bytes)) != nil
-        else { throw .unreadable("this version cannot read entry \(index); use the version that the cluster ran") }
+        guard let entry = Self.readableEntry(index: index, term: term, kind: kind, payload: bytes) else {
+            throw .unreadable("this version cannot read entry \(index); use the version that the cluster ran")
+        }
         byteCount += bytes.count
         guard byteCount <= bytesMax else {
             throw .unreadable("it has more than \(bytesMax) bytes of later changes; use a newer backup")
         }
-        entries.append(Entry(index: LogIndex(index), term: Term(term), kind: kind, payload: bytes))
+        entries.append(entry)
     }
 
     /// The entries that the survivor lacks. They replace its own entries from their first index on, as a later leader's
     /// entries would.
     var missing: [Entry] {
-        let common: Int = zip(own, entries).prefix { $0 == $1 }.count
-        if common < own.count, let ours = own.last, let theirs = entries.last, theirs.term <= ours.term { return [] }
-        return Array(entries[common...])
+        let commonCount = zip(survivorEntries, entries).prefix { $0 == $1 }.count
+        if commonCount < survivorEntries.count, let survivorLast = survivorEntries.last, let last = entries.last {
+            // As in Raft, only entries from a later term may replace the survivor's.
+            guard last.term > survivorLast.term else { return [] }
+        }
+        return Array(entries[commonCount...])
+    }
+
+    private mutating func takeSurvivorEntries(before index: UInt64) {
+        let remaining = survivorEntries.dropFirst(entries.count)
+        for entry in remaining.prefix(while: { $0.index.rawValue < index }) {
+            walk = AuditWalk(after: entry.index.rawValue, chain: LogChain.link(entry, after: walk.chain))
+            entries.append(entry)
+        }
+    }
+
+    /// Returns nil if the kind is unknown, the term is too high, or a configuration cannot be decoded.
+    private static func readableEntry(index: UInt64, term: UInt64, kind: UInt64, payload: [UInt8]) -> Entry? {
+        guard let kind = UInt8(exactly: kind).flatMap(EntryKind.init), term < termLimit else { return nil }
+        if kind == .configuration, (try? Configuration(decoding: payload)) == nil { return nil }
+        return Entry(index: LogIndex(index), term: Term(term), kind: kind, payload: payload)
     }
 }

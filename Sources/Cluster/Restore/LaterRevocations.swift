@@ -2,11 +2,17 @@ import HashTreeCollections
 import Raft
 import TrustStore
 
-/// The changes that take away from a restored state what its cluster revoked or removed after the backup.
+/// Derives the changes that repeat, in a restored state, the revocations and removals from after the backup.
 ///
 /// An export does not say which commands were rejected or undone. The commands are therefore applied to a copy of the
 /// backup's state, and the changes are derived from the result.
 struct LaterRevocations {
+    /// The part of a logged command that is not repeated.
+    private struct Omission {
+        let index: LogIndex
+        let command: Command
+    }
+
     private let backup: TrustState
     /// The state at the end of the export.
     private(set) var latest: TrustState
@@ -14,12 +20,13 @@ struct LaterRevocations {
     private(set) var changes: [any Change] = []
     /// How many changes of each kind users made that are not repeated.
     private(set) var lostCounts: [String: Int] = [:]
-    /// The commands that are not repeated in full.
-    private var omitted: [(index: LogIndex, command: Command)] = []
-    /// The callers that rotated API keys, by the new secret. A revocation of their descendants must still reach the key.
+    private var omissions: [Omission] = []
+    /// The callers that rotated API keys, by the hash of the new secret. A revocation of a caller's descendants must
+    /// still reach the key.
     private(set) var rotationTraces: [APIKeyHash: IssuanceTrace] = [:]
-    /// The current fingerprint of each entry that has only been renewed without force, with its fingerprint in the backup.
-    private var renewed: [String: String] = [:]
+    /// Maps the current fingerprint of a renewed certificate to its fingerprint in the backup. A certificate is left
+    /// out if any of its renewals was forced.
+    private var backupFingerprints: [String: String] = [:]
 
     init(_ entries: LaterEntries, after backup: TrustState, now: Int64) throws(CommandError) {
         self.backup = backup
@@ -27,7 +34,10 @@ struct LaterRevocations {
         for entry in entries.entries where entry.kind == .command {
             follow(try Command(decoding: entry.payload), at: entry.index)
         }
-        changes += removals(now: now) + retirements(now: now) + broadRevocations.flatMap(Self.revocations)
+        changes += certificateRemovals(now: now)
+        changes += roleAndImportedKeyRemovals()
+        changes += signingKeyRetirements(now: now)
+        changes += laterBroadRevocations.flatMap(Self.revocations)
         for record in latest.suspensions(after: nil) where backup.suspension(of: record.subject) != record {
             changes.append(SuspendSubject(record.subject, reason: record.hold.reason))
         }
@@ -35,36 +45,47 @@ struct LaterRevocations {
 
     /// The changes that took away access which the backup grants, and which are not repeated.
     var omittedRestrictions: [LoggedChange] {
-        omitted.filter { $0.command.removesAccess(from: backup, to: latest) }
+        omissions.filter { $0.command.removesAccess(from: backup, to: latest) }
             .map { LoggedChange($0.command, at: $0.index) }
     }
 
+    // MARK: - Applying the export
+
+    /// Applies a command to `latest`. If it takes effect, notes which parts of it are repeated and which are lost.
     private mutating func follow(_ command: Command, at index: LogIndex) {
         let repetition: Repetition = command.repetition(in: latest)
         let effects = latest.apply(command, at: index)
         guard !effects.isRepeat, case .done(let result) = effects.outcome else { return }
         changes += repetition.changes
-        if let lost: any Change = repetition.lost, command.actor.method != "member" {
+        let isByUser = command.actor.method != TrustStore.Actor.system.method
+        if let lost: any Change = repetition.lost, isByUser {
             omit(lost, of: command, at: index)
         }
         if let rotation = command.change as? RotateAPIKey { rotationTraces[rotation.hash] = command.actor.trace }
-        if let renewal = command.change as? RenewCertificate {
-            let old: String = renewal.subject(nil).id ?? ""
-            let first: String? = renewed.removeValue(forKey: old) ?? backup.certificates[old]?.fingerprint
-            if !renewal.terms.isForced { renewed[result.id] = first }
-        }
+        if let renewal = command.change as? RenewCertificate { follow(renewal, newFingerprint: result.id) }
+    }
+
+    private mutating func follow(_ renewal: RenewCertificate, newFingerprint: String) {
+        let oldFingerprint: String = renewal.subject(nil).id ?? ""
+        let backupFingerprint: String? =
+            backupFingerprints.removeValue(forKey: oldFingerprint) ?? backup.certificates[oldFingerprint]?.fingerprint
+        if !renewal.terms.isForced { backupFingerprints[newFingerprint] = backupFingerprint }
     }
 
     private mutating func omit(_ part: any Change, of command: Command, at index: LogIndex) {
         lostCounts[part.kind.name, default: 0] += 1
         let proposal = TrustStore.Proposal(
             requestID: command.requestID, proposedAfter: command.proposedAfter, actor: command.actor, change: part)
-        omitted.append((index, Command(proposal, stampedAtMilliseconds: command.stampedAtMilliseconds)))
+        let omitted = Command(proposal, stampedAtMilliseconds: command.stampedAtMilliseconds)
+        omissions.append(Omission(index: index, command: omitted))
     }
 
-    /// The entries of the backup whose holders have renewed, and could still renew in the end. They get back in by themselves.
+    // MARK: - Comparing the two states
+
+    /// Returns the fingerprints in the backup whose owners have renewed, and could still renew at the end of the
+    /// export. These clients regain access without an operator.
     private func stillRenewing(now: Int64) -> Set<String> {
-        let trusted: [String: String] = renewed.filter { current, _ in
+        let trusted: [String: String] = backupFingerprints.filter { current, _ in
             guard let entry = latest.certificates[current], entry.history?.conflictAt == nil else { return false }
             switch CertificateRenewalRules.obstacle(to: entry, on: RenewalTerms(), in: latest, at: now) {
             case nil, .tooEarly, .expired: return true
@@ -74,8 +95,9 @@ struct LaterRevocations {
         return Set(trusted.values)
     }
 
-    /// Any other certificate that was renewed or replaced is removed, because its key or its successor may be compromised.
-    private func removals(now: Int64) -> [any Change] {
+    /// Removes the certificates that the latest state lacks, except those that are still renewing. This includes others
+    /// that were renewed or replaced, because their keys or their successors may be compromised.
+    private func certificateRemovals(now: Int64) -> [any Change] {
         var removals: [any Change] = []
         let kept: Set<String> = stillRenewing(now: now)
         for fingerprint in backup.certificates.keys.sorted()
@@ -85,6 +107,11 @@ struct LaterRevocations {
             if case .formerCertificate(_, let end)? = latest.broadRevocations[name]?.target { until = end }
             removals.append(RemoveCertificate(fingerprint: fingerprint, expectedVersion: nil, until: until))
         }
+        return removals
+    }
+
+    private func roleAndImportedKeyRemovals() -> [any Change] {
+        var removals: [any Change] = []
         for role in backup.roles.values.sorted(by: { $0.id < $1.id }) where latest.roles[role.id] == nil {
             removals.append(RemoveRole(name: role.name))
         }
@@ -94,22 +121,32 @@ struct LaterRevocations {
         return removals
     }
 
-    /// A key stops verifying when it would have in the old cluster.
-    private func retirements(now: Int64) -> [any Change] {
+    /// Retires each signing key at the time at which it would have stopped verifying in the old cluster.
+    private func signingKeyRetirements(now: Int64) -> [any Change] {
         var retirements: [any Change] = []
         for key in backup.signingKeys.values.sorted(by: { $0.kid < $1.kid }) where key.state != .retired {
-            let later: SigningKeyRecord? = latest.signingKeys[key.kid]
-            guard later?.state != .active, later?.state != .pending else { continue }
-            guard later?.state != key.state || later?.retireAfter != key.retireAfter else { continue }
-            let end: Int64 = later?.state == .retiring ? later?.retireAfter ?? now : now
+            guard let end = retirementTime(of: key, now: now) else { continue }
             retirements.append(RetireSigningKey(kid: key.kid, retiringSeconds: max(0, end - now)))
         }
         return retirements
     }
 
-    /// Those that were created after the backup and have not been undone.
-    private var broadRevocations: [BroadRevocationRecord] {
+    /// Returns nil if the key is still in use, or if the backup already has its retirement.
+    private func retirementTime(of key: SigningKeyRecord, now: Int64) -> Int64? {
+        guard let later = latest.signingKeys[key.kid] else { return now }
+        let isUnchanged = later.state == key.state && later.retireAfter == key.retireAfter
+        if isUnchanged { return nil }
+        switch later.state {
+        case .active, .pending: return nil
+        case .retiring: return later.retireAfter ?? now
+        case .retired: return now
+        }
+    }
+
+    /// The broad revocations that were created after the backup and have not been undone, in log order.
+    private var laterBroadRevocations: [BroadRevocationRecord] {
         let records: [BroadRevocationRecord] = latest.broadRevocations.values.filter { record in
+            // `certificateRemovals` decides about the certificates that the backup has.
             if case .formerCertificate(let fingerprint, _) = record.target, backup.certificates[fingerprint] != nil {
                 return false
             }
@@ -118,6 +155,7 @@ struct LaterRevocations {
         return records.sorted { ($0.index, $0.target.name) < ($1.index, $1.target.name) }
     }
 
+    /// Returns the changes that create this record again.
     private static func revocations(_ record: BroadRevocationRecord) -> [any Change] {
         let target: Revoke.Target
         switch record.target {
@@ -133,6 +171,7 @@ struct LaterRevocations {
         }
         var revocation = Revoke(target, reason: record.reason)
         guard let keysBefore = record.apiKeysBefore else { return [revocation] }
+        // API keys have an earlier cutoff than other tokens, so each cutoff needs its own revocation.
         revocation.keepsAPIKeys = true
         return [Revoke(.everything(before: keysBefore), reason: record.reason), revocation]
     }

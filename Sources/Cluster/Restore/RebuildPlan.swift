@@ -14,7 +14,7 @@ package struct RebuildPlan: Sendable {
     /// See `ReplayedHistory`.
     package let grants: [LoggedChange]
     package let undone: [LoggedChange]
-    /// The credentials that work at the last entry, and that the rebuild ends.
+    /// The credentials that work at the last entry, and that the rebuild invalidates.
     package let loss: CredentialLoss
     /// The names of the previous members that may still be running.
     package let unconfirmedMembers: [String]

@@ -35,12 +35,18 @@ package struct RepeatedRevocations: Sendable {
                 counts[change.kind.name, default: 0] += 1
                 continue
             }
-            // A CA above a revoked CA may still accept the revoked CA's clients.
-            if (change as? RemoveAuthority)?.name != nil || !Self.unknownTargets.contains(refusal.code) {
+            if !Self.isHarmless(refusal, of: change) {
                 failures.append("\(change.kind.name) \(JSON.object(change.summary).encodedString): \(refusal.message)")
             }
         }
         // The successor of a retired key is not in the backup. Without a new key, the cluster could not issue tokens.
         try RestoredSecrets.createMissingKeys(like: revocations.latest, with: custody, in: &rebuilding)
+    }
+
+    /// Returns true if the restored cluster does not trust the change's target, although it rejected the change.
+    private static func isHarmless(_ refusal: CommandRefusal, of change: any Change) -> Bool {
+        // A CA above a revoked CA may still accept the revoked CA's clients.
+        if let removal = change as? RemoveAuthority, removal.name != nil { return false }
+        return unknownTargets.contains(refusal.code)
     }
 }

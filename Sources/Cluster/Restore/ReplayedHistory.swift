@@ -10,10 +10,10 @@ package enum ReplayLimit: Sendable, Equatable {
 
 /// The result of applying later entries to a known state, up to a limit.
 struct ReplayedHistory {
-    /// At the limit.
+    /// The state and its log position at the limit.
     private(set) var kept: Replay
     private(set) var keptEntries: [Entry] = []
-    /// The last kept state whose secrets have the encryption key of the first.
+    /// The last kept state that has the same encryption key as the known state.
     private(set) var decryptable: TrustState
     /// The state after all entries, including those beyond the limit.
     private(set) var latest: TrustState
@@ -27,6 +27,12 @@ struct ReplayedHistory {
         decryptable = start.state
         latest = start.state
         keptEntries = Array(entries.prefix(try Self.count(of: entries, after: start, until: limit)))
+        try applyKeptEntries(firstDataKeyID: start.state.cluster?.dataKeyID)
+        try inspectUndoneEntries(entries.dropFirst(keptEntries.count))
+    }
+
+    /// Advances `kept` to the limit, and sets `grants` and `decryptable`.
+    private mutating func applyKeptEntries(firstDataKeyID: [UInt8]?) throws(StartError) {
         for entry in keptEntries {
             for applied in try kept.apply([entry]).commands {
                 guard case .done(let result) = applied.outcome,
@@ -34,21 +40,26 @@ struct ReplayedHistory {
                 else { continue }
                 grants.append(LoggedChange(applied.command, at: entry.index))
             }
-            if kept.state.cluster?.dataKeyID == start.state.cluster?.dataKeyID { decryptable = kept.state.forReaders }
+            if kept.state.cluster?.dataKeyID == firstDataKeyID { decryptable = kept.state.forReaders }
         }
-        var rest: Replay = kept
-        for entry in entries.dropFirst(keptEntries.count) {
-            let before: TrustState = rest.state.forReaders
-            for applied in try rest.apply([entry]).commands {
+    }
+
+    /// Applies the entries beyond the limit to a copy of `kept`, and sets `undone` and `latest`.
+    private mutating func inspectUndoneEntries(_ entries: ArraySlice<Entry>) throws(StartError) {
+        var replay: Replay = kept
+        for entry in entries {
+            let before: TrustState = replay.state.forReaders
+            for applied in try replay.apply([entry]).commands {
                 guard case .done = applied.outcome,
-                    applied.command.removesAccess(from: before, to: rest.state)
+                    applied.command.removesAccess(from: before, to: replay.state)
                 else { continue }
                 undone.append(LoggedChange(applied.command, at: entry.index))
             }
         }
-        latest = rest.state
+        latest = replay.state
     }
 
+    /// Returns how many of the entries are within the limit.
     private static func count(of entries: [Entry], after start: Replay, until limit: ReplayLimit?) throws(StartError)
         -> Int
     {
@@ -65,10 +76,14 @@ struct ReplayedHistory {
             return Int(index - first)
         case .time(let time):
             guard time >= start.state.appliedAtMilliseconds / 1_000 else { throw tooEarly }
-            return entries.prefix { entry in
-                entry.kind != .command
-                    || ((try? Command(decoding: entry.payload))?.stampedAtMilliseconds ?? 0) / 1_000 <= time
-            }.count
+            return entries.prefix { !isStamped($0, after: time) }.count
         }
+    }
+
+    /// Only commands have a timestamp. A command that cannot be decoded counts as stamped at time zero.
+    private static func isStamped(_ entry: Entry, after time: Int64) -> Bool {
+        guard entry.kind == .command else { return false }
+        let milliseconds: Int64 = (try? Command(decoding: entry.payload))?.stampedAtMilliseconds ?? 0
+        return milliseconds / 1_000 > time
     }
 }

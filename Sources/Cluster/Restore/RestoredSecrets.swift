@@ -17,12 +17,14 @@ struct RestoredSecrets {
     let authority: Certificate
     let authorityKey: PrivateKey
 
+    /// Holds the encryption key of the backup.
     private let backupCustody: KeyCustody
     private let history: ReplayedHistory
     private let cluster: ClusterRecord
     private let isTestCopy: Bool
     /// The secrets that were replaced, along with the encryption key, by entries that the restore undoes.
     private let compromised: Set<EncryptedSecret>
+    /// True if the CA's private key cannot be decrypted, or is compromised.
     private let hasLostAuthority: Bool
 
     private static let reason: String = "the restore replaced the cluster's secrets"
@@ -34,34 +36,50 @@ struct RestoredSecrets {
         self.isTestCopy = isTestCopy
         let latestKeyID: [UInt8]? = history.latest.cluster?.dataKeyID
         let undoesRotation: Bool = latestKeyID != cluster.dataKeyID
-        compromised =
-            undoesRotation ? Set(history.kept.state.encryptedSecrets).subtracting(history.latest.encryptedSecrets) : []
-        custody = isTestCopy || latestKeyID != backupCustody.dataKey.id ? backupCustody.withNewKey() : backupCustody
-        let known: SecretBytes? =
-            undoesRotation && history.latest.cluster?.sealedKey(ofAuthority: cluster.caCertificate) == nil
-            ? nil : Self.key(ofAuthority: cluster.caCertificate, history, backupCustody)
-        hasLostAuthority = known == nil
-        if let known, !isTestCopy {
-            authority = try Certificate(der: cluster.caCertificate)
-            authorityKey = try PrivateKey(pkcs8: known)
+        if undoesRotation {
+            compromised = Set(history.kept.state.encryptedSecrets).subtracting(history.latest.encryptedSecrets)
         } else {
-            (authority, authorityKey) = try AuthorityRotation.generate(
-                clusterID: cluster.id, at: WallClock.nowSeconds())
+            compromised = []
+        }
+
+        let needsNewKey = isTestCopy || latestKeyID != backupCustody.dataKey.id
+        custody = needsNewKey ? backupCustody.withNewKey() : backupCustody
+
+        let isAuthorityCompromised =
+            undoesRotation && history.latest.cluster?.sealedKey(ofAuthority: cluster.caCertificate) == nil
+        let usableKey: SecretBytes? =
+            isAuthorityCompromised ? nil : Self.key(ofAuthority: cluster.caCertificate, history, backupCustody)
+        hasLostAuthority = usableKey == nil
+        if let usableKey, !isTestCopy {
+            authority = try Certificate(der: cluster.caCertificate)
+            authorityKey = try PrivateKey(pkcs8: usableKey)
+        } else {
+            let (certificate, key) = try AuthorityRotation.generate(clusterID: cluster.id, at: WallClock.nowSeconds())
+            authority = certificate
+            authorityKey = key
         }
     }
 
     /// Adds the changes that install the secrets, and returns the secrets whose replacement the operator must know about.
     func install(in rebuilding: inout Rebuilding) throws -> [EncryptedSecret] {
-        guard custody !== backupCustody || hasLostAuthority else { return [] }
-        if custody !== backupCustody { try rebuilding.add(rotation(of: rebuilding.state)) }
-        try replaceCertificates(in: &rebuilding)
+        let hasNewEncryptionKey = custody !== backupCustody
+        guard hasNewEncryptionKey || hasLostAuthority else { return [] }
+        if hasNewEncryptionKey { try rebuilding.add(rotation(of: rebuilding.state)) }
+        try replaceAuthorityIfNeeded(in: &rebuilding)
+        if needsNewServerCertificate(in: rebuilding.state) { try replaceServerCertificate(in: &rebuilding) }
         let before: [EncryptedSecret] = history.kept.state.encryptedSecrets
         for secret in before { try retireIfUnusable(secret, in: &rebuilding) }
         try Self.createMissingKeys(like: history.kept.state, with: custody, in: &rebuilding)
         let remaining = Set(rebuilding.state.encryptedSecrets)
-        return before.filter {
-            !remaining.contains($0) && $0.kind != .addToken
-                && ($0.kind != .joinToken || history.kept.state.joinTokens[$0.id]?.admission.isEphemeral == true)
+        return before.filter { !remaining.contains($0) && isReportedToOperator($0) }
+    }
+
+    /// The loss of a token is reported only if it is a join token for ephemeral verifiers, which use it at every start.
+    private func isReportedToOperator(_ secret: EncryptedSecret) -> Bool {
+        switch secret.kind {
+        case .addToken: false
+        case .joinToken: history.kept.state.joinTokens[secret.id]?.admission.isEphemeral == true
+        case .encryptionKey, .signingKey, .importedKey, .nodeSecret, .clusterAuthority, .serverCertificate: true
         }
     }
 
@@ -84,7 +102,8 @@ struct RestoredSecrets {
 
     // MARK: - Replacing
 
-    /// Random bytes take the place of a lost secret, so that later rotations can decrypt every record.
+    /// Returns the change that encrypts every secret with the new key. Random bytes take the place of a lost secret, so
+    /// that later rotations can decrypt every record.
     private func rotation(of state: TrustState) throws -> RotateDataKey {
         let rotation: RotateDataKey? = try custody.takingOver(state) { sealed, purpose in
             let secret: SecretBytes? =
@@ -104,28 +123,41 @@ struct RestoredSecrets {
     }
 
     private func retireIfUnusable(_ secret: EncryptedSecret, in rebuilding: inout Rebuilding) throws(StartError) {
-        if secret.kind == .signingKey, let key = rebuilding.state.signingKeys[secret.id] {
-            let isLost: Bool = signingKey(key.kid) == nil
-            if compromised.contains(secret) || isLost && key.publicKey == nil {
-                try rebuilding.add(Revoke(.key(kid: key.kid), reason: Self.reason))
-            } else if isLost || isTestCopy, key.state != .retiring {
-                // The public key keeps verifying the existing tokens.
-                try rebuilding.add(RetireSigningKey(kid: key.kid, retiringSeconds: key.tokenSecondsMax))
-            }
-        } else if secret.kind == .importedKey || secret.kind == .nodeSecret,
-            compromised.contains(secret) || importedKey(secret.id) == nil || isTestCopy && secret.kind == .nodeSecret
-        {
-            try rebuilding.add(RemoveImportedKey(id: secret.id))
+        switch secret.kind {
+        case .signingKey:
+            try retireSigningKeyIfUnusable(secret, in: &rebuilding)
+        case .importedKey, .nodeSecret:
+            let isUnusable = compromised.contains(secret) || importedKey(secret.id) == nil
+            let isSharedWithOriginal = isTestCopy && secret.kind == .nodeSecret
+            if isUnusable || isSharedWithOriginal { try rebuilding.add(RemoveImportedKey(id: secret.id)) }
+        case .encryptionKey, .clusterAuthority, .serverCertificate, .joinToken, .addToken:
+            break
         }
     }
 
-    private func replaceCertificates(in rebuilding: inout Rebuilding) throws {
+    private func retireSigningKeyIfUnusable(_ secret: EncryptedSecret, in rebuilding: inout Rebuilding)
+        throws(StartError)
+    {
+        guard let key = rebuilding.state.signingKeys[secret.id] else { return }
+        let isLost = signingKey(key.kid) == nil
+        let cannotVerify = isLost && key.publicKey == nil
+        let mustStopSigning = isLost || isTestCopy
+        if compromised.contains(secret) || cannotVerify {
+            try rebuilding.add(Revoke(.key(kid: key.kid), reason: Self.reason))
+        } else if mustStopSigning, key.state != .retiring {
+            // The public key keeps verifying the existing tokens.
+            try rebuilding.add(RetireSigningKey(kid: key.kid, retiringSeconds: key.tokenSecondsMax))
+        }
+    }
+
+    /// Installs the new CA if there is one, and ends the trust in each previous CA whose key is lost or compromised.
+    private func replaceAuthorityIfNeeded(in rebuilding: inout Rebuilding) throws {
         let isNewAuthority: Bool = authority.der != cluster.caCertificate
-        let shown: [UInt8] = cluster.serverCertificate.first ?? []
-        if let former = cluster.formerAuthority,
-            isNewAuthority || formerAuthorityKey == nil || compromised.contains(where: { $0.kind == .clusterAuthority })
-        {
-            try rebuilding.add(EndAuthorityOverlap(former: former.certificate, shown: shown, chain: nil))
+        if let former = cluster.formerAuthority {
+            let mustEndOverlap = isNewAuthority || formerAuthorityKey == nil || isCompromised(.clusterAuthority)
+            if mustEndOverlap {
+                try rebuilding.add(EndAuthorityOverlap(former: former.certificate, shown: serverLeaf, chain: nil))
+            }
         }
         if isNewAuthority {
             try rebuilding.add(
@@ -135,19 +167,22 @@ struct RestoredSecrets {
                     fingerprint: authority.fingerprint))
         }
         if hasLostAuthority {
-            // They name the lost CA.
+            // The join tokens name the lost CA.
             for id in rebuilding.state.joinTokens.keys.sorted() { try rebuilding.add(RemoveJoinToken(id: id)) }
-            try rebuilding.add(EndAuthorityOverlap(former: cluster.caCertificate, shown: shown, chain: nil))
+            try rebuilding.add(EndAuthorityOverlap(former: cluster.caCertificate, shown: serverLeaf, chain: nil))
         }
+    }
+
+    private func needsNewServerCertificate(in state: TrustState) -> Bool {
         let hasIssuer: Bool =
-            cluster.isServerCertificateOperators
-            || rebuilding.state.cluster?.sealedKey(ofAuthority: cluster.shownAuthority) != nil
-        guard !hasIssuer || serverKey == nil || compromised.contains(where: { $0.kind == .serverCertificate }) else {
-            return
-        }
+            cluster.isServerCertificateOperators || state.cluster?.sealedKey(ofAuthority: cluster.shownAuthority) != nil
+        return !hasIssuer || serverKey == nil || isCompromised(.serverCertificate)
+    }
+
+    private func replaceServerCertificate(in rebuilding: inout Rebuilding) throws {
         let key: PrivateKey = try PrivateKey.generate(.p256)
         let leaf: Certificate = try Founding.makeServerCertificate(
-            key.publicKey, named: Founding.ServerNames(following: Certificate(der: shown), in: rebuilding.state),
+            key.publicKey, named: Founding.ServerNames(following: Certificate(der: serverLeaf), in: rebuilding.state),
             authority: authority, authorityKey, now: WallClock.nowSeconds())
         try rebuilding.add(
             SetServerCertificate(
@@ -155,7 +190,14 @@ struct RestoredSecrets {
                 isOperators: false, fingerprint: leaf.fingerprint))
     }
 
+    private func isCompromised(_ kind: EncryptedSecret.Kind) -> Bool { compromised.contains { $0.kind == kind } }
+
+    /// The server certificate of the kept state, in DER.
+    private var serverLeaf: [UInt8] { cluster.serverCertificate.first ?? [] }
+
     // MARK: - Decrypting
+
+    // Each of these returns nil if the secret is lost.
 
     /// Users choose the IDs of the keys that they import, so an earlier record with the ID may have another key.
     private func signingKey(_ kid: String) -> SecretBytes? {
@@ -172,7 +214,7 @@ struct RestoredSecrets {
     private var serverKey: SecretBytes? {
         guard let sealed = history.decryptable.cluster?.sealedServerKey,
             let secret = try? backupCustody.open(sealed, for: .serverKey),
-            let leaf = try? Certificate(der: cluster.serverCertificate.first ?? []),
+            let leaf = try? Certificate(der: serverLeaf),
             (try? PrivateKey(pkcs8: secret))?.publicKey.spki == leaf.subjectPublicKeyInfo
         else { return nil }
         return secret
@@ -184,12 +226,16 @@ struct RestoredSecrets {
 
     private static func key(ofAuthority der: [UInt8], _ history: ReplayedHistory, _ custody: KeyCustody) -> SecretBytes?
     {
-        history.decryptable.cluster?.sealedKey(ofAuthority: der).flatMap { try? custody.open($0, for: .authorityKey) }
+        guard let sealed = history.decryptable.cluster?.sealedKey(ofAuthority: der) else { return nil }
+        return try? custody.open(sealed, for: .authorityKey)
     }
 }
 
 extension ClusterRecord {
+    /// Returns the encrypted key of the current or the previous CA, or nil for any other certificate.
     fileprivate func sealedKey(ofAuthority der: [UInt8]) -> [UInt8]? {
-        der == caCertificate ? sealedCAKey : der == formerAuthority?.certificate ? formerAuthority?.sealedKey : nil
+        if der == caCertificate { return sealedCAKey }
+        guard let formerAuthority, der == formerAuthority.certificate else { return nil }
+        return formerAuthority.sealedKey
     }
 }
