@@ -11,5 +11,6 @@ struct FollowOffer: Equatable, Sendable {
     let commonChain: [UInt8]?
     /// See `RemovedMemberRecord.discardThrough`.
     let discardThrough: LogIndex
+    /// Set once the verifier has reported that it would lose no revocations.
     var joinToken: String?
 }

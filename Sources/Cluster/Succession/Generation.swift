@@ -27,12 +27,19 @@ struct Generation: Comparable, Sendable {
     /// The records of a rebuild are deleted when they expire or when their table is full. A cluster that has deleted them
     /// must not mistake its predecessor for its successor.
     static func latestPossible(of state: TrustState) -> Generation {
-        var forgottenAt: Int64 = state.appliedAtMilliseconds / 1_000 - recordSeconds
-        if state.removedMembers.count >= StateLimits.removedMembersMax - 1 {
-            forgottenAt = max(forgottenAt, state.removedMembers.values.map(\.removedAt).min() ?? forgottenAt)
+        let forgotten = Generation(rebuiltAt: forgottenThrough(in: state), index: 0)
+        guard let recorded = recorded(in: state) else { return forgotten }
+        return max(recorded, forgotten)
+    }
+
+    /// The latest time, in Unix seconds, of a rebuild whose records may have been deleted.
+    private static func forgottenThrough(in state: TrustState) -> Int64 {
+        let expiredThrough: Int64 = state.appliedAtMilliseconds / 1_000 - recordSeconds
+        let mayHaveOverflowed = state.removedMembers.count >= StateLimits.removedMembersMax - 1
+        guard mayHaveOverflowed, let oldestRemoval = state.removedMembers.values.map(\.removedAt).min() else {
+            return expiredThrough
         }
-        let forgotten = Generation(rebuiltAt: forgottenAt, index: 0)
-        return max(recorded(in: state) ?? forgotten, forgotten)
+        return max(expiredThrough, oldestRemoval)
     }
 
     /// How long `RebuildCluster` keeps its records.

@@ -9,14 +9,14 @@ extension Member {
     private static let entriesPerRead: Int = 1_000
     private static let bytesPerRead: Int = 1 << 20
 
-    /// Runs on the successor. The old key stops counting once its name has been used again, so a removal is final.
+    /// Runs on the successor. Returns nil unless the requester is a previous verifier that may join without an operator.
     func offer(for request: SuccessorRequest, from record: RemovedMemberRecord) async -> FollowOffer? {
         let state: TrustState = view.state
-        guard let applied = request.verifierIndex, !record.isEphemeral,
-            (try? Certificate(der: record.certificate))?.mayServe == false,
-            time.roughSeconds < record.removedAt + FollowOffer.seconds, state.member(named: record.name) == nil,
-            !state.removedMembers.values.contains(where: { $0.name == record.name && $0.index > record.index })
-        else { return nil }
+        guard let applied = request.verifierIndex, record.isPermanentVerifier else { return nil }
+        let isInTime = time.roughSeconds < record.removedAt + FollowOffer.seconds
+        // The old key stops counting once its name has been used again, so a removal is final.
+        guard isInTime, !state.hasReusedName(of: record) else { return nil }
+
         let index: LogIndex = min(applied, Rebuilding.lastKeptIndex(for: record))
         var offer: FollowOffer
         do throws(AuditError) {
@@ -25,32 +25,28 @@ extension Member {
         } catch {
             return nil
         }
-        guard request.hasLostRevocations == false else { return offer }
+        let wantsJoinToken = request.hasLostRevocations == false
+        guard wantsJoinToken else { return offer }
         let admission = Admission(isForVerifiers: true)
         offer.joinToken = try? await createJoinToken(for: record.name, admitting: admission, by: .system).token.text
         return offer
     }
 
-    /// Runs on the verifier. Entries that it cannot read count as revocations.
+    /// Runs on the verifier. Returns true if its log may have revocations that the successor lacks, and that the operator
+    /// has not agreed to lose. Entries that it cannot read count as revocations.
     func hasRevocations(beyond offer: FollowOffer) async throws(AuditError) -> Bool {
         let last: LogIndex = view.index
         guard offer.discardThrough < last else { return false }
-        if let theirs = offer.commonChain, let own = try await chain(at: offer.commonIndex), own != theirs {
-            return true
+        if let successorChain = offer.commonChain, let ownChain = try await chain(at: offer.commonIndex) {
+            // The logs already differ at the common index, so the later entries are not the only difference.
+            if ownChain != successorChain { return true }
         }
         var after: LogIndex = max(offer.commonIndex, offer.discardThrough)
         while after < last {
-            guard
-                let run = try await auditRun(
-                    after: after, through: last, countMax: Self.entriesPerRead, bytesMax: Self.bytesPerRead),
-                run.base.index == after, let end = run.records.last?.entry.index
-            else { return true }
-            for record in run.records where record.entry.kind == .command {
-                if case .refused? = record.outcome { continue }
-                if (try? Command(decoding: record.entry.payload)).map(\.mayRemoveAccess) ?? true {
-                    return true
-                }
-            }
+            let run: AuditRun? = try await auditRun(
+                after: after, through: last, countMax: Self.entriesPerRead, bytesMax: Self.bytesPerRead)
+            guard let run, run.base.index == after, let end = run.records.last?.entry.index else { return true }
+            if run.records.contains(where: \.mayHaveRemovedAccess) { return true }
             after = end
         }
         return false
@@ -62,6 +58,32 @@ extension Member {
         if head.end.position.index == index { return head.end.chain }
         let run: AuditRun? = try await auditRun(
             after: index, through: view.index, countMax: 1, bytesMax: Self.bytesPerRead)
-        return run?.base.index == index ? run?.baseChain : nil
+        guard let run, run.base.index == index else { return nil }
+        return run.baseChain
+    }
+}
+
+extension RemovedMemberRecord {
+    /// True for a verifier that is not ephemeral. A verifier is recognized by its certificate, which cannot serve TLS.
+    fileprivate var isPermanentVerifier: Bool {
+        guard !isEphemeral, let certificate = try? Certificate(der: certificate) else { return false }
+        return !certificate.mayServe
+    }
+}
+
+extension TrustState {
+    /// Returns true if a current member, or one that was removed later, has the name of this removed member.
+    fileprivate func hasReusedName(of record: RemovedMemberRecord) -> Bool {
+        if member(named: record.name) != nil { return true }
+        return removedMembers.values.contains { $0.name == record.name && $0.index > record.index }
+    }
+}
+
+extension AuditRecord {
+    fileprivate var mayHaveRemovedAccess: Bool {
+        guard entry.kind == .command else { return false }
+        if case .refused? = outcome { return false }
+        guard let command = try? Command(decoding: entry.payload) else { return true }
+        return command.mayRemoveAccess
     }
 }

@@ -13,23 +13,26 @@ extension Member {
 
     package var previousMembers: [PreviousMember] { shared.previousMembers.recent(in: view.state, now: .now()) }
 
+    /// Tells the requester whether this member belongs to the successor of the requester's cluster.
+    ///
     /// Returns nil if the request does not prove that it comes from a member of this cluster or of a copy of it.
     package func respond(to request: SuccessorRequest, channelBinding: [UInt8]?) async -> SuccessorResponse? {
         guard let proof = SuccessionProof(identity, view.state, channelBinding: channelBinding),
             let key = proof.authenticate(request)
         else { return nil }
         guard await succeeds(request) else { return SuccessorResponse(member: id, name: name, proofs: []) }
-        shared.previousMembers.note(
-            PreviousMember(
-                name: request.name, isSuperseded: request.isSuperseded,
-                hasLostRevocations: request.hasLostRevocations == true), id: request.member,
-            index: view.index, now: .now(), logger: logger)
+        let requester = PreviousMember(
+            name: request.name, isSuperseded: request.isSuperseded,
+            hasLostRevocations: request.hasLostRevocations == true)
+        shared.previousMembers.note(requester, id: request.member, index: view.index, now: .now(), logger: logger)
+
         // A stale DNS record can lead a member to a copy that runs under other names. That copy has replaced nothing.
         let isAddressed: Bool = ownAddresses.contains { $0.lowercased() == request.address.lowercased() }
         var response = SuccessorResponse(member: id, name: name, proofs: isAddressed ? proof.ofSuccessor : [])
         guard request.isSuperseded, let record = view.state.removedMembers[request.member], record.publicKey == key
         else { return response }
-        // After a failure, the member's next request repeats this.
+
+        // The requester has stopped. If recording that fails, its next request causes another attempt.
         if record.mayBeRunning {
             _ = try? await propose(SettlePreviousMembers([record.id], haveStopped: true), by: .system)
         }
@@ -37,32 +40,39 @@ extension Member {
         return response
     }
 
+    /// Returns true if this cluster was rebuilt from the requester's cluster, without the requester.
     private func succeeds(_ request: SuccessorRequest) async -> Bool {
-        guard !isVerifier, !shared.isTestCopy, shared.lifecycle.isRunning, !isBeforeItsJoin(view),
-            let generation = Generation.recorded(in: view.state), generation >= request.generation
-        else { return false }
+        let maySupersede = !isVerifier && !shared.isTestCopy && shared.lifecycle.isRunning && !isBeforeItsJoin(view)
+        guard maySupersede else { return false }
+        guard let generation = Generation.recorded(in: view.state), generation >= request.generation else {
+            return false
+        }
         if !view.state.hasOrHad(member: request.member) {
             // The requester may have joined this very cluster a moment ago.
             guard (try? await readBarrier()) != nil else { return false }
         }
         let state: TrustState = view.state
-        return state.removedMembers[request.member]?.isLeftBehind ?? (state.members[request.member] == nil)
+        if let record = state.removedMembers[request.member] { return record.isLeftBehind }
+        // A member that joined after the backup is unknown to the restored cluster.
+        return state.members[request.member] == nil
     }
 
     /// The addresses that are meant to lead to this member. Without `--advertise`, they include the stored ones.
     private var ownAddresses: [String] {
-        let stored: [String] = shared.announcesAddresses ? [] : view.state.members[id]?.addresses ?? []
+        var stored: [String] = []
+        if !shared.announcesAddresses, let record = view.state.members[id] { stored = record.addresses }
         return shared.advertisedAddresses + stored + shared.serviceAddresses
     }
 
     /// Stops verifying tokens and leaves the log. The process keeps running, so that it can report the reason.
     func supersede(by successor: String) async {
+        let advice: String =
+            isVerifier
+            ? "if this verifier does not join it automatically, run `credence doctor` there"
+            : "stop this member, run `credence member wipe`, and join again"
         let reason: String =
             "\(Self.supersededSummary): the cluster was recovered without this member, or restored from a backup, and "
-            + "continues on \(successor); "
-            + (isVerifier
-                ? "if this verifier does not join it automatically, run `credence doctor` there"
-                : "stop this member, run `credence member wipe`, and join again")
+            + "continues on \(successor); \(advice)"
         await driver.supersede(reason)
     }
 }

@@ -33,6 +33,13 @@ final class PreviousMembers: Sendable {
         let at: MonotonicInstant
         /// The length of this cluster's log at that time.
         let index: LogIndex
+
+        func isRecent(now: MonotonicInstant) -> Bool { now - at < PreviousMembers.lifetime }
+
+        /// Returns true if a member with the same name has joined since this contact.
+        func isReplaced(in state: TrustState) -> Bool {
+            state.members.values.contains { $0.name == member.name && $0.joinedIndex > index }
+        }
     }
 
     private let contacts = Mutex<[MemberID: Contact]>([:])
@@ -40,14 +47,16 @@ final class PreviousMembers: Sendable {
     /// Records a contact, and logs it if it is the first one or the member's state has changed.
     func note(_ member: PreviousMember, id: MemberID, index: LogIndex, now: MonotonicInstant, logger: Logger) {
         let isNew: Bool = contacts.withLock { contacts in
-            contacts = contacts.filter { now - $0.value.at < Self.lifetime }
-            if let last = contacts[id], last.member.isSuperseded, !member.isSuperseded,
-                now - last.at < Self.lateContactMax
-            {
+            contacts = contacts.filter { $0.value.isRecent(now: now) }
+            let last: Contact? = contacts[id]
+            if let last {
+                let hasJustStopped = last.member.isSuperseded && now - last.at < Self.lateContactMax
+                if hasJustStopped, !member.isSuperseded { return false }
+            } else if contacts.count >= Self.countMax {
                 return false
             }
-            guard contacts[id] != nil || contacts.count < Self.countMax else { return false }
-            return contacts.updateValue(Contact(member: member, at: now, index: index), forKey: id)?.member != member
+            contacts[id] = Contact(member: member, at: now, index: index)
+            return last?.member != member
         }
         guard isNew else { return }
         logger.warning(
@@ -55,12 +64,10 @@ final class PreviousMembers: Sendable {
             metadata: ["member": "\(member.name)", "stopped_verifying": "\(member.isSuperseded)"])
     }
 
-    /// Returns them by name. A member is left out once a new member with its name has joined.
+    /// Returns the members sorted by name. A member is left out once a new member with its name has joined.
     func recent(in state: TrustState, now: MonotonicInstant) -> [PreviousMember] {
         let all: [Contact] = contacts.withLock { Array($0.values) }
-        return all.filter { contact in
-            now - contact.at < Self.lifetime
-                && !state.members.values.contains { $0.name == contact.member.name && $0.joinedIndex > contact.index }
-        }.map(\.member).sorted { $0.name < $1.name }
+        let current: [Contact] = all.filter { $0.isRecent(now: now) && !$0.isReplaced(in: state) }
+        return current.map(\.member).sorted { $0.name < $1.name }
     }
 }

@@ -8,6 +8,12 @@ import TrustStore
 /// Each proof covers its role and the channel binding of the TLS connection (RFC 9266), so it cannot be replayed or relayed.
 /// The connection then authenticates the rest of the message.
 struct SuccessionProof {
+    /// The side of the exchange that creates a proof.
+    private enum Role: String {
+        case request
+        case successor
+    }
+
     static let bytesMax: Int = 128
 
     private let identity: MemberIdentity
@@ -22,30 +28,27 @@ struct SuccessionProof {
     }
 
     /// A signature with this member's key.
-    var ofRequest: [UInt8] { sign("request", with: identity.key) ?? [] }
+    var ofRequest: [UInt8] { sign(as: .request, with: identity.key) ?? [] }
 
     /// Returns the requester's key if it belongs to a current or previous member of this cluster or of a copy of it.
     func authenticate(_ request: SuccessorRequest) -> [UInt8]? {
         guard let certificate = try? Certificate(der: request.certificate) else { return nil }
         let key: [UInt8] = certificate.subjectPublicKeyInfo
-        // A member that joined after a backup is unknown to the restored cluster, but has a certificate from its CA.
-        let isMember: Bool =
-            state.members[request.member]?.publicKey == key || state.removedMembers[request.member]?.publicKey == key
-            || (certificate.uriNames == ["credence://\(identity.clusterID)/\(request.member)"]
-                && authorities.contains { certificate.isIssued(by: $0) })
-        return isMember && isValid(request.proof, "request", key: key) ? key : nil
+        guard isMemberCertificate(certificate, of: request.member) else { return nil }
+        guard isValid(request.proof, from: .request, key: key) else { return nil }
+        return key
     }
 
     /// One proof for each key that a previous member may recognize, because either cluster may have rotated some keys.
     var ofSuccessor: [[UInt8]] {
-        let sealed: [[UInt8]] = [state.cluster?.sealedCAKey, state.cluster?.formerAuthority?.sealedKey].compactMap {
-            $0
+        let sealedKeys: [[UInt8]?] = [state.cluster?.sealedCAKey, state.cluster?.formerAuthority?.sealedKey]
+        let authorityKeys: [PrivateKey] = sealedKeys.compactMap { sealed in
+            guard let sealed else { return nil }
+            return try? PrivateKey(pkcs8: identity.custody.open(sealed, for: .authorityKey))
         }
-        let keys: [PrivateKey] = sealed.compactMap {
-            try? PrivateKey(pkcs8: identity.custody.open($0, for: .authorityKey))
-        }
-        return (keys + [identity.key]).compactMap { sign("successor", with: $0) }
-            + [HMAC(.sha256).authenticate(message("successor"), key: identity.custody.successionKey)]
+        let signatures: [[UInt8]] = (authorityKeys + [identity.key]).compactMap { sign(as: .successor, with: $0) }
+        let mac: [UInt8] = HMAC(.sha256).authenticate(message(.successor), key: identity.custody.successionKey)
+        return signatures + [mac]
     }
 
     /// Returns true if the responder holds the key of a trusted cluster CA, the current encryption key, or the key of a
@@ -54,27 +57,37 @@ struct SuccessionProof {
         var keys: [[UInt8]] = authorities.map(\.subjectPublicKeyInfo)
         if let member = state.members[response.member], !member.isVerifier { keys.append(member.publicKey) }
         return response.proofs.contains { proof in
-            keys.contains { isValid(proof, "successor", key: $0) }
-                || (!identity.isVerifier
-                    && HMAC(.sha256).isValid(proof, for: message("successor"), key: identity.custody.successionKey))
+            keys.contains { isValid(proof, from: .successor, key: $0) } || provesEncryptionKey(proof)
         }
     }
 
-    private var authorities: [Certificate] {
-        [state.cluster?.caCertificate, state.cluster?.formerAuthority?.certificate]
-            .compactMap { $0.flatMap { try? Certificate(der: $0) } }
+    private func isMemberCertificate(_ certificate: Certificate, of member: MemberID) -> Bool {
+        let key: [UInt8] = certificate.subjectPublicKeyInfo
+        if state.members[member]?.publicKey == key { return true }
+        if state.removedMembers[member]?.publicKey == key { return true }
+        // A member that joined after a backup is unknown to the restored cluster, but has a certificate from its CA.
+        let namesMember = certificate.uriNames == ["credence://\(identity.clusterID)/\(member)"]
+        return namesMember && authorities.contains { certificate.isIssued(by: $0) }
     }
 
-    private func message(_ role: String) -> [UInt8] {
-        Array("credence succession 1\0\(role)\0\(identity.clusterID)\0".utf8) + channelBinding
+    /// A verifier does not have the cluster's encryption key, so it cannot check this kind of proof.
+    private func provesEncryptionKey(_ proof: [UInt8]) -> Bool {
+        guard !identity.isVerifier else { return false }
+        return HMAC(.sha256).isValid(proof, for: message(.successor), key: identity.custody.successionKey)
     }
 
-    private func sign(_ role: String, with key: PrivateKey) -> [UInt8]? {
+    private var authorities: [Certificate] { state.cluster?.authorityCertificates ?? [] }
+
+    private func message(_ role: Role) -> [UInt8] {
+        Array("credence succession 1\0\(role.rawValue)\0\(identity.clusterID)\0".utf8) + channelBinding
+    }
+
+    private func sign(as role: Role, with key: PrivateKey) -> [UInt8]? {
         try? key.sign(message(role), algorithm: .ecdsaP256SHA256)
     }
 
-    private func isValid(_ signature: [UInt8], _ role: String, key: [UInt8]) -> Bool {
-        (try? PublicKey(spki: key))?.isValidSignature(signature, for: message(role), algorithm: .ecdsaP256SHA256)
-            == true
+    private func isValid(_ signature: [UInt8], from role: Role, key: [UInt8]) -> Bool {
+        guard let publicKey = try? PublicKey(spki: key) else { return false }
+        return publicKey.isValidSignature(signature, for: message(role), algorithm: .ecdsaP256SHA256)
     }
 }

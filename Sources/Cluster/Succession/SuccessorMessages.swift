@@ -28,10 +28,7 @@ package struct SuccessorRequest: Equatable, Sendable {
 extension SuccessorRequest {
     package init(json: JSON) throws(JSONFieldError) {
         var reader = try JSONObjectReader(json)
-        guard let member = MemberID(try reader.string("member_id")) else {
-            throw reader.error("member_id", "must be 32 hexadecimal digits")
-        }
-        self.member = member
+        member = try reader.memberID()
         name = try reader.memberName()
         certificate = try reader.base64URL("certificate", maxBytes: StateLimits.blobBytesMax)
         proof = try reader.base64URL("proof", maxBytes: SuccessionProof.bytesMax)
@@ -72,10 +69,7 @@ package struct SuccessorResponse: Equatable, Sendable {
 extension SuccessorResponse {
     init(json: JSON) throws(JSONFieldError) {
         var reader = try JSONObjectReader(json)
-        guard let member = MemberID(try reader.string("member_id")) else {
-            throw reader.error("member_id", "must be 32 hexadecimal digits")
-        }
-        self.member = member
+        member = try reader.memberID()
         name = try reader.memberName()
         let texts: [String] = try reader.strings("proofs", max: Self.proofsMax, each: 2 * SuccessionProof.bytesMax)
         proofs = texts.compactMap { Base64URL.decode($0) }
@@ -106,6 +100,13 @@ extension SuccessorResponse {
 extension JSONObjectReader {
     fileprivate mutating func logIndex(_ name: String) throws(JSONFieldError) -> LogIndex? {
         try optionalInteger(name, in: 0...Int64.max).map { LogIndex(UInt64($0)) }
+    }
+
+    fileprivate mutating func memberID() throws(JSONFieldError) -> MemberID {
+        guard let id = MemberID(try string("member_id")) else {
+            throw error("member_id", "must be 32 hexadecimal digits")
+        }
+        return id
     }
 
     fileprivate mutating func memberName() throws(JSONFieldError) -> String {
