@@ -13,8 +13,11 @@ extension Member {
     package func waitUntilForgotten(_ options: MemberOptions, on loop: EventLoop) async -> Bool {
         guard let token: JoinToken = options.ephemeralToken else { return false }
         while (try? await Task.sleep(for: Self.membershipCheckInterval)) != nil {
-            for address in token.addresses + options.peers where !freshness(of: view).vouches && !Task.isCancelled {
-                if await MembershipQuery(token: token, address: address, loop: loop).hasForgotten(id) { return true }
+            for address in token.addresses + options.peers {
+                // The query is needed only while this verifier is too stale to accept tokens.
+                guard !freshness(of: view).vouches, !Task.isCancelled else { continue }
+                let query = MembershipQuery(token: token, address: address, loop: loop)
+                if await query.hasForgotten(id) { return true }
             }
         }
         return false
@@ -30,7 +33,9 @@ extension Member {
 extension MemberOptions {
     package var isEphemeral: Bool { ephemeralToken != nil }
 
+    /// The join token, if it is valid and admits ephemeral verifiers.
     var ephemeralToken: JoinToken? {
-        joinToken.flatMap { try? JoinToken(text: $0) }.flatMap { $0.isEphemeral ? $0 : nil }
+        guard let joinToken, let token = try? JoinToken(text: joinToken), token.isEphemeral else { return nil }
+        return token
     }
 }

@@ -9,7 +9,9 @@ extension MemberStart {
 
     /// An ephemeral verifier joins as a new member at every start, so it never depends on its previous data.
     mutating func joinAsEphemeral(_ token: JoinToken) async throws(StartError) -> Keystore {
-        if !PrivateFile.exists(directory.ephemeralPath), let file = try directory.readMemberFile(), !file.isVerifier {
+        // Only the data of a verifier may be deleted.
+        let wasEphemeral = PrivateFile.exists(directory.ephemeralPath)
+        if !wasEphemeral, let file = try directory.readMemberFile(), !file.isVerifier {
             throw .alreadyMember(cluster: file.clusterID ?? "", path: directory.path)
         }
         try directory.removeMember()

@@ -19,11 +19,13 @@ struct UseFile {
         guard try reader.string("member_id") == member.description else { return [:] }
         var uses: [UsedCredential: UTCDay] = [:]
         for entry in try reader.array("uses", max: Self.bytesMax) {
-            guard let fields: [JSON] = entry.arrayValue, fields.count == 3, let number: Int64 = fields[0].integerValue,
-                let id: String = fields[1].stringValue, let day: UTCDay = fields[2].stringValue.flatMap({ UTCDay($0) })
+            guard let fields: [JSON] = entry.arrayValue, fields.count == 3,
+                let kindCode: Int64 = fields[0].integerValue,
+                let id: String = fields[1].stringValue,
+                let dayText: String = fields[2].stringValue, let day = UTCDay(dayText)
             else { throw reader.error("uses", "must list a kind, an ID and a day for each use") }
             // A later release may have written kinds that this one does not know.
-            guard let kind = UInt8(exactly: number).flatMap(UsedCredential.Kind.init(rawValue:)) else { continue }
+            guard let kind = UInt8(exactly: kindCode).flatMap(UsedCredential.Kind.init(rawValue:)) else { continue }
             uses[UsedCredential(kind, id)] = day
         }
         return uses
