@@ -37,7 +37,7 @@ package struct SecretRotation: Sendable {
             try await member.propose(Revoke(.key(kid: key.kid), reason: Self.reason), by: actor)
         }
         if let key = state.clusterImportedKey { try await member.propose(RemoveImportedKey(id: key.id), by: actor) }
-        // A forged admin token could create more of them until now.
+        // Until now, a forged admin token could create more join and enrollment tokens.
         try await removeOpenTokens()
     }
 
@@ -57,7 +57,7 @@ package struct SecretRotation: Sendable {
 
     /// Returns the IDs of the new keys, which are active.
     private func createSigningKeys() async throws(ProposeError) -> [String] {
-        let used: [SigningKeyAlgorithm] = SigningKeyAlgorithm.allCases.filter { algorithm in
+        let algorithmsInUse: [SigningKeyAlgorithm] = SigningKeyAlgorithm.allCases.filter { algorithm in
             state.signingKeys.values.contains {
                 $0.algorithm == algorithm && ($0.state == .active || $0.state == .pending)
             }
@@ -67,7 +67,8 @@ package struct SecretRotation: Sendable {
             try await member.propose(Revoke(.key(kid: key.kid), reason: Self.reason), by: actor)
         }
         var ids: [String] = []
-        for algorithm in used.isEmpty ? [.es256] : used {
+        let algorithms: [SigningKeyAlgorithm] = algorithmsInUse.isEmpty ? [.es256] : algorithmsInUse
+        for algorithm in algorithms {
             ids.append(try await member.createSigningKey(algorithm, activateIn: nil, by: actor).kid)
         }
         _ = try await member.untilEverywhere(member.view.index)

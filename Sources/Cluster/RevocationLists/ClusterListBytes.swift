@@ -16,9 +16,10 @@ package struct ClusterListBytes: Sendable, Equatable {
     /// The same CRL signed by the previous CA, during a CA rotation.
     package let formerDER: [UInt8]?
 
-    /// The time that this takes grows with the CRL, so it must not run on a loop.
+    /// Assembles the CRL. The time that this takes grows with the CRL, so it must not run on a loop.
     package init(_ list: ClusterListRecord, entries: [ClusterListEntry]) throws(Mismatch) {
         guard let layout: ClusterListLayout = list.layout else {
+            // A record without a layout holds the whole CRL.
             der = list.der
             formerDER = list.formerDER
             return
@@ -35,6 +36,7 @@ package struct ClusterListBytes: Sendable, Equatable {
     /// Takes the entries out of a whole CRL, and records where they belong.
     static func split(_ whole: ClusterListRecord, _ entries: [ClusterListEntry]) throws(Mismatch) -> ClusterListRecord {
         let encoded: [UInt8] = encoded(entries)
+        /// Removes the entries from `der`, and returns the offset at which they were.
         func cut(_ der: inout [UInt8]) throws(Mismatch) -> Int64 {
             guard !encoded.isEmpty else { return 0 }
             guard let start: Int = der.indices.first(where: { der[$0...].starts(with: encoded) }) else {
@@ -57,9 +59,9 @@ package struct ClusterListBytes: Sendable, Equatable {
 
     /// The contents of `revokedCertificates` (RFC 5280 §5.1), ordered by serial number as OpenSSL signs them.
     private static func encoded(_ entries: [ClusterListEntry]) -> [UInt8] {
-        func isBefore(_ one: ClusterListEntry, _ other: ClusterListEntry) -> Bool {
-            guard one.serial.count == other.serial.count else { return one.serial.count < other.serial.count }
-            return one.serial.lexicographicallyPrecedes(other.serial)
+        func isBefore(_ left: ClusterListEntry, _ right: ClusterListEntry) -> Bool {
+            guard left.serial.count == right.serial.count else { return left.serial.count < right.serial.count }
+            return left.serial.lexicographicallyPrecedes(right.serial)
         }
         var bytes: [UInt8] = []
         for entry in entries.sorted(by: isBefore) {
@@ -70,6 +72,7 @@ package struct ClusterListBytes: Sendable, Equatable {
 
     /// RFC 5280 §5.1.2.6: UTCTime through 2049, and GeneralizedTime afterwards.
     private static func time(_ seconds: Int64) -> [UInt8] {
+        // The text has the form YYYYMMDDHHMMSSZ. UTCTime omits the century.
         let text: [UInt8] = RFC3339.text(seconds).utf8.filter { !"-:T".utf8.contains($0) }
         let isUTCTime: Bool = text.lexicographicallyPrecedes("2050".utf8)
         return isUTCTime ? element(Tag.utcTime, Array(text.dropFirst(2))) : element(Tag.generalizedTime, text)

@@ -26,15 +26,16 @@ struct ClusterListSigner: Sendable {
     /// Whether the CRL must be signed again even if its entries are unchanged.
     var isOld: Bool {
         guard let signedAt: Int64 = state.clusterList?.thisUpdateAt else { return false }
-        return time >= signedAt + SignClusterList.seconds / 2 || signedAt > time + SetTime.aheadSecondsMin
+        let isHalfExpired = time >= signedAt + SignClusterList.seconds / 2
+        let isFromFuture = signedAt > time + SetTime.aheadSecondsMin
+        return isHalfExpired || isFromFuture
     }
 
+    /// Returns the next change that brings the stored CRL up to date.
     func next() -> Outcome {
         guard let cluster: ClusterRecord = state.cluster else { return .upToDate }
         let wanted: [ClusterListEntry] = ClusterList.entries(of: state)
-        guard state.clusterList != nil || !wanted.isEmpty || !state.issuedCertificates.isEmpty else { return .upToDate }
-        let hasStrayEntries: Bool = state.clusterList?.layout != nil && Set(state.clusterListEntries) != Set(wanted)
-        guard isOld || hasStrayEntries || state.clusterList?.hash != hash(of: wanted, cluster) else { return .upToDate }
+        guard needsSigning(wanted, cluster) else { return .upToDate }
         do {
             if state.supports(.clusterListRevisions) {
                 return .change(try revision(toward: wanted, cluster))
@@ -45,6 +46,14 @@ struct ClusterListSigner: Sendable {
         } catch {
             return .failed(reason: "\(error)")
         }
+    }
+
+    private func needsSigning(_ wanted: [ClusterListEntry], _ cluster: ClusterRecord) -> Bool {
+        let needsList = state.clusterList != nil || !wanted.isEmpty || !state.issuedCertificates.isEmpty
+        guard needsList else { return false }
+        let storesEntriesAsRows = state.clusterList?.layout != nil
+        let hasWrongRows = storesEntriesAsRows && Set(state.clusterListEntries) != Set(wanted)
+        return isOld || hasWrongRows || state.clusterList?.hash != hash(of: wanted, cluster)
     }
 
     /// Takes as many changes as one log entry holds, beginning with the oldest revocations.
@@ -86,7 +95,8 @@ struct ClusterListSigner: Sendable {
     }
 
     private func hash(of entries: [ClusterListEntry], _ cluster: ClusterRecord) -> [UInt8] {
-        ClusterList.hash(
-            of: entries, by: [cluster.caCertificate] + (cluster.formerAuthority.map { [$0.certificate] } ?? []))
+        var authorities: [[UInt8]] = [cluster.caCertificate]
+        if let former = cluster.formerAuthority { authorities.append(former.certificate) }
+        return ClusterList.hash(of: entries, by: authorities)
     }
 }
