@@ -8,13 +8,14 @@ package final class KnownHeader: Sendable {
     /// - Parameter token: The bytes that `jws` was parsed from.
     package init(of jws: JWSCompact, _ token: Span<UInt8>) {
         header = jws.header
-        segment = (0..<(token.firstIndex(of: UInt8(ascii: "."), from: 0) ?? 0)).map { token[$0] }
+        let segmentEnd: Int = token.firstIndex(of: UInt8(ascii: "."), from: 0) ?? 0
+        segment = (0..<segmentEnd).map { token[$0] }
     }
 
     /// Whether the token's first segment is this one, byte for byte.
     package func begins(_ token: Span<UInt8>) -> Bool {
         guard token.count > segment.count, token[segment.count] == UInt8(ascii: ".") else { return false }
-        let own = segment
-        return own.span.hasSameBytes(as: token.extracting(first: segment.count))
+        let knownSegment = segment
+        return knownSegment.span.hasSameBytes(as: token.extracting(first: segment.count))
     }
 }

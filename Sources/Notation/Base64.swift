@@ -23,8 +23,10 @@ package enum Base64 {
 enum Base64Coding {
     typealias LastDigits = (UInt8, UInt8)
 
+    /// Appends the digits without padding.
     static func encode(_ bytes: Span<UInt8>, last: LastDigits, into output: inout [UInt8]) {
         output.append(addingCapacity: (bytes.count * 4 + 2) / 3) { (output: inout OutputSpan<UInt8>) in
+            // The lowest `bits` bits of `pending` have been read but not written yet.
             var pending: UInt32 = 0
             var bits = 0
             for index in 0..<bytes.count {
@@ -61,7 +63,7 @@ enum Base64Coding {
         var span = bytes.mutableSpan
         // Safe: the array holds plain bytes, and each store is bounds-checked.
         var output = unsafe span.mutableBytes
-        /// The bitwise OR of all groups so far. It is negative if any byte was not a digit.
+        // The bitwise OR of all groups so far. It is negative if any byte was not a digit.
         var seen: Int64 = 0
         for group in 0..<groupsCount {
             seen |= decode(digits.extracting(group * 8..<group * 8 + 8), values, into: &output, at: group * 6)
@@ -79,6 +81,7 @@ enum Base64Coding {
         _ group: Span<UInt8>, _ values: Span<Int8>, into output: inout MutableRawSpan, at offset: Int
     ) -> Int64 {
         var bits: Int64 = 0
+        // Eight digits of 6 bits fill the lowest 48 bits, so the first digit is shifted by 42.
         for place in group.indices { bits |= Int64(values[Int(group[place])]) &<< (42 &- 6 &* place) }
         output.storeBytes(of: (bits << 16).bigEndian, toByteOffset: offset, as: Int64.self)
         return bits
@@ -94,9 +97,10 @@ enum Base64Coding {
     private static func digit(for value: UInt8, _ last: LastDigits) -> UInt8 {
         // Arithmetic replaces the frequent branches, which random digits would mispredict.
         guard value < 62 else { return value == 62 ? last.0 : last.1 }
+        // Each subtraction wraps around, and so sets the highest bit, if the value is past that group of letters.
         let isPastUppercase: UInt8 = (25 &- value) >> 7
         let isPastLowercase: UInt8 = (51 &- value) >> 7
+        // In ASCII, `a` is 6 above the character after `Z`, and `0` is 75 below the character after `z`.
         return UInt8(ascii: "A") &+ value &+ 6 &* isPastUppercase &- 75 &* isPastLowercase
-
     }
 }

@@ -15,10 +15,11 @@ package enum Hex {
         unsafe String(unsafeUninitializedCapacity: 16) { unsafe write(value, into: $0, from: 0) }
     }
 
-    /// Thirty-two digits.
+    /// Returns 32 digits, starting with those of `high`.
     package static func digits(high: UInt64, low: UInt64) -> String {
-        unsafe String(unsafeUninitializedCapacity: 32) {
-            unsafe write(low, into: $0, from: write(high, into: $0, from: 0))
+        unsafe String(unsafeUninitializedCapacity: 32) { buffer in
+            let middle: Int = unsafe write(high, into: buffer, from: 0)
+            return unsafe write(low, into: buffer, from: middle)
         }
     }
 
@@ -29,7 +30,10 @@ package enum Hex {
         var difference = UInt8(0)
         for place in digits.indices {
             // This is branchless, because a branch on random digits would often be mispredicted.
-            let value = ((digits[place] & 15) &+ 9 &* (digits[place] >> 6)) & 15
+            // The low four bits of `a` to `f` are 1 to 6, and only letters have bit 6 set.
+            let isLetter: UInt8 = digits[place] >> 6
+            let value: UInt8 = ((digits[place] & 15) &+ 9 &* isLetter) & 15
+            // A byte is a valid digit if encoding its value gives the same byte.
             difference |= digit(value) ^ digits[place]
             number = number << 4 | UInt64(value)
         }
