@@ -6,8 +6,11 @@ internal import COpenSSL
 package enum AnybodysKey {
     /// The y coordinates of the four small-order points of Ed448 (RFC 8032 §5.2): 0, 1 and p − 1, little-endian.
     private static let smallEd448: [[UInt8]] = {
-        let half = [0xFE] + [UInt8](repeating: 0xFF, count: 27)
-        return [[UInt8](repeating: 0, count: 56), [1] + [UInt8](repeating: 0, count: 55), half + half]
+        let zero = [UInt8](repeating: 0, count: 56)
+        let one: [UInt8] = [1] + [UInt8](repeating: 0, count: 55)
+        // p is 2⁴⁴⁸ − 2²²⁴ − 1, so both halves of p − 1 are 2²²⁴ − 2.
+        let half: [UInt8] = [0xFE] + [UInt8](repeating: 0xFF, count: 27)
+        return [zero, one, half + half]
     }()
 
     /// Returns true if the key of an `X509` is forgeable or cannot be read.
@@ -32,11 +35,14 @@ package enum AnybodysKey {
         }
     }
 
-    /// Returns the depth of the first forgeable key in the chain that an `X509_STORE_CTX` has built.
+    /// Returns the depth of the first forgeable key in the chain that an `X509_STORE_CTX` has built, or nil if there
+    /// is none. A missing chain or certificate counts as forgeable.
     static func depth(inChainOf context: OpaquePointer) -> Int? {
         guard let chain = unsafe X509_STORE_CTX_get0_chain(context) else { return 0 }
-        return (0..<max(0, Int(unsafe cossl_certificates_count(chain)))).first { depth in
-            unsafe cossl_certificates_at(chain, CInt(depth)).map { unsafe isIn($0) } ?? true
+        let count: Int = max(0, Int(unsafe cossl_certificates_count(chain)))
+        return (0..<count).first { depth in
+            guard let certificate = unsafe cossl_certificates_at(chain, CInt(depth)) else { return true }
+            return unsafe isIn(certificate)
         }
     }
 }

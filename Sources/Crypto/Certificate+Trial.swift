@@ -7,14 +7,14 @@ extension Certificate {
     /// client certificate.
     package func flawAsAuthority(at now: Int64) throws(CryptoError) -> String? {
         let key = try PrivateKey.generate(.p256)
-        let client = try PrivateKey.generate(.p256)
+        let clientKey = try PrivateKey.generate(.p256)
         let twin = try twin(for: key)
         let template = CertificateTemplate(
             commonName: "trial", notBeforeAt: max(notBeforeAt, now - 60), notAfterAt: min(notAfterAt, now + 60),
             usages: [.clientAuth])
         let issued: Certificate
         do throws(CryptoError) {
-            issued = try Certificate.issue(template, publicKey: client.publicKey, issuer: twin, key: key)
+            issued = try Certificate.issue(template, publicKey: clientKey.publicKey, issuer: twin, key: key)
         } catch {
             // An issued certificate refers to its issuer's key by this identifier.
             return "missing subject key identifier"
@@ -25,12 +25,14 @@ extension Certificate {
             return nil
         } catch .refused(let reason, _) {
             // Name constraints permit the CA's real clients, so the test certificate is expected to violate them.
-            return reason.contains("subtree") || reason.contains("constraint") ? nil : reason
+            let violatesConstraints: Bool = reason.contains("subtree") || reason.contains("constraint")
+            return violatesConstraints ? nil : reason
         } catch {
             return nil
         }
     }
 
+    /// Returns a copy of this certificate that has the public key of `key`, and is signed with it.
     private func twin(for key: PrivateKey) throws(CryptoError) -> Certificate {
         OpenSSLErrorQueue.clear()
         guard let copy = unsafe withHandle({ unsafe X509_dup($0) }) else {

@@ -4,10 +4,10 @@ internal import COpenSSL
 struct PEMScan {
     private static let begin = Array("-----BEGIN ".utf8)
     private static let end = Array("-----END ".utf8)
-    private static let labelBytesMax = 64
+    private static let labelBytesMax: Int = 64
 
     private let text: [UInt8]
-    private var position = 0
+    private var position: Int = 0
 
     init(_ text: [UInt8]) { self.text = text }
 
@@ -54,57 +54,67 @@ struct PEMScan {
 
     // MARK: - Inside a block
 
-    private static func block(_ label: String, _ content: ArraySlice<UInt8>) -> PEM.Block? {
-        var digits: [UInt8] = []
-        digits.reserveCapacity(content.count)
-        var header = ""
-        var line: [UInt8] = []
-        var index = content.startIndex
-        // A line with a colon is a header, because base64 has no colons.
-        var isHeader = false
-        func endLine() {
-            if isHeader {
+    /// Sorts the lines of a block into header lines and base64 digits.
+    private struct Lines {
+        private(set) var header: String = ""
+        private(set) var digits: [UInt8] = []
+        private var line: [UInt8] = []
+
+        init(capacity: Int) { digits.reserveCapacity(capacity) }
+
+        var isAtLineStart: Bool { line.isEmpty }
+
+        mutating func append(_ byte: UInt8) { line.append(byte) }
+
+        mutating func endLine() {
+            // A line with a colon is a header, because base64 has no colons.
+            if line.contains(UInt8(ascii: ":")) {
                 header += String(decoding: line, as: UTF8.self) + "\n"
             } else {
                 digits += line.lazy.filter { $0 != UInt8(ascii: " ") }
             }
             line.removeAll(keepingCapacity: true)
-            isHeader = false
         }
+    }
+
+    private static func block(_ label: String, _ content: ArraySlice<UInt8>) -> PEM.Block? {
+        var lines = Lines(capacity: content.count)
+        var index = content.startIndex
         while index < content.endIndex {
             let byte = content[index]
             index += 1
+            let next: UInt8? = index < content.endIndex ? content[index] : nil
             switch byte {
-            case UInt8(ascii: "\n"), UInt8(ascii: "\r"): endLine()
-            case UInt8(ascii: "\\")
-            where index < content.endIndex
-                && (content[index] == UInt8(ascii: "n") || content[index] == UInt8(ascii: "r")):
+            case UInt8(ascii: "\n"), UInt8(ascii: "\r"): lines.endLine()
+            // An escaped line break, as in a JSON string, also ends the line.
+            case UInt8(ascii: "\\") where next == UInt8(ascii: "n") || next == UInt8(ascii: "r"):
                 index += 1
-                endLine()
+                lines.endLine()
             case UInt8(ascii: "\t"): continue
             // Skip email quote markers at the start of a line.
-            case UInt8(ascii: ">") where line.isEmpty: continue
-            case UInt8(ascii: " ") where line.isEmpty: continue
+            case UInt8(ascii: ">") where lines.isAtLineStart: continue
+            case UInt8(ascii: " ") where lines.isAtLineStart: continue
             // Skip a no-break space (U+00A0) in UTF-8.
-            case 0xC2 where index < content.endIndex && content[index] == 0xA0: index += 1
-            case UInt8(ascii: ":"):
-                isHeader = true
-                line.append(byte)
-            default: line.append(byte)
+            case 0xC2 where next == 0xA0: index += 1
+            default: lines.append(byte)
             }
         }
-        endLine()
-        return decoded(digits).map { PEM.Block(label: label, bytes: $0, header: header) }
+        lines.endLine()
+        guard let bytes = decoded(lines.digits) else { return nil }
+        return PEM.Block(label: label, bytes: bytes, header: lines.header)
     }
 
+    /// Decodes padded base64. OpenSSL returns three bytes for every four digits, so those of the padding are removed.
     private static func decoded(_ digits: [UInt8]) -> [UInt8]? {
         guard digits.count.isMultiple(of: 4), !digits.isEmpty, digits.allSatisfy(isDigit) else { return nil }
         let padding = digits.suffix(2).count { $0 == UInt8(ascii: "=") }
         guard !digits.dropLast(padding).contains(UInt8(ascii: "=")) else { return nil }
-        let bytes = unsafe [UInt8](unsafeUninitializedCapacity: digits.count / 4 * 3) { bytes, count in
+        let paddedByteCount: Int = digits.count / 4 * 3
+        let bytes = unsafe [UInt8](unsafeUninitializedCapacity: paddedByteCount) { bytes, count in
             count = max(0, Int(unsafe EVP_DecodeBlock(bytes.baseAddress, digits, CInt(digits.count))))
         }
-        return bytes.count == digits.count / 4 * 3 ? Array(bytes.dropLast(padding)) : nil
+        guard bytes.count == paddedByteCount else { return nil }
+        return Array(bytes.dropLast(padding))
     }
 
     private static func isDigit(_ byte: UInt8) -> Bool {

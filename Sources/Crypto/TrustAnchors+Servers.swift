@@ -69,8 +69,12 @@ extension TrustAnchors {
             } else {
                 unsafe X509_VERIFY_PARAM_set1_host(parameters, host, host.utf8.count) == 1
             }
-        return unsafe isNamed && X509_VERIFY_PARAM_set_flags(parameters, CUnsignedLong(X509_V_FLAG_PARTIAL_CHAIN)) == 1
-            && X509_VERIFY_PARAM_set_purpose(parameters, X509_PURPOSE_SSL_SERVER) == 1
+        guard isNamed else { return false }
+        // A partial chain may end at any trust anchor, even one that is not self-signed.
+        guard unsafe X509_VERIFY_PARAM_set_flags(parameters, CUnsignedLong(X509_V_FLAG_PARTIAL_CHAIN)) == 1 else {
+            return false
+        }
+        return unsafe X509_VERIFY_PARAM_set_purpose(parameters, X509_PURPOSE_SSL_SERVER) == 1
     }
 
     private static func flaw(of context: OpaquePointer) -> ServerCertificateFlaw {
@@ -84,9 +88,10 @@ extension TrustAnchors {
             X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN, X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
             return .unknownAuthority
         default:
-            return .refused(
-                reason: unsafe X509_verify_cert_error_string(Int(code)).map { unsafe String(cString: $0) }
-                    ?? "no reason given")
+            guard let reason = unsafe X509_verify_cert_error_string(Int(code)) else {
+                return .refused(reason: "no reason given")
+            }
+            return .refused(reason: unsafe String(cString: reason))
         }
     }
 }
