@@ -2,28 +2,35 @@
 package struct IPNetwork: Hashable, Sendable {
     /// IPv4 addresses are stored in their IPv4-mapped form (RFC 4291 §2.5.5.2).
     private let bits: UInt128
+    /// Counted within the 128 bits of `bits`, also for IPv4.
     private let prefixLength: Int
     private let isIPv4: Bool
 
+    /// The length of `::ffff:0:0/96`, which contains all IPv4-mapped addresses.
+    private static let mappedPrefixLength: Int = 96
+
     package init?(_ text: String) {
         let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let written = SocketAddress(ipLiteral: parts[0]), let bits = Self.bits(of: written) else { return nil }
-        let width = parts[0].contains(":") ? 128 : 32
-        var length = width
-        if parts.count == 2 {
-            guard parts[1].utf8.allSatisfy({ (48...57).contains($0) }), let given = Int(parts[1]), given <= width
-            else { return nil }
-            length = given
-        }
+        guard let address = SocketAddress(ipLiteral: parts[0]), let bits = Self.bits(of: address) else { return nil }
+        let addressWidth: Int = parts[0].contains(":") ? 128 : 32
+        let writtenLength: Int? = parts.count == 2 ? Self.decimalNumber(parts[1]) : addressWidth
+        guard let writtenLength, writtenLength <= addressWidth else { return nil }
         self.bits = bits
-        prefixLength = length + 128 - width
-        isIPv4 = written.unmapped.isIPv4 && prefixLength >= 96
+        prefixLength = writtenLength + 128 - addressWidth
+        isIPv4 = address.unmapped.isIPv4 && prefixLength >= Self.mappedPrefixLength
+    }
+
+    /// Unlike `Int.init`, this rejects a sign.
+    private static func decimalNumber(_ text: Substring) -> Int? {
+        guard text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }) else { return nil }
+        return Int(text)
     }
 
     /// An IPv6 range never contains an IPv4 address, not even `::/0`.
     package func contains(_ address: SocketAddress) -> Bool {
-        guard address.unmapped.isIPv4 == isIPv4, let other = Self.bits(of: address) else { return false }
-        return (bits ^ other).leadingZeroBitCount >= prefixLength
+        guard address.unmapped.isIPv4 == isIPv4, let addressBits = Self.bits(of: address) else { return false }
+        let commonPrefixLength: Int = (bits ^ addressBits).leadingZeroBitCount
+        return commonPrefixLength >= prefixLength
     }
 
     private static func bits(of address: SocketAddress) -> UInt128? {

@@ -13,10 +13,10 @@ final class NameLookups: Sendable {
     /// The process-wide instance.
     static let shared = NameLookups { (host: String) throws(EventLoopError) in try addresses(of: host) }
     /// The maximum number of concurrent lookups. Each one blocks a thread.
-    static let namesMax = 256
+    static let namesMax: Int = 256
 
     /// The maximum number of names whose last addresses are remembered.
-    static let rememberedMax = 2_048
+    static let rememberedMax: Int = 2_048
 
     private let lookUp: @Sendable (String) throws(EventLoopError) -> [SocketAddress]
     /// The waiters for each pending name.
@@ -42,10 +42,8 @@ final class NameLookups: Sendable {
         switch next {
         case .wait: break
         case .refuse:
-            waiter(
-                .failure(
-                    .nameNotResolved(
-                        host: host, reason: "lookups of \(Self.namesMax) other names are still pending")))
+            let reason: String = "lookups of \(Self.namesMax) other names are still pending"
+            waiter(.failure(.nameNotResolved(host: host, reason: reason)))
         case .start:
             if let error = Lookup(host, self).start() { finish(host, .failure(error)) }
         }
@@ -55,7 +53,10 @@ final class NameLookups: Sendable {
     func lastAddresses(of host: String) -> [SocketAddress]? { remembered.withLock { $0[host] } }
 
     func remember(_ addresses: [SocketAddress], of host: String) {
-        remembered.withLock { if $0[host] != nil || $0.count < Self.rememberedMax { $0[host] = addresses } }
+        remembered.withLock { remembered in
+            let hasRoom: Bool = remembered[host] != nil || remembered.count < Self.rememberedMax
+            if hasRoom { remembered[host] = addresses }
+        }
     }
 
     fileprivate func run(_ host: String) {
@@ -82,7 +83,7 @@ private final class Lookup: Sendable {
 
     /// Returns nil if the thread has started.
     func start() -> EventLoopError? {
-        let own = unsafe Unmanaged.passRetained(self)  // +1, returned by the thread
+        let retained = unsafe Unmanaged.passRetained(self)  // +1, returned by the thread
         var attributes = pthread_attr_t()
         unsafe pthread_attr_init(&attributes)
         unsafe pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
@@ -94,16 +95,20 @@ private final class Lookup: Sendable {
                 let lookup = unsafe Unmanaged<Lookup>.fromOpaque(argument!).takeRetainedValue()
                 lookup.lookups.run(lookup.host)
                 return nil
-            }, own.toOpaque())
+            }, retained.toOpaque())
         unsafe pthread_attr_destroy(&attributes)
         guard status != 0 else { return nil }
-        unsafe own.release()
+        unsafe retained.release()
         return .system(operation: "start thread", target: "name-lookup", code: status)
     }
 }
 
+/// The longest name that DNS can represent, as text without a final period.
+private let hostNameBytesMax: Int = 253
+
+/// Asks the system resolver, and blocks until it responds.
 private func addresses(of host: String) throws(EventLoopError) -> [SocketAddress] {
-    guard !host.isEmpty, host.utf8.count <= 253, !host.utf8.contains(0) else {
+    guard !host.isEmpty, host.utf8.count <= hostNameBytesMax, !host.utf8.contains(0) else {
         throw .nameNotResolved(host: host, reason: "it is not a valid host name")
     }
     var hints = unsafe addrinfo()

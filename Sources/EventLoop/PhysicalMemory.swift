@@ -1,5 +1,6 @@
 internal import Glibc
 
+/// The size of this machine's RAM.
 package enum PhysicalMemory {
     /// glibc uses sysinfo(2), so this also works where systemd's `ProcSubset=pid` hides /proc/meminfo.
     package static var bytes: Int? {

@@ -1,5 +1,6 @@
 internal import Glibc
 
+/// The environment variables of this process.
 package enum ProcessEnvironment {
     /// Returns nil for a variable that is unset or empty.
     package static func value(_ name: String) -> String? {
