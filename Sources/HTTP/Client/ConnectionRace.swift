@@ -53,7 +53,8 @@ final class ConnectionRace {
         guard let completion else { return }
         if case .failure(let error) = result, error != .loopEnded {
             failureCount += 1
-            guard untried.isEmpty, failureCount == attempts.count else { return startNextAttempt() }
+            let haveAllFailed: Bool = untried.isEmpty && failureCount == attempts.count
+            guard haveAllFailed else { return startNextAttempt() }
         }
         stop(keeping: try? result.get())
         completion(result)

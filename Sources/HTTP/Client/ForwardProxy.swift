@@ -19,17 +19,23 @@ package struct ForwardProxy: Sendable, Equatable {
             guard rest[..<separator.lowerBound].lowercased() == "http" else { return }
             rest = rest[separator.upperBound...]
         }
-        if let sign = rest.lastIndex(of: "@") {
-            guard let credentials = try? PercentEncoding.decode(Array(rest[..<sign].utf8)[...]) else { return }
-            authorization =
-                "Basic " + Base64.encode(Array((credentials.contains(":") ? credentials : credentials + ":").utf8))
-            rest = rest[rest.index(after: sign)...]
+        if let atSign = rest.lastIndex(of: "@") {
+            guard let header: String = Self.basicAuthorization(userInformation: rest[..<atSign]) else { return }
+            authorization = header
+            rest = rest[rest.index(after: atSign)...]
         }
         // A `WebURL` allows plain HTTP only on loopback, so it reads the host and port as those of an HTTPS URL.
         let authority = rest.prefix { $0 != "/" }
         let hasPort = authority.contains(":") && !authority.hasSuffix("]")
         guard let url = try? WebURL("https://\(authority)\(hasPort ? "" : ":80")") else { return }
         address = HostPort(host: url.host, port: url.port)
+    }
+
+    /// Returns nil if the percent-encoding is invalid. A missing password counts as empty.
+    private static func basicAuthorization(userInformation: Substring) -> String? {
+        guard var credentials = try? PercentEncoding.decode(Array(userInformation.utf8)[...]) else { return nil }
+        if !credentials.contains(":") { credentials += ":" }
+        return "Basic " + Base64.encode(Array(credentials.utf8))
     }
 
     /// The request that opens a tunnel to a server (RFC 9110 §9.3.6). The host must have been validated.
@@ -44,7 +50,7 @@ package struct ForwardProxy: Sendable, Equatable {
     func failure(_ reason: String) -> HTTPClientError { .unreachable(.proxyFailed(variable: variable, reason: reason)) }
 
     func failure(status: Int) -> HTTPClientError {
-        failure(
-            "the proxy returned status \(status)" + (status == 407 ? "; check the user and password in its URL" : ""))
+        let hint: String = status == 407 ? "; check the user and password in its URL" : ""
+        return failure("the proxy returned status \(status)" + hint)
     }
 }

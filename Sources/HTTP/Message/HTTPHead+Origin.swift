@@ -7,6 +7,7 @@ extension HTTPHead {
         let origins = values(of: .origin)
         guard let origin = origins.first else { return false }
         guard origins.count == 1, let host = hostRange.map(text) else { return true }
-        return !["https://\(host)", "http://\(host)"].contains { $0.lowercased() == origin.lowercased() }
+        let ownOrigins: [String] = ["https://\(host)", "http://\(host)"]
+        return !ownOrigins.contains { $0.lowercased() == origin.lowercased() }
     }
 }

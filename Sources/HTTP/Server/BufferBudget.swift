@@ -6,8 +6,14 @@ struct BufferBudget<Connection: Hashable> {
     /// A connection that buffers no more than this is neither counted nor evicted. Ordinary requests are smaller.
     static var exemptBytesMax: Int { 16 << 10 }
 
+    private struct Buffer {
+        /// A connection that has buffered for longer has a lower number.
+        let order: UInt64
+        let byteCount: Int
+    }
+
     private let bytesMax: Int
-    private var buffers: [Connection: (order: UInt64, byteCount: Int)] = [:]
+    private var buffers: [Connection: Buffer] = [:]
     private var byteCount: Int = 0
     private var nextOrder: UInt64 = 0
 
@@ -20,10 +26,11 @@ struct BufferBudget<Connection: Hashable> {
             return []
         }
         nextOrder += 1
-        let previous: (order: UInt64, byteCount: Int) = buffers[connection] ?? (nextOrder, 0)
-        buffers[connection] = (previous.order, bufferedBytes)
+        let previous: Buffer = buffers[connection] ?? Buffer(order: nextOrder, byteCount: 0)
+        buffers[connection] = Buffer(order: previous.order, byteCount: bufferedBytes)
         byteCount += bufferedBytes - previous.byteCount
-        return byteCount > bytesMax ? evict() : []
+        guard byteCount > bytesMax else { return [] }
+        return evict()
     }
 
     mutating func forget(_ connection: Connection) {

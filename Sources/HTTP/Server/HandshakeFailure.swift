@@ -25,6 +25,7 @@ extension HandshakeFailure.Cause {
     init(_ error: TLSError) {
         self =
             switch error {
+            // RFC 8446 §6.2: alert 70 is protocol_version.
             case .noCommonVersion, .alertReceived(70): .protocolVersion
             case .noCommonProtocol: .applicationProtocol
             // RFC 8446 §6.2: the alerts from bad_certificate to certificate_unknown, and unknown_ca.

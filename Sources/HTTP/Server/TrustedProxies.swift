@@ -24,7 +24,8 @@ package struct TrustedProxies: Equatable, Sendable {
     }
 
     package func accepts(_ method: Method, from peer: SocketAddress?) -> Bool {
-        method == self.method && peer.map(contains) == true
+        guard method == self.method, let peer else { return false }
+        return contains(peer)
     }
 
     /// The rightmost address that is not a trusted proxy. The client wrote everything to the left of it.
@@ -43,7 +44,8 @@ package struct TrustedProxies: Equatable, Sendable {
 
     /// The connection as one request from a trusted proxy sees it. A proxy reuses a connection for many clients.
     func connection(_ connection: ConnectionInfo, for head: HTTPHead) -> ConnectionInfo {
-        client(forwardedFor: head.values(of: Self.header)).map(connection.withPeerAddress) ?? connection
+        guard let client = client(forwardedFor: head.values(of: Self.header)) else { return connection }
+        return connection.withPeerAddress(client)
     }
 
     private func contains(_ address: SocketAddress) -> Bool {
@@ -57,6 +59,8 @@ package struct TrustedProxies: Equatable, Sendable {
         let text = String(decoding: words[0], as: UTF8.self)
         guard !text.contains("%") else { return nil }
         let target = (try? HostPort(parsing: text)) ?? (try? HostPort(parsing: text + ":0"))
-        return target.flatMap { SocketAddress($0) } ?? SocketAddress(ipLiteral: text[...])
+        if let target, let address = SocketAddress(target) { return address }
+        // An IPv6 address may also come without brackets.
+        return SocketAddress(ipLiteral: text[...])
     }
 }

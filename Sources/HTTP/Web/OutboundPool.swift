@@ -22,9 +22,9 @@ package final class OutboundPool: Sendable {
     /// Returns nil if the pool is full or its thread cannot start.
     package func reserve() -> EventLoop? {
         state.withLock { state in
-            guard state.fetchCount < Self.fetchesMax, let loop = state.loop ?? (try? EventLoop(name: "outbound"))
-            else { return nil }
-            state.loop = loop
+            guard state.fetchCount < Self.fetchesMax else { return nil }
+            if state.loop == nil { state.loop = try? EventLoop(name: "outbound") }
+            guard let loop = state.loop else { return nil }
             state.fetchCount += 1
             return loop
         }

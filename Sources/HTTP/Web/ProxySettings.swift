@@ -31,7 +31,8 @@ package struct ProxySettings: Sendable {
         guard !exclusions.contains(where: { $0.matches(host: host, port: port) }) else { return nil }
         if isSecure { return https }
         // Plain HTTP to a provider is allowed only because it stays on this machine.
-        return WebURL.isLoopback(host) ? nil : http ?? https
+        if WebURL.isLoopback(host) { return nil }
+        return http ?? https
     }
 }
 
@@ -43,7 +44,9 @@ private struct Exclusion: Sendable {
 
     init(_ entry: Substring) {
         var text = entry
-        if IPNetwork(String(entry)) == nil, let colon = entry.lastIndex(of: ":"),
+        // The last group of an IPv6 address can look like a port.
+        let isBareNetwork: Bool = IPNetwork(String(entry)) != nil
+        if !isBareNetwork, let colon = entry.lastIndex(of: ":"),
             let number = UInt16(entry[entry.index(after: colon)...])
         {
             port = number
@@ -56,7 +59,7 @@ private struct Exclusion: Sendable {
     }
 
     func matches(host: String, port: UInt16) -> Bool {
-        guard self.port ?? port == port else { return false }
+        if let excludedPort = self.port, excludedPort != port { return false }
         if name == "*" { return true }
         if let address = SocketAddress(ipLiteral: host[...]) { return network?.contains(address) ?? false }
         let host = Self.withoutOuterDots(host[...])

@@ -59,7 +59,7 @@ package struct WebClient: Sendable {
                 throw .redirectNotFollowed
             }
             url = next
-            redirectsLeft = redirectsLeft - 1
+            redirectsLeft -= 1
         }
     }
 
@@ -100,16 +100,16 @@ package struct WebClient: Sendable {
             throw reason(for: error, judge.flaw)
         }
         let coding = response.fields[.contentEncoding]?.lowercased() ?? ""
-        guard response.status != .ok || !["gzip", "deflate", "br", "zstd"].contains(coding) else { throw .compressed }
+        let isCompressed: Bool = ["gzip", "deflate", "br", "zstd"].contains(coding)
+        if response.status == .ok, isCompressed { throw .compressed }
         return response
     }
 
     private func endpoint(of url: WebURL, _ judge: ServerJudge) throws(HTTPClientError) -> HTTPEndpoint {
         guard url.isSecure else { return .clear(host: url.host, port: url.port) }
         do throws(TLSError) {
-            return .tls(
-                host: url.host, port: url.port, try .foreignServer(verification: .custom { judge.accepts($0) }),
-                serverName: nil)
+            let context: TLSContext = try .foreignServer(verification: .custom { judge.accepts($0) })
+            return .tls(host: url.host, port: url.port, context, serverName: nil)
         } catch {
             throw .tls(error)
         }
@@ -117,7 +117,7 @@ package struct WebClient: Sendable {
 
     private func reason(for error: HTTPClientError, _ flaw: ServerCertificateFlaw?) -> WebClientError {
         switch error {
-        case .tls(let error): flaw.map { .certificate($0) } ?? .tls(error)
+        case .tls(let error): if let flaw { .certificate(flaw) } else { .tls(error) }
         case .unreachable(let error): .unreachable(error)
         case .timedOut: .timedOut(after: timeout)
         case .connectionLost: .connectionLost
@@ -133,7 +133,7 @@ private final class ServerJudge: Sendable {
     private let anchors: TrustAnchors
     private let host: String
     private let now: @Sendable () -> Int64
-    private let found = Mutex<ServerCertificateFlaw?>(nil)
+    private let lastFlaw = Mutex<ServerCertificateFlaw?>(nil)
 
     init(anchors: TrustAnchors, host: String, now: @escaping @Sendable () -> Int64) {
         self.anchors = anchors
@@ -141,11 +141,11 @@ private final class ServerJudge: Sendable {
         self.now = now
     }
 
-    var flaw: ServerCertificateFlaw? { found.withLock { $0 } }
+    var flaw: ServerCertificateFlaw? { lastFlaw.withLock { $0 } }
 
     func accepts(_ chain: [Certificate]) -> Bool {
         let flaw = anchors.flaw(ofServer: chain, named: host, at: now())
-        found.withLock { $0 = flaw }
+        lastFlaw.withLock { $0 = flaw }
         return flaw == nil
     }
 }

@@ -50,6 +50,7 @@ extension WebClientError: CustomStringConvertible {
         case .certificate(.expired): "the server's certificate has expired; the server's operator must renew it"
         case .certificate(.notYetValid): "the server's certificate is not valid yet; check this machine's clock"
         case .certificate(.refused(let reason)): "the server's certificate was rejected: \(reason)"
+        // RFC 8446 §6.2: alert 70 is protocol_version.
         case .tls(.noCommonVersion), .tls(.alertReceived(70)): "the server supports neither TLS 1.3 nor TLS 1.2"
         case .tls(let error): "the TLS connection failed: \(error)"
         case .unreachable(let error): "\(error)"

@@ -23,10 +23,11 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
         case "http": isSecure = false
         default: throw .noScheme
         }
+        // `URLParts` leaves a fragment that directly follows the host in the authority. It is reported as a bad path.
         let authority = Array(parts.authority.utf8.prefix { $0 != UInt8(ascii: "#") })
         guard authority.isHost(0..<authority.count) else { throw .noHost }
         guard authority.count == parts.authority.utf8.count, parts.hasValidTarget else { throw .badPath }
-        guard let port = parts.port(default: isSecure ? 443 : 80) else { throw .noHost }
+        guard let port = parts.port(default: Self.defaultPort(isSecure: isSecure)) else { throw .noHost }
         host = parts.host.lowercased()
         self.port = port
         target = parts.target
@@ -35,24 +36,27 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
 
     /// The target of a redirect. Returns nil unless it has the same scheme, host and port as this URL.
     func sameOriginRedirect(to location: String) -> WebURL? {
-        let origin = description.dropLast(target.count)
-        let text: String
-        if location.hasPrefix("//") {
-            text = (isSecure ? "https:" : "http:") + location
-        } else if location.hasPrefix("/") {
-            text = origin + location
-        } else if location.prefix(while: { $0 != "/" && $0 != "?" }).contains(":") {
-            text = location
-        } else {
-            let path = target.prefix { $0 != "?" }
-            let base = location.hasPrefix("?") ? path : path[...(path.lastIndex(of: "/") ?? path.startIndex)]
-            text = "\(origin)\(base)\(location)"
-        }
-        guard let url = try? WebURL(text), (url.isSecure, url.host, url.port) == (isSecure, host, port) else {
-            return nil
-        }
-        return url
+        guard let url = try? WebURL(absolute(location)) else { return nil }
+        let hasSameOrigin: Bool = url.isSecure == isSecure && url.host == host && url.port == port
+        return hasSameOrigin ? url : nil
     }
+
+    /// Resolves a reference relative to this URL (RFC 3986 §5.2), but leaves dot segments as they are.
+    private func absolute(_ reference: String) -> String {
+        if reference.hasPrefix("//") { return "\(scheme):\(reference)" }
+        let origin = description.dropLast(target.count)
+        if reference.hasPrefix("/") { return origin + reference }
+        let hasScheme: Bool = reference.prefix { $0 != "/" && $0 != "?" }.contains(":")
+        if hasScheme { return reference }
+        let path = target.prefix { $0 != "?" }
+        if reference.hasPrefix("?") { return "\(origin)\(path)\(reference)" }
+        let directory = path[...(path.lastIndex(of: "/") ?? path.startIndex)]
+        return "\(origin)\(directory)\(reference)"
+    }
+
+    private var scheme: String { isSecure ? "https" : "http" }
+
+    private static func defaultPort(isSecure: Bool) -> UInt16 { isSecure ? 443 : 80 }
 
     static func isLoopback(_ host: String) -> Bool {
         host == "localhost" || SocketAddress(HostPort(host: host, port: 1))?.isLoopback == true
@@ -60,8 +64,8 @@ package struct WebURL: Sendable, Hashable, CustomStringConvertible {
 
     package var description: String {
         let name = host.utf8.contains(ASCII.colon) ? "[\(host)]" : host
-        let place = port == (isSecure ? 443 : 80) ? name : "\(name):\(port)"
-        return "\(isSecure ? "https" : "http")://\(place)\(target)"
+        let authority = port == Self.defaultPort(isSecure: isSecure) ? name : "\(name):\(port)"
+        return "\(scheme)://\(authority)\(target)"
     }
 }
 
