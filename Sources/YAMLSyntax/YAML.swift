@@ -6,6 +6,7 @@ package struct YAML: Equatable, Sendable {
     package let content: Content
     /// The position where the node begins.
     package let place: Place
+    /// How deeply collections are nested in this node. It is 0 for a scalar.
     let depth: Int
 
     package enum Content: Equatable, Sendable {
@@ -66,6 +67,7 @@ package struct YAML: Equatable, Sendable {
     }
 }
 
+/// Builds nodes from the events of a parser, and enforces the limits on depth and size.
 private struct Composer {
     let parser: YAMLParser
     let valuesMax: Int
@@ -92,12 +94,14 @@ private struct Composer {
             guard let named = anchors[name] else {
                 throw YAML.Mistake(place: event.place, problem: "found undefined alias")
             }
-            try check(depth + named.depth, at: event.place)
+            try checkDepth(depth + named.depth, at: event.place)
             return named
         case .sequence: node = YAML(.sequence(try children(of: event, within: depth)), at: event.place)
         case .mapping:
-            let all = try children(of: event, within: depth)
-            let pairs = stride(from: 1, to: all.count, by: 2).map { YAML.Pair(key: all[$0 - 1], value: all[$0]) }
+            let keysAndValues = try children(of: event, within: depth)
+            let pairs = stride(from: 1, to: keysAndValues.count, by: 2).map { valueIndex in
+                YAML.Pair(key: keysAndValues[valueIndex - 1], value: keysAndValues[valueIndex])
+            }
             node = YAML(.mapping(pairs), at: event.place)
         }
         if let anchor = event.anchor { anchors[anchor] = node }
@@ -105,10 +109,11 @@ private struct Composer {
     }
 
     private mutating func children(of event: YAMLParser.Event, within depth: Int) throws(YAML.Mistake) -> [YAML] {
-        try check(depth + 1, at: event.place)
+        try checkDepth(depth + 1, at: event.place)
         var children: [YAML] = []
         while let child = try node(within: depth + 1) {
             children.append(child)
+            // The children of a mapping alternate between keys and values. Keys are not counted.
             if case .mapping = event.kind, !children.count.isMultiple(of: 2) { continue }
             valueCount += 1
             guard valueCount <= valuesMax else {
@@ -118,7 +123,7 @@ private struct Composer {
         return children
     }
 
-    private func check(_ depth: Int, at place: YAML.Place) throws(YAML.Mistake) {
+    private func checkDepth(_ depth: Int, at place: YAML.Place) throws(YAML.Mistake) {
         guard depth > YAML.depthMax else { return }
         throw YAML.Mistake(place: place, problem: "lists or maps are nested more than \(YAML.depthMax) levels deep")
     }

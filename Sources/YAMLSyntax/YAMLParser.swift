@@ -42,10 +42,11 @@ import CYAML
             var event = unsafe yaml_event_t()
             guard unsafe yaml_parser_parse(parser, &event) == 1 else { throw mistake }
             defer { unsafe yaml_event_delete(&event) }
-            if let ours = unsafe Event(event) { return ours }
+            if let converted = unsafe Event(event) { return converted }
         }
     }
 
+    /// The error that the parser has stopped at.
     private var mistake: YAML.Mistake {
         let problem =
             unsafe parser.pointee.problem.map { unsafe String(cString: $0) } ?? "out of memory while parsing"
@@ -70,7 +71,8 @@ extension YAMLParser.Event {
             let scalar = unsafe event.data.scalar
             let text = unsafe String(
                 decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
-            (kind, anchor) = unsafe (.scalar(text, YAML.Style(scalar.style)), name(scalar.anchor))
+            kind = .scalar(text, YAML.Style(unsafe scalar.style))
+            anchor = unsafe name(scalar.anchor)
         case YAML_ALIAS_EVENT: kind = .alias(unsafe name(event.data.alias.anchor) ?? "")
         case YAML_SEQUENCE_START_EVENT:
             kind = .sequence
