@@ -101,7 +101,9 @@ extension CredenceClient {
     @discardableResult
     public func createRole(named name: String, limits: Role.Limits) async throws -> Role {
         var request = MemberRequest(.change, .post, "/1.0/roles")
-        try request.setBody(limits.fields().merging(["name": .string(name)]) { $1 })
+        var fields: [String: JSONValue?] = try limits.fields()
+        fields["name"] = .string(name)
+        try request.setBody(fields)
         return try await api.send(request) { try $0.metadata(RoleBody.self).role }
     }
 
@@ -112,13 +114,8 @@ extension CredenceClient {
     @discardableResult
     public func updateRole(named name: String, _ update: (inout Role.Limits) throws -> Void) async throws -> Role {
         let path: String = try Self.path(ofRole: name)
-        var (limits, version): (Role.Limits, String) = try await api.send(MemberRequest(.read, .get, path)) {
-            let role: Role = try $0.metadata(RoleBody.self).role
-            guard let version = $0.fields[.eTag] else {
-                throw MemberResponse.Unusable(description: "HTTP \($0.status.code) without an ETag header")
-            }
-            return (role.limits, version)
-        }
+        let (role, version) = try await roleAndETag(at: path)
+        var limits: Role.Limits = role.limits
         try update(&limits)
         var request = MemberRequest(.change, .patch, path)
         request.fields[.ifMatch] = version
@@ -136,6 +133,16 @@ extension CredenceClient {
         }
     }
 
+    private func roleAndETag(at path: String) async throws -> (role: Role, eTag: String) {
+        try await api.send(MemberRequest(.read, .get, path)) { response in
+            let role: Role = try response.metadata(RoleBody.self).role
+            guard let eTag = response.fields[.eTag] else {
+                throw MemberResponse.Unusable(description: "HTTP \(response.status.code) without an ETag header")
+            }
+            return (role, eTag)
+        }
+    }
+
     private static func path(ofRole name: String) throws -> String {
         "/1.0/roles/\(try MemberRequest.segment(name))"
     }
@@ -144,7 +151,7 @@ extension CredenceClient {
 extension CredenceClient.Role.Limits {
     fileprivate func fields() throws -> [String: CredenceClient.JSONValue?] {
         // The API uses 0 for no limit, so a shorter lifetime must not be rounded down to it.
-        guard maximumLifetime ?? .seconds(1) >= .seconds(1) else {
+        if let maximumLifetime, maximumLifetime < .seconds(1) {
             throw CredenceError(.invalidRequest, "the maximum lifetime must be at least one second, or nil")
         }
         return [

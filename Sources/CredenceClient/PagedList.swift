@@ -51,6 +51,7 @@ extension CredenceClient {
                 // The last element is the cursor. Fetch the next page before the caller can remove that element.
                 if hasMorePages, buffered.count <= 1 {
                     let last: Element? = buffered.popFirst()
+                    // If the fetch throws, the iteration ends.
                     hasMorePages = false
                     let page: [Element] = try await list.page(last)
                     hasMorePages = page.count == PagedList.pageSize

@@ -34,8 +34,13 @@ final class Failover: Sendable {
     private struct Progress {
         let deadline: Duration
         var attemptTimeout: Duration
+        /// The number of the current pass through the members, counted from 1.
+        var pass: Int = 1
+        /// The latest failure of each member, by its position.
         var failures: [Int: String] = [:]
+        /// The positions of the members whose certificates are not trusted.
         var untrusted: Set<Int> = []
+        /// True if a failed attempt may have applied the change.
         var isOutcomeUnknown = false
     }
 
@@ -78,40 +83,65 @@ final class Failover: Sendable {
     ) async throws -> Value {
         defer { if request.kind == .change { knowledge.withLock { $0.changeCount += 1 } } }
         let isVerification: Bool = request.kind == .verification
-        let (order, startsWithTrial) = try order(for: request.kind)
-        var progress: Progress = startProgress(isVerification: isVerification, deadline: deadline, among: order.count)
+        let order: ClusterKnowledge.Order = try order(for: request.kind)
+        let memberCount: Int = order.positions.count
+        var progress: Progress = startProgress(isVerification: isVerification, deadline: deadline, among: memberCount)
         var pause: Duration = Self.pauseMin
-        for pass in 1... {
-            var fallbacks: [Fallback<Value>] = []
-            for position in order where timing.now < progress.deadline {
-                let hasAlternative: Bool = !fallbacks.isEmpty || (startsWithTrial && pass == 1 && position == order[0])
-                let isTrial: Bool =
-                    isVerification && hasAlternative && knowledge.withLock { $0.verification.isDemoted(position) }
-                let attempt = Attempt(
-                    kind: request.kind, position: position, start: timing.now,
-                    timeout: isTrial ? min(progress.attemptTimeout, Self.trialTimeout) : progress.attemptTimeout)
-                guard let value = try await run(attempt, of: request, &progress, read: read) else { continue }
-                if let shortfall = shortfall?(value) {
-                    fallbacks.append(Fallback(value: value, shortfall: shortfall, attempt: attempt))
-                    continue
-                }
-                for fallback in fallbacks { demote(after: fallback.attempt, cause: "its state is behind") }
-                restore(after: attempt)
+        while true {
+            if let value = try await runPass(of: request, in: order, &progress, shortfall: shortfall, read: read) {
                 return value
             }
-            if let best = fallbacks.min(by: { $0.shortfall < $1.shortfall }) {
-                restore(after: best.attempt)
-                return best.value
+            let hasUsedAllPasses: Bool = isVerification && progress.pass == Self.verificationPassesMax
+            let trustsNoMember: Bool = progress.untrusted.count == memberCount
+            if hasUsedAllPasses || trustsNoMember || timing.now + pause >= progress.deadline {
+                throw unavailableError(after: progress)
             }
-            let isLastPass: Bool =
-                (isVerification && pass == Self.verificationPassesMax) || progress.untrusted.count == order.count
-            if isLastPass || timing.now + pause >= progress.deadline { break }
             try await timing.pause(for: pause * Double.random(in: 0.5...1))
             pause = min(pause * 2, Self.pauseMax)
             progress.attemptTimeout = min(progress.attemptTimeout * 2, CredenceClient.Configuration.timeoutMax)
+            progress.pass += 1
         }
-        let causes: [String] = progress.failures.sorted { $0.key < $1.key }.map { "; \(members[$0.key]): \($0.value)" }
-        throw CredenceError(
+    }
+
+    /// Tries each member at most once. Returns the first final result, or else the best fallback, or else nil.
+    private func runPass<Value>(
+        of request: MemberRequest, in order: ClusterKnowledge.Order, _ progress: inout Progress,
+        shortfall: ((Value) -> Duration?)?, read: (MemberResponse) throws -> Value
+    ) async throws -> Value? {
+        var fallbacks: [Fallback<Value>] = []
+        for position in order.positions where timing.now < progress.deadline {
+            let precedesWorkingMember: Bool =
+                order.startsWithTrial && progress.pass == 1 && position == order.positions[0]
+            let hasAlternative: Bool = precedesWorkingMember || !fallbacks.isEmpty
+            let attempt: Attempt = startAttempt(request.kind, at: position, hasAlternative: hasAlternative, progress)
+            guard let value = try await run(attempt, of: request, &progress, read: read) else { continue }
+            if let shortfall = shortfall?(value) {
+                fallbacks.append(Fallback(value: value, shortfall: shortfall, attempt: attempt))
+                continue
+            }
+            for fallback in fallbacks { demote(after: fallback.attempt, cause: "its state is behind") }
+            restore(after: attempt)
+            return .some(value)
+        }
+        guard let best = fallbacks.min(by: { $0.shortfall < $1.shortfall }) else { return nil }
+        restore(after: best.attempt)
+        return .some(best.value)
+    }
+
+    private func startAttempt(
+        _ kind: MemberRequest.Kind, at position: Int, hasAlternative: Bool, _ progress: Progress
+    ) -> Attempt {
+        let isTrial: Bool =
+            kind == .verification && hasAlternative && knowledge.withLock { $0.verification.isDemoted(position) }
+        let timeout: Duration = isTrial ? min(progress.attemptTimeout, Self.trialTimeout) : progress.attemptTimeout
+        return Attempt(kind: kind, position: position, start: timing.now, timeout: timeout)
+    }
+
+    private func unavailableError(after progress: Progress) -> CredenceError {
+        let causes: [String] = progress.failures.sorted { $0.key < $1.key }.map { position, cause in
+            "; \(members[position]): \(cause)"
+        }
+        return CredenceError(
             .unavailable, "no member could serve the request" + causes.joined(),
             isOutcomeUnknown: progress.isOutcomeUnknown)
     }
@@ -121,10 +151,11 @@ final class Failover: Sendable {
         let total: Duration = isVerification ? configuration.verificationTimeout : configuration.timeout
         let single: Duration = isVerification ? configuration.verificationAttemptTimeout : configuration.attemptTimeout
         let end: Duration = min(deadline ?? now + total, now + total)
-        return Progress(deadline: end, attemptTimeout: min(single, (end - now) / min(count, Self.sharesMax)))
+        let share: Duration = (end - now) / min(count, Self.sharesMax)
+        return Progress(deadline: end, attemptTimeout: min(single, share))
     }
 
-    private func order(for kind: MemberRequest.Kind) throws -> (positions: [Int], startsWithTrial: Bool) {
+    private func order(for kind: MemberRequest.Kind) throws -> ClusterKnowledge.Order {
         let usable: [Int] = members.indices.filter { kind == .verification || !members[$0].servesOnlyVerification }
         guard !usable.isEmpty else {
             throw CredenceError(.invalidConfiguration, "this call needs the https or unix address of a member")
@@ -157,14 +188,21 @@ final class Failover: Sendable {
             }
             throw CancellationError()
         } catch {
-            let unusable: MemberResponse.Unusable? = error as? MemberResponse.Unusable
-            if request.kind == .change, unusable?.changedNothing != true { progress.isOutcomeUnknown = true }
-            if unusable?.isUntrusted == true { progress.untrusted.insert(attempt.position) }
-            let cause: String = Secret.redact("\(error)", removing: request.secrets)
-            progress.failures[attempt.position] = cause
-            demote(after: attempt, cause: cause)
+            recordFailure(error, of: attempt, secrets: request.secrets, in: &progress)
             return nil
         }
+    }
+
+    private func recordFailure(
+        _ error: any Error, of attempt: Attempt, secrets: [Secret], in progress: inout Progress
+    ) {
+        let unusable: MemberResponse.Unusable? = error as? MemberResponse.Unusable
+        let changedNothing: Bool = unusable?.changedNothing ?? false
+        if attempt.kind == .change, !changedNothing { progress.isOutcomeUnknown = true }
+        if let unusable, unusable.isUntrusted { progress.untrusted.insert(attempt.position) }
+        let cause: String = Secret.redact("\(error)", removing: secrets)
+        progress.failures[attempt.position] = cause
+        demote(after: attempt, cause: cause)
     }
 
     /// Only the first of a series of failures is a warning, so that an outage does not flood the log.
@@ -181,6 +219,7 @@ final class Failover: Sendable {
             "a Credence member serves requests again", metadata: ["member": "\(members[attempt.position])"])
     }
 
+    /// Returns true if the result demotes or restores the member.
     private func note(_ attempt: Attempt, works: Bool) -> Bool {
         let now: Duration = timing.now
         return knowledge.withLock {
@@ -213,8 +252,8 @@ final class Failover: Sendable {
 
     /// A rejected retry counts too, if an earlier attempt may have applied the change.
     private func noteIndex(of response: MemberResponse, to request: MemberRequest) {
-        guard request.kind == .change, response.status.kind == .successful || response.followsUnknownOutcome,
-            let index = response.fields[.credenceIndex].flatMap({ UInt64($0) })
+        let mayBeApplied: Bool = response.status.kind == .successful || response.followsUnknownOutcome
+        guard request.kind == .change, mayBeApplied, let index = response.fields[.credenceIndex].flatMap({ UInt64($0) })
         else { return }
         let now: Duration = timing.now
         knowledge.withLock { $0.noteChange(at: index, now: now) }

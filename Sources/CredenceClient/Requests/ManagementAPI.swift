@@ -1,32 +1,47 @@
 /// Adds the client's credentials to requests under `/1.0`.
 struct ManagementAPI: Sendable {
+    private enum Authentication: Sendable {
+        /// The connection identifies the caller, so no token is sent.
+        case connection
+        case fixedToken(Secret)
+        case tokenSource(CredenceClient.TokenSource)
+    }
+
     private let failover: Failover
-    private let fixedToken: Secret?
-    private let tokenSource: CredenceClient.TokenSource?
+    private let authentication: Authentication
 
     init(failover: Failover, credentials: CredenceClient.Credentials) throws {
         self.failover = failover
         switch credentials.kind {
         case .connection:
-            fixedToken = nil
-            tokenSource = nil
+            authentication = .connection
         case .token(let token):
             guard token.fitsInHeader else {
                 throw CredenceError(
                     .invalidConfiguration, "the bearer token is empty, too long, or contains a space or a line break")
             }
-            fixedToken = token
-            tokenSource = nil
+            authentication = .fixedToken(token)
         case .client(let id, let secret, let scopes, let audiences):
-            fixedToken = nil
-            tokenSource = try CredenceClient.TokenSource(
+            let source = try CredenceClient.TokenSource(
                 failover: failover, clientID: id, secret: secret, scopes: scopes, audiences: audiences)
+            authentication = .tokenSource(source)
         }
     }
 
     func send<Value>(_ request: MemberRequest, read: (MemberResponse) throws -> Value) async throws -> Value {
         let deadline: Duration = failover.timing.now + failover.configuration.timeout
-        guard let tokenSource else { return try await send(request, with: fixedToken, deadline: deadline, read: read) }
+        switch authentication {
+        case .connection: return try await send(request, with: nil, deadline: deadline, read: read)
+        case .fixedToken(let token): return try await send(request, with: token, deadline: deadline, read: read)
+        case .tokenSource(let source): return try await send(request, using: source, deadline: deadline, read: read)
+        }
+    }
+
+    /// If the token is rejected, the request is sent once more with a new token, unless it may have been applied.
+    private func send<Value>(
+        _ request: MemberRequest, using tokenSource: CredenceClient.TokenSource, deadline: Duration,
+        read: (MemberResponse) throws -> Value
+    ) async throws -> Value {
         let token = try await Secret(tokenSource.token())
         do {
             return try await send(request, with: token, deadline: deadline, read: read)
@@ -34,8 +49,8 @@ struct ManagementAPI: Sendable {
             // The token was revoked, or its signing key was retired. A new token may work.
             tokenSource.discard(token.value)
             if error.isOutcomeUnknown { throw error }
-            return try await send(
-                request, with: replacement(from: tokenSource, by: deadline), deadline: deadline, read: read)
+            let newToken: Secret = try await replacement(from: tokenSource, by: deadline)
+            return try await send(request, with: newToken, deadline: deadline, read: read)
         }
     }
 

@@ -51,8 +51,9 @@ struct MemberResponse: Sendable {
         guard fields.contains(.credenceMember) else {
             throw Unusable(description: "HTTP \(status.code) without a Credence-Member header")
         }
-        let isRetryable: Bool = [408, 421, 429].contains(status.code)
-        guard isRetryable || ![.successful, .clientError].contains(status.kind) else { return }
+        let isRetryable: Bool = [.requestTimeout, .misdirectedRequest, .tooManyRequests].contains(status)
+        let isFinalKind: Bool = status.kind == .successful || status.kind == .clientError
+        if isFinalKind, !isRetryable { return }
         let isDeclined: Bool = status == .serviceUnavailable && !message.contains("outcome_unknown")
         throw Unusable(description: message, changedNothing: isRetryable || isDeclined)
     }

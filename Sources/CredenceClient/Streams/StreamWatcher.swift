@@ -8,8 +8,8 @@ import Synchronization
 
 /// Keeps the tokens of open streams verified. Each query has one task that renews the acceptance for all its streams.
 final class StreamWatcher: Sendable, CustomReflectable {
-    /// Asks for an acceptance that is valid beyond the first time, and gives up at the second.
-    typealias Check = @Sendable (Duration, Duration?) async throws -> Decision
+    /// Asks for an acceptance that is still valid after `validBeyond`, and gives up at `deadline`.
+    typealias Check = @Sendable (_ validBeyond: Duration, _ deadline: Duration?) async throws -> Decision
 
     static let checkInterval: Duration = .seconds(1)
     /// With less time left, a check would time out on healthy members. The acceptance lapses instead.
@@ -19,13 +19,22 @@ final class StreamWatcher: Sendable, CustomReflectable {
     /// A partitioned member keeps accepting, but its acceptances all end at the same time, apart from this jitter.
     static let progressMin: Duration = .milliseconds(50)
 
+    /// The open streams of one query, and the acceptance that they rely on.
     private struct Watch {
+        /// Tells this watch from a later one for the same query, which an old renewal task must not change.
         let id: UUID
         let expiresAt: Date?
         var validUntil: Duration
         var lastFailure: String?
         var streams: [UUID: AsyncStream<any Error>.Continuation] = [:]
         var renewal: Task<Void, Never>?
+    }
+
+    /// What an update does to a watch.
+    private enum Verdict {
+        case keep
+        /// The watch is removed, and each of its streams ends with the error.
+        case end(any Error)
     }
 
     private let timing: any Timing
@@ -58,11 +67,14 @@ final class StreamWatcher: Sendable, CustomReflectable {
                 watches[query] ?? Watch(id: UUID(), expiresAt: caller.expiresAt, validUntil: first.validUntil)
             watch.validUntil = max(watch.validUntil, first.validUntil)
             watch.streams[stream] = continuation
-            // The task belongs to no stream. It is cancelled when the last stream ends.
-            watch.renewal = watch.renewal ?? Task { [id = watch.id] in await self.renew(query, id, check: check) }
+            if watch.renewal == nil {
+                // The task belongs to no stream. It is cancelled when the last stream ends.
+                watch.renewal = Task { [id = watch.id] in await self.renew(query, id, check: check) }
+            }
             watches[query] = watch
         }
         defer { remove(stream, from: query) }
+        // The child task that finishes first decides the result, and the other one is cancelled.
         return try await withThrowingTaskGroup(of: Value.self) { group in
             group.addTask { try await body(caller) }
             group.addTask {
@@ -78,66 +90,89 @@ final class StreamWatcher: Sendable, CustomReflectable {
     private func remove(_ stream: UUID, from query: VerificationQuery) {
         let unused: Watch? = watches.withLock { watches in
             watches[query]?.streams[stream] = nil
-            return watches[query]?.streams.isEmpty == true ? watches.removeValue(forKey: query) : nil
+            guard watches[query]?.streams.isEmpty == true else { return nil }
+            return watches.removeValue(forKey: query)
         }
         unused?.renewal?.cancel()
     }
 
-    /// Checks more often as the end approaches, so that a stream survives an election.
+    /// Renews the acceptance until the watch has ended.
     private func renew(_ query: VerificationQuery, _ id: UUID, check: @escaping Check) async {
         while let end = endIfLapsed(query, id) {
-            let remaining: Duration = end - timing.now
-            try? await timing.pause(
-                for: remaining < Self.remainingMin ? max(remaining, .zero) : min(remaining / 3, Self.checkInterval))
+            try? await timing.pause(for: Self.pauseBeforeCheck(remaining: end - timing.now))
             guard let validUntil = endIfLapsed(query, id) else { return }
             do {
-                let decision: Decision = try await timing.run(within: validUntil - timing.now) {
-                    // The streams end on time even if the transport is slow to return.
-                    try await withTaskCancellationHandler {
-                        try await check(validUntil + Self.progressMin, validUntil)
-                    } onCancel: {
-                        _ = self.endIfLapsed(query, id)
-                    }
-                }
+                let decision: Decision = try await checkAgain(query, id, before: validUntil, check: check)
                 if case .rejected(let rejection) = decision.verification {
-                    _ = update(query, id) { _ in rejection }
+                    update(query, id) { _ in .end(rejection) }
                     return
                 }
-                _ = update(query, id) { watch in
+                update(query, id) { watch in
                     watch.validUntil = max(watch.validUntil, decision.validUntil)
                     watch.lastFailure = nil
-                    return nil
+                    return .keep
                 }
             } catch {
-                _ = update(query, id) { watch in
-                    watch.lastFailure = (error as? CredenceError)?.message ?? watch.lastFailure
-                    return nil
+                update(query, id) { watch in
+                    if let error = error as? CredenceError { watch.lastFailure = error.message }
+                    return .keep
                 }
             }
         }
     }
 
-    /// Returns the end of the acceptance, or nil if the watch has ended.
-    private func endIfLapsed(_ query: VerificationQuery, _ id: UUID) -> Duration? {
-        let now: Duration = timing.now
-        return update(query, id) { watch in
-            now < watch.validUntil ? nil : Self.lapse(expiresAt: watch.expiresAt, cause: watch.lastFailure)
+    /// Checks become more frequent as the end approaches, so that a stream survives an election.
+    private static func pauseBeforeCheck(remaining: Duration) -> Duration {
+        guard remaining >= remainingMin else { return max(remaining, .zero) }
+        return min(remaining / 3, checkInterval)
+    }
+
+    private func checkAgain(
+        _ query: VerificationQuery, _ id: UUID, before validUntil: Duration, check: @escaping Check
+    ) async throws -> Decision {
+        try await timing.run(within: validUntil - timing.now) {
+            // The streams end on time even if the transport is slow to return.
+            try await withTaskCancellationHandler {
+                try await check(validUntil + Self.progressMin, validUntil)
+            } onCancel: {
+                _ = self.endIfLapsed(query, id)
+            }
         }
     }
 
-    /// Changes a watch that has not ended. If `change` returns an error, the watch's streams end with it.
+    /// Ends the watch if its acceptance has lapsed.
     ///
     /// - Returns: The end of the acceptance, or nil if the watch has ended.
-    private func update(_ query: VerificationQuery, _ id: UUID, _ change: (inout Watch) -> (any Error)?) -> Duration? {
-        let changed: (watch: Watch, error: (any Error)?)? = watches.withLock { watches in
-            guard var watch = watches[query], watch.id == id else { return nil }
-            let error: (any Error)? = change(&watch)
-            watches[query] = error == nil ? watch : nil
-            return (watch, error)
+    private func endIfLapsed(_ query: VerificationQuery, _ id: UUID) -> Duration? {
+        let now: Duration = timing.now
+        return update(query, id) { watch in
+            if now < watch.validUntil { return .keep }
+            return .end(Self.lapse(expiresAt: watch.expiresAt, cause: watch.lastFailure))
         }
-        guard let changed, let error = changed.error else { return changed?.watch.validUntil }
-        for stream in changed.watch.streams.values { stream.yield(error) }
-        return nil
+    }
+
+    /// Changes a watch that has not ended.
+    ///
+    /// - Returns: The end of the acceptance, or nil if the watch has ended.
+    @discardableResult
+    private func update(_ query: VerificationQuery, _ id: UUID, _ change: (inout Watch) -> Verdict) -> Duration? {
+        let updated: (watch: Watch, verdict: Verdict)? = watches.withLock { watches in
+            guard var watch = watches[query], watch.id == id else { return nil }
+            let verdict: Verdict = change(&watch)
+            switch verdict {
+            case .keep: watches[query] = watch
+            case .end: watches[query] = nil
+            }
+            return (watch, verdict)
+        }
+        guard let (watch, verdict) = updated else { return nil }
+        switch verdict {
+        case .keep:
+            return watch.validUntil
+        case .end(let error):
+            for stream in watch.streams.values { stream.yield(error) }
+            return nil
+        }
     }
 
     /// An acceptance also ends at the token's expiry. The wall clock only selects the error.

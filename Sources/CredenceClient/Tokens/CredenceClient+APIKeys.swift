@@ -86,7 +86,7 @@ extension CredenceClient {
         named name: String, subject: String, scopes: [String], audiences: [String], lifetime: Duration? = nil,
         prefix: String? = nil, metadata: [String: JSONValue] = [:]
     ) async throws -> IssuedAPIKey {
-        guard lifetime ?? .seconds(1) >= .seconds(1) else {
+        if let lifetime, lifetime < .seconds(1) {
             throw CredenceError(.invalidRequest, "the lifetime must be at least one second, or nil")
         }
         var request = MemberRequest(.change, .post, "/1.0/tokens")
@@ -135,6 +135,9 @@ private struct IssuedAPIKeyBody: Decodable {
 }
 
 extension Date {
+    /// 9999-01-01T00:00:00Z in Unix seconds.
+    private static let startOfYear9999: TimeInterval = 253_370_764_800
+
     /// Nil for a date in the year 9999 or later, which the API uses for a key that does not expire.
-    var asExpiry: Date? { timeIntervalSince1970 < 253_370_764_800 ? self : nil }
+    var asExpiry: Date? { timeIntervalSince1970 < Self.startOfYear9999 ? self : nil }
 }

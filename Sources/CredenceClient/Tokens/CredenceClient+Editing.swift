@@ -46,27 +46,29 @@ extension CredenceClient {
     /// Repeating the call changes nothing. It throws ``CredenceError/Code/notEffectiveEverywhere`` if the suspension is
     /// committed, but a member may not enforce it yet.
     public func suspend(subject: String, reason: String? = nil) async throws {
-        try await post("suspend", subject, reason)
+        try await changeSuspension("suspend", subject: subject, reason: reason)
     }
 
     /// Ends the suspension of a subject. It throws if an administrator or another role has also suspended the subject.
     public func resume(subject: String, reason: String? = nil) async throws {
-        try await post("resume", subject, reason)
+        try await changeSuspension("resume", subject: subject, reason: reason)
     }
 
-    private func post(_ verb: String, _ subject: String, _ reason: String?) async throws {
+    private func changeSuspension(_ verb: String, subject: String, reason: String?) async throws {
         var request = MemberRequest(.change, .post, "/1.0/subjects/" + verb)
         try request.setBody(["subject": .string(subject), "reason": reason.map(JSONValue.string)])
         try await sendEverywhere(request) { _ in }
     }
 
+    /// Sends a change, and throws unless the member confirms that every member enforces it.
     private func sendEverywhere<Value>(_ change: MemberRequest, read: (MemberResponse) throws -> Value) async throws
         -> Value
     {
         var request: MemberRequest = change
         request.expectedWait = Self.everywhereWait
-        let (value, effect): (Value, EffectBody) = try await api.send(request) {
-            (try read($0), try $0.metadata(EffectBody.self))
+        let (value, effect): (Value, EffectBody) = try await api.send(request) { response in
+            let value: Value = try read(response)
+            return (value, try response.metadata(EffectBody.self))
         }
         guard effect.effectiveEverywhere else {
             throw CredenceError(

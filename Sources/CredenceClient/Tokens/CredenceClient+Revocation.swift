@@ -83,7 +83,7 @@ extension CredenceClient {
         if target.field == "token" { request.secrets.append(target.value) }
         if wait == .everywhere { request.expectedWait = Self.everywhereWait }
         let body: RevocationBody = try await api.send(request) { try $0.metadata(RevocationBody.self) }
-        guard wait != .everywhere || body.effectiveEverywhere else {
+        if wait == .everywhere, !body.effectiveEverywhere {
             throw CredenceError(
                 .notEffectiveEverywhere,
                 "revocation \(body.id) is committed, but a member may not enforce it yet; check credence cluster status"

@@ -43,6 +43,17 @@ extension CredenceClient {
             var current: Current?
             var isFetching = false
             var waiters: [UUID: AsyncThrowingStream<Secret, any Error>.Continuation] = [:]
+
+            func usableToken(now: Duration) -> Secret? {
+                guard let current, now < current.usableUntil else { return nil }
+                return current.token
+            }
+
+            /// True if there is no usable token, or if it is time to renew the current one.
+            func needsNewToken(now: Duration) -> Bool {
+                guard let current, now < current.usableUntil else { return true }
+                return now >= current.renewAt
+            }
         }
 
         private struct Grant: Decodable {
@@ -87,11 +98,11 @@ extension CredenceClient {
             let id = UUID()
             let (results, waiter) = AsyncThrowingStream.makeStream(of: Secret.self)
             let (usable, startsFetch): (Secret?, Bool) = state.withLock { state in
-                let current: Current? = state.current.flatMap { now < $0.usableUntil ? $0 : nil }
-                let startsFetch: Bool = !state.isFetching && now >= current?.renewAt ?? now
+                let usable: Secret? = state.usableToken(now: now)
+                let startsFetch: Bool = !state.isFetching && state.needsNewToken(now: now)
                 if startsFetch { state.isFetching = true }
-                if current == nil { state.waiters[id] = waiter }
-                return (current?.token, startsFetch)
+                if usable == nil { state.waiters[id] = waiter }
+                return (usable, startsFetch)
             }
             // The task belongs to no caller, so that it survives their cancellation. The request's deadline ends it.
             if startsFetch { Task { await self.renew() } }

@@ -33,9 +33,7 @@ extension CredenceClient {
                 return
             }
             guard let url = URLComponents(string: text), let scheme = url.scheme?.lowercased(),
-                ["http", "https"].contains(scheme), let host = url.encodedHost, !host.isEmpty,
-                (1...65_535).contains(url.port ?? 1), ["", "/"].contains(url.path),
-                url.user == nil, url.password == nil, url.query == nil, url.fragment == nil
+                ["http", "https"].contains(scheme), let host = url.encodedHost, !host.isEmpty, Self.isBareOrigin(url)
             else {
                 throw CredenceError(
                     .invalidConfiguration,
@@ -49,6 +47,14 @@ extension CredenceClient {
             self.scheme = scheme
             authority = host + (url.port.map { ":\($0)" } ?? "")
             socketPath = nil
+        }
+
+        /// Whether the URL has nothing but a scheme, a host and optionally a valid port.
+        private static func isBareOrigin(_ url: URLComponents) -> Bool {
+            if let port = url.port, !(1...65_535).contains(port) { return false }
+            let hasPath: Bool = url.path != "" && url.path != "/"
+            let hasCredentials: Bool = url.user != nil || url.password != nil
+            return !hasPath && !hasCredentials && url.query == nil && url.fragment == nil
         }
     }
 }

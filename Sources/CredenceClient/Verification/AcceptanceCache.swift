@@ -18,7 +18,8 @@ final class AcceptanceCache: Sendable, CustomReflectable {
 
     func caller(for query: VerificationQuery, changeCount: UInt64, now: Duration) -> CredenceClient.Caller? {
         guard let entry = entries.withLock({ $0[query] }) else { return nil }
-        return now < entry.validUntil && entry.changeCount == changeCount ? entry.caller : nil
+        guard now < entry.validUntil, entry.changeCount == changeCount else { return nil }
+        return entry.caller
     }
 
     func store(_ decision: Decision, for query: VerificationQuery, changeCount: UInt64) {

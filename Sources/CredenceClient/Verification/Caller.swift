@@ -77,6 +77,7 @@ extension CredenceClient.Caller {
         }
         claims = returned.filter { requestedClaims.contains($0.key) }
         expiresAt = returned["exp"]?.doubleValue.map { Date(timeIntervalSince1970: $0) }
+        // The warning code 110 means "Response is Stale" (RFC 7234 §5.5.1).
         isFromStaleMember = fields.contains { $0.name.canonicalName == "warning" && $0.value.hasPrefix("110") }
     }
 

@@ -52,8 +52,14 @@ struct Decision: Sendable {
 
     /// A member of 0.3.0 reports only the age of its state. Its bound is unknown, so the smallest one is assumed.
     static func validity(in fields: HTTPFields) -> Duration {
-        if let stated = fields[.credenceValidFor] { return min(milliseconds(stated) ?? .zero, boundMax) }
-        return max(boundMin - (fields[.credenceAge].flatMap(milliseconds) ?? boundMin), .zero)
+        if let statedText: String = fields[.credenceValidFor] {
+            guard let stated: Duration = milliseconds(statedText) else { return .zero }
+            return min(stated, boundMax)
+        }
+        guard let ageText: String = fields[.credenceAge], let age: Duration = milliseconds(ageText) else {
+            return .zero
+        }
+        return max(boundMin - age, .zero)
     }
 
     private static func milliseconds(_ text: String) -> Duration? {
