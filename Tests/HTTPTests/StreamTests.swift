@@ -1,8 +1,9 @@
 import EventLoop
-import HTTP
 import HTTPTypes
 import Synchronization
 import Testing
+
+@testable import HTTP
 
 /// Answers without end: events and WebSockets.
 @Suite("Answers without end", .timeLimit(.minutes(30)))
@@ -248,6 +249,34 @@ struct StreamTests {
 
     @Test("a client that sends pings and never reads makes the server hold a bounded number of answers")
     func pings() async throws {
+        let loop = try EventLoop(name: "pings")
+        defer { loop.shutdown() }
+        let queuedBytesMax: Int = 16 * 1024
+        let payload = [UInt8](repeating: 0x61, count: 125)
+        let pongBytes: Int = WebSocketFrame.encoded(.pong, payload).count
+
+        // Everything happens in one job of the loop, so neither a timer nor the kernel's buffers affect the result.
+        let queuedBytes: Int = await withCheckedContinuation { continuation in
+            loop.execute {
+                let server = RequestLoop(
+                    loop: loop, settings: .patient, onPeer: nil, onAcceptFailure: nil, onHandshakeFailure: nil
+                ) { _ in Handler(source: Source()) }
+                let transport = StallingTransport(loop: loop)
+                server.serve(transport, .clear)
+                transport.deliver(Array(Self.upgrade.utf8))
+                transport.stall()
+                for _ in 0..<2_000 { transport.deliver(Self.frame(0x89, payload)) }
+                continuation.resume(returning: transport.queuedBytes)
+                transport.finishClosing()
+            }
+        }
+
+        #expect(queuedBytes > queuedBytesMax, "pings are answered until the bound is exceeded")
+        #expect(queuedBytes <= queuedBytesMax + pongBytes, "only one pong exceeds the bound")
+    }
+
+    @Test("a close frame after a flood of pings still ends the connection")
+    func closeAfterPings() async throws {
         try await withServer { _, client, source in
             client.send(Self.upgrade)
             source.put("ready")
