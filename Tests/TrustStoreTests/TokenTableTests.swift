@@ -10,6 +10,11 @@ struct TokenTableTests {
     private func record(_ id: String, _ random: inout SplitMix64) -> NamedTokenRecord {
         func pick<Value>(_ values: [Value]) -> Value { values[Int.random(in: values.indices, using: &random)] }
         func hash() -> APIKeyHash { APIKeyHash(InlineArray { _ in UInt8.random(in: 0...255, using: &random) }) }
+        func day() -> UTCDay? { pick([nil, UTCDay(containing: 0), UTCDay(containing: 1 << 30)]) }
+        func hold() -> Hold {
+            Hold(
+                createdAt: pick([0, 3]), createdBy: pick(["", "a"]), roleID: pick([nil, "r"]), reason: pick([nil, "r"]))
+        }
         let texts = ["a", "a", "a", "a", "b", "customer/0123456789", "Zo\u{EB}", "Zoe\u{308}"]
         var record = NamedTokenRecord(
             createdAt: pick([0, 5, 1 << 33]), createdBy: pick(texts), roleID: pick([nil, "r"]))
@@ -17,7 +22,7 @@ struct TokenTableTests {
             id: id, name: pick(texts), subject: pick(texts), scopes: pick([[], ["x", "y"]]), keyID: "",
             issuedAt: pick([0, 7]), expiresAt: pick([9, StoredAPIKey.neverExpiresAt]))
         record.token.audiences = pick([nil, [], ["a"], ["a"]])
-        record.lastUsedOn = pick([nil, UTCDay(containing: 0)])
+        record.lastUsedOn = day()
         for letter in pick(["", "AB"]) {
             record.trace.add(
                 .init(
@@ -34,12 +39,51 @@ struct TokenTableTests {
         var key = StoredAPIKey(
             hash: hash(), prefix: pick([nil, "crd"]), lastFour: pick([nil, "abcd"]), metadata: pick([nil, [1, 2]]))
         key.isSHA512 = pick([true, false])
-        key.holds = pick([[], [], [], [Hold(reason: "r")]])
+        key.holds = pick([[], [], [], [hold()]])
         key.previousSecrets = pick([
-            [], [], [], [.init(hash: hash(), expiresAt: 8, lastFour: "wxyz", lastUsedOn: record.lastUsedOn)],
+            [], [], [],
+            [.init(hash: hash(), expiresAt: pick([8, 9]), lastFour: pick([nil, "wxyz"]), lastUsedOn: day())],
         ])
         record.token.apiKey = key
         return record
+    }
+
+    /// Adds the value of every stored property, at any depth, under the property's path.
+    private func collect(_ value: Any, at path: String, into values: inout [String: Set<String>]) {
+        if let hash = value as? APIKeyHash {
+            values[path, default: []].insert(hash.tokenID)
+            return
+        }
+        let mirror = Mirror(reflecting: value)
+        switch mirror.displayStyle {
+        case .optional, .collection:
+            values[path, default: []].insert("\(mirror.children.count) elements")
+            for child in mirror.children { collect(child.value, at: path, into: &values) }
+        case .struct where !mirror.children.isEmpty:
+            for child in mirror.children { collect(child.value, at: "\(path).\(child.label ?? "")", into: &values) }
+        default:
+            values[path, default: []].insert("\(value)")
+        }
+    }
+
+    /// The other tests notice a field that the table loses only if that field varies.
+    @Test("the generated records vary every field, including nested ones")
+    func generatorVariesEveryField() {
+        var random = SplitMix64(seed: 3)
+        var values: [String: Set<String>] = [:]
+        for number in 0..<1_000 { collect(record("t\(number)", &random), at: "record", into: &values) }
+        #expect(values.keys.contains("record.token.apiKey.previousSecrets.lastFour"))
+        let constant = values.filter { $0.value.count < 2 }.keys.sorted()
+        #expect(constant == [], "vary these fields in `record`, and add them to TokenProfile")
+    }
+
+    @Test("it returns every field of a record, although records share their profiles")
+    func everyField() {
+        var random = SplitMix64(seed: 4)
+        var table = TokenTable()
+        let records = (0..<5_000).map { record("t\($0)", &random) }
+        for record in records { table.set(record, for: record.id) }
+        #expect(records.first { table[$0.id] != $0 } == nil)
     }
 
     @Test("it returns the same bytes as a dictionary, keeps copies apart, and has the same indexes after loading")

@@ -1,4 +1,6 @@
 /// Writes values without field names. The bytes exist only in memory, so their layout can change in any version.
+///
+/// A length or a day is written plus one, so that 0 means nil.
 struct PackedWriter {
     private static let usualBytes: Int = 192
     private(set) var bytes: [UInt8] = []
@@ -20,9 +22,26 @@ struct PackedWriter {
         unsafe value.withUnsafeBufferPointer { unsafe bytes.append(contentsOf: $0) }
     }
 
-    mutating func optionalBlob(_ value: [UInt8]?) { if let value { blob(value.span) } else { number(0) } }
-    mutating func text(_ value: String?) { if let value { blob(value.utf8.span) } else { number(0) } }
-    mutating func day(_ value: UTCDay?) { number(value.map { $0.daysSince1970 + 1 } ?? 0) }
+    mutating func optionalBlob(_ value: [UInt8]?) {
+        guard let value else { return number(0) }
+        blob(value.span)
+    }
+
+    mutating func text(_ value: String?) {
+        guard let value else { return number(0) }
+        blob(value.utf8.span)
+    }
+
+    mutating func texts(_ values: [String]?) {
+        guard let values else { return number(0) }
+        number(values.count + 1)
+        for value in values { text(value) }
+    }
+
+    mutating func day(_ value: UTCDay?) {
+        guard let value else { return number(0) }
+        number(value.daysSince1970 + 1)
+    }
 
     mutating func hash(_ value: APIKeyHash) {
         let digest: InlineArray<32, UInt8> = value.digest

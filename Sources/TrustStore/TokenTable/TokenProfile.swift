@@ -2,27 +2,50 @@ import Raft
 
 /// The values that many stored tokens have in common: scopes, audiences, creator, role and the principals of the trace.
 /// A record consists of a profile and of the bytes that `pack` returns.
+///
+/// Each field of a record must be in either `init` and `identity`, or `pack` and `unpack`. `TokenTableTests` checks that.
 final class TokenProfile: Sendable {
-    /// The first record with this profile. `unpack` replaces all of its other values.
+    /// Has only the shared values, so that a record can never get another value of the profile's first record.
     let template: NamedTokenRecord
 
-    init(_ record: NamedTokenRecord) { template = record }
+    init(_ record: NamedTokenRecord) {
+        var shared = NamedTokenRecord()
+        shared.token.scopes = record.scopes
+        shared.token.audiences = record.audiences
+        shared.token.keyID = record.keyID
+        shared.createdBy = record.createdBy
+        shared.roleID = record.roleID
+        shared.trace = record.trace
+        if let key: StoredAPIKey = record.apiKey {
+            var sharedKey = StoredAPIKey()
+            sharedKey.prefix = key.prefix
+            sharedKey.isSHA512 = key.isSHA512
+            sharedKey.holds = key.holds
+            shared.token.apiKey = sharedKey
+        }
+        template = shared
+    }
 
     /// Equal for records that can have the same profile. It consists of bytes, because Swift treats different Unicode
     /// normalizations of a string as equal.
     static func identity(of record: NamedTokenRecord) -> [UInt8] {
         var writer = PackedWriter()
-        for list in [record.scopes, record.audiences, record.trace.steps.map(\.principal)] {
-            writer.number(list?.count ?? -1)
-            for text in list ?? [] { writer.text(text) }
-        }
-        for text in [record.keyID, record.createdBy, record.roleID, record.apiKey?.prefix] { writer.text(text) }
-        writer.number(record.apiKey.map { $0.isSHA512 ? 2 : 1 } ?? 0)
-        writer.optionalBlob(record.apiKey?.disabled.map { RecordEncoder.encode($0) })
+        writer.texts(record.scopes)
+        writer.texts(record.audiences)
+        writer.text(record.keyID)
+        writer.text(record.createdBy)
+        writer.text(record.roleID)
+        writer.texts(record.trace.steps.map(\.principal))
+        guard let key: StoredAPIKey = record.apiKey else { return writer.bytes }
+        writer.text(key.prefix)
+        writer.number(key.isSHA512 ? 1 : 0)
+        writer.optionalBlob(key.disabled.map { RecordEncoder.encode($0) })
         return writer.bytes
     }
 
     /// The creation time and the ID come first, because indexes compare them.
+    ///
+    /// A time is combined by XOR with a time that it is usually close to. The result is small, and takes few bytes.
     static func pack(_ record: NamedTokenRecord) -> [UInt8] {
         var writer = PackedWriter()
         writer.number(record.createdAt)
@@ -66,7 +89,10 @@ final class TokenProfile: Sendable {
         record.lastUsedOn = reader.day()
         record.token.certificateFingerprint = reader.text()
         record.token.originClaims = reader.blob().map(Array.init)
-        record.trace.redate { _ in (LogIndex(UInt64(truncatingIfNeeded: reader.number())), reader.number() ^ createdAt)
+        record.trace.redate { _ in
+            let index = LogIndex(UInt64(truncatingIfNeeded: reader.number()))
+            let seconds: Int64 = reader.number() ^ createdAt
+            return (index, seconds)
         }
         guard var key: StoredAPIKey = record.token.apiKey.take() else { return record }
         key.hash = reader.hash()
