@@ -55,6 +55,15 @@ final class ClockWorld {
         let madeAt: Double
     }
 
+    /// The pause of one machine. Times are in seconds.
+    struct Pause {
+        var machine: Int
+        let at: Double
+        let length: Double
+        /// The time from `at` until NTP has corrected the machine's wall clock.
+        let ntp: Double
+    }
+
     let trouble: Trouble
     let machines: [ClockMachine]
     var random: SplitMix64
@@ -71,17 +80,16 @@ final class ClockWorld {
     private var repairAt = Double.infinity
     private var electionAt = 0.0
     private var restarts = false
-    private(set) var pause: (machine: Int, at: Double, length: Double, ntp: Double)?
+    private(set) var pause: Pause?
     private var delays: [[Double]] = []
     private var deafUntil: [[Double]]
 
     init(_ trouble: Trouble, seed: UInt64, besideReleased: Bool = false) {
         self.trouble = trouble
         random = SplitMix64(seed: seed &* 31 &+ UInt64(Trouble.allCases.firstIndex(of: trouble) ?? 0))
-        let many =
-            besideReleased
-            ? [3, 3, 5] : [.one, .pause, .dark, .back].contains(trouble) ? [2, 3, 3, 5] : [1, 2, 3, 3, 5]
-        let count = trouble == .most ? 3 : many.randomElement(using: &random) ?? 3
+        let clusterSizes = Self.clusterSizes(for: trouble, besideReleased: besideReleased)
+        var count = 3
+        if trouble != .most { count = clusterSizes.randomElement(using: &random) ?? 3 }
         var machines: [ClockMachine] = []
         for number in 0..<count { machines.append(ClockMachine(number: number, at: Self.start, using: &random)) }
         self.machines = machines
@@ -92,6 +100,13 @@ final class ClockWorld {
         if besideReleased { release() }
         for machine in machines { machine.log = log }
         restarts = (trouble == .one || trouble == .start) && count > 1
+    }
+
+    /// Three appears twice, so that it is chosen more often.
+    private static func clusterSizes(for trouble: Trouble, besideReleased: Bool) -> [Int] {
+        if besideReleased { return [3, 3, 5] }
+        let needsSecondMachine = [.one, .pause, .dark, .back].contains(trouble)
+        return needsSecondMachine ? [2, 3, 3, 5] : [1, 2, 3, 3, 5]
     }
 
     // MARK: - Faults
@@ -118,7 +133,8 @@ final class ClockWorld {
         case .one:
             let from = start + Double.random(in: 5...30, using: &random)
             let fault = fault(from: from, to: from + ([1, 3, 12, 30, .infinity].randomElement(using: &random) ?? 1))
-            let oscillation = count > 2 && random.below(20) < 3 ? sign * (random.below(2) == 0 ? 0.001 : 0.01) : 0
+            var oscillation = 0.0
+            if count > 2, random.below(20) < 3 { oscillation = sign * (random.below(2) == 0 ? 0.001 : 0.01) }
             for machine in minority(1 + random.below(most)) {
                 if oscillation == 0 { machine.fault = fault } else { machine.oscillate(oscillation, from: start) }
             }
@@ -154,10 +170,9 @@ final class ClockWorld {
         case .pause:
             let lengths: [Double] = [30, 3_600, 2_592_000]
             let length: Double = lengths.randomElement(using: &random) ?? 30
-            pause = (
-                random.below(count), start + Double.random(in: 15...30, using: &random), length,
-                Double.random(in: 1...30, using: &random)
-            )
+            let machine = random.below(count)
+            let at = start + Double.random(in: 15...30, using: &random)
+            pause = Pause(machine: machine, at: at, length: length, ntp: Double.random(in: 1...30, using: &random))
         case .back, .calm: break
         }
     }

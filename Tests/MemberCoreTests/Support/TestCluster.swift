@@ -17,6 +17,11 @@ final class TestCluster {
         }
     }
 
+    private struct Timer {
+        var firesAt: Duration
+        let period: Duration
+    }
+
     private(set) var cores: [Int: MemberCore] = [:]
     /// The effects of each member since the cluster became ready.
     private(set) var effects: [Int: [Effect]] = [:]
@@ -24,7 +29,7 @@ final class TestCluster {
     private(set) var elapsed = Duration.zero
     /// The members whose frames are lost in both directions.
     var partitioned: Set<Int> = []
-    private var nextTick: [Int: (at: Duration, period: Duration)] = [:]
+    private var timers: [Int: Timer] = [:]
     private var queue: [(member: Int, input: Input)] = []
     private var lastCall: UInt64 = 0
     private let members: ClosedRange<Int>
@@ -96,16 +101,18 @@ final class TestCluster {
     func run(for duration: Duration) {
         settle()
         let end = elapsed + duration
-        while let next = members.compactMap({ number in nextTick[number].map { (number, $0) } }).min(by: {
-            $0.1.at < $1.1.at
-        }),
-            next.1.at <= end
-        {
-            elapsed = next.1.at
-            nextTick[next.0]?.at += next.1.period
-            send(.tick(.zero), to: next.0)
+        while let (member, timer) = earliestTimer, timer.firesAt <= end {
+            elapsed = timer.firesAt
+            timers[member]?.firesAt += timer.period
+            send(.tick(.zero), to: member)
         }
         elapsed = end
+    }
+
+    /// Among timers that fire at the same time, that of the lowest member comes first.
+    private var earliestTimer: (member: Int, timer: Timer)? {
+        let running = members.compactMap { member in timers[member].map { (member: member, timer: $0) } }
+        return running.min { $0.timer.firesAt < $1.timer.firesAt }
     }
 
     private func settle() {
@@ -127,7 +134,7 @@ final class TestCluster {
         case .forward(_, let encoded, let peer): deliver(.proposal(encoded), from: member, to: Int(peer.low))
         case .persist(let operation, _): queue.append((member, .storage(.persisted(upTo: operation.id))))
         case .later(let work): queue.append((member, .deferred(work)))
-        case .scheduleTicks(let first, let period): nextTick[member] = (elapsed + first, period)
+        case .scheduleTicks(let first, let period): timers[member] = Timer(firesAt: elapsed + first, period: period)
         case .answer(let call, let result):
             if results.updateValue(result, forKey: call) != nil { Issue.record("call \(call) was answered twice") }
         default: break
