@@ -1,0 +1,126 @@
+import HashTreeCollections
+package import Raft
+
+/// Updates an OAuth client. Nil fields are left unchanged.
+package struct ChangeOAuthClient: AppliedChange, ConditionalChange {
+    static let kind = ChangeKind("change_oauth_client", event: "client-updated", since: 2)
+    var facts: ChangeFacts {
+        let access: ChangeFacts.Access = secret == nil ? .edited(narrows: narrows) : .removed
+        return ChangeFacts(access: access, trust: .recorded(.client))
+    }
+
+    /// A new secret, and how long the previous secret remains valid.
+    package struct NewSecret: Sendable, Equatable, Record {
+        package var hash: [UInt8] = []
+        package var formerSeconds: Int64 = 0
+
+        init() {}
+
+        package init(hash: [UInt8], formerSeconds: Int64) {
+            self.hash = hash
+            self.formerSeconds = formerSeconds
+        }
+
+        mutating func fields(_ visit: inout some FieldVisitor) {
+            visit("hash", &hash, .hash)
+            visit("former_seconds", &formerSeconds, .span, shown: "former_secret_seconds")
+        }
+    }
+
+    package var id = ""
+    package var name: String?
+    package var scopes: [String]?
+    package var secret: NewSecret?
+    /// An empty list removes the stored one.
+    package var audiences: [String]?
+    package var exchangeFrom: [String]?
+    package var expectedVersion: LogIndex?
+
+    init() {}
+
+    package init(id: String, name: String? = nil, scopes: [String]? = nil, secret: NewSecret? = nil) {
+        self.id = id
+        self.name = name
+        self.scopes = scopes
+        self.secret = secret
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .clientID, shown: "client")
+        visit("name", &name, .text, shown: true)
+        visit("scopes", &scopes, .scopes, shown: true)
+        visit("secret", &secret)
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        guard let old = before.oauthClients[id], let new = after.oauthClients[id] else { return false }
+        return new.scopes.lacksAny(of: old.scopes) || new.audiences != old.audiences
+            || new.exchangeFrom != old.exchangeFrom
+    }
+
+    /// A restore repeats a rotation, without its overlap. Changes to other fields are lost.
+    func repetition(in state: TrustState) -> Repetition {
+        guard let secret else { return Repetition(lost: self) }
+        let rotation = ChangeOAuthClient(id: id, secret: NewSecret(hash: secret.hash, formerSeconds: 0))
+        var remainder: ChangeOAuthClient = self
+        remainder.secret = nil
+        remainder.expectedVersion = nil
+        let isRotationOnly: Bool = remainder == ChangeOAuthClient(id: id)
+        return Repetition(changes: [rotation], lost: isRotationOnly ? nil : remainder)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
+
+    var recordsTrace: Bool { secret != nil }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        var record: OAuthClientRecord = try step.oauthClient(withID: id)
+        try checkVersion(record.version)
+        if let name {
+            record.previousNames = PreviousNames.updated(
+                record.previousNames, renaming: record.name, to: name, in: step.state)
+            record.client.name = name
+        }
+        if let scopes { record.client.scopes = scopes }
+        if let audiences { record.client.audiences = audiences.isEmpty ? nil : audiences }
+        if let exchangeFrom { record.client.exchangeFrom = exchangeFrom.isEmpty ? nil : exchangeFrom }
+        try record.client.checkWhole()
+        if let secret { try Self.rotate(&record, to: secret, in: step) }
+        record.version = step.index
+        step.put(record)
+        return step.done(id)
+    }
+
+    /// A rotation follows the same rules as `RotateAPIKey`.
+    private static func rotate(
+        _ record: inout OAuthClientRecord, to secret: NewSecret, in step: Step
+    ) throws(CommandRefusal) {
+        record.formerSecrets = formerSecrets(of: record, overlapSeconds: secret.formerSeconds, in: step)
+        guard record.formerSecrets.count <= StateLimits.previousSecretsMax else { throw CommandRefusal(.overlapsFull) }
+        record.lastUsedOn = nil
+        record.client.secretHash = secret.hash
+        record.secretSince = step.now
+
+        // The caller knows the new secret. The previous principals matter only while the old secret is valid.
+        record.trace = record.formerSecrets.isEmpty ? step.trace : record.trace.merging(step.trace)
+        guard record.trace.steps.count <= IssuanceTrace.stepsMax else {
+            throw CommandRefusal(
+                .limitReached, "too many principals have known this client's secrets; rotate once without an overlap")
+        }
+    }
+
+    /// The secrets that stay valid after a rotation, newest first.
+    private static func formerSecrets(
+        of record: OAuthClientRecord, overlapSeconds: Int64, in step: Step
+    ) -> [OAuthClientRecord.FormerSecret] {
+        guard overlapSeconds != 0 else { return [] }
+        let now: Int64 = step.now
+        let replaced = OAuthClientRecord.FormerSecret(
+            hash: record.secretHash, goodUntil: now + overlapSeconds, lastUsedOn: record.lastUsedOn)
+        guard step.state.supports(.severalPreviousSecrets) else { return [replaced] }
+        return [replaced] + record.formerSecrets.filter { now < $0.goodUntil }
+    }
+}

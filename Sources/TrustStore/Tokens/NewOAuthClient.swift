@@ -1,0 +1,57 @@
+import HashTreeCollections
+
+/// Creates an OAuth client, which authenticates with an ID and a secret (RFC 6749 §2.3.1).
+package struct NewOAuthClient: AppliedChange {
+    static let kind = ChangeKind("add_oauth_client", event: "client-created", since: 2)
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .granting(scopes)) }
+    var recordsTrace: Bool { true }
+
+    package var id = ""
+    /// Display name. Two clients may have the same name.
+    package var name = ""
+    /// The scopes that the client's tokens may have. An existing token with other scopes is rejected.
+    package var scopes: [String] = []
+    /// The SHA-256 of the secret. The secret is 256 random bits, so it cannot be recovered from the hash. Only the
+    /// client has the secret.
+    package var secretHash: [UInt8] = []
+    /// Patterns for the audiences of its tokens. Nil allows any audience.
+    package var audiences: [String]?
+    /// Patterns for the audiences of the tokens that it may exchange for one of its own audiences.
+    package var exchangeFrom: [String]?
+
+    init() {}
+
+    package init(id: String = "", name: String, scopes: [String], secretHash: [UInt8] = []) {
+        self.id = id
+        self.name = name
+        self.scopes = scopes
+        self.secretHash = secretHash
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .clientID, shown: "client")
+        visit("name", &name, .text, shown: true)
+        visit("scopes", &scopes, .scopes, shown: true)
+        visit("secret_hash", &secretHash, .hash)
+        visit("audiences", &audiences, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+        visit("exchange_from", &exchangeFrom, .rolePatterns, shown: true, since: Feature.clientAudiences.level)
+    }
+
+    func checkWhole() throws(CommandRefusal) {
+        try ClientAudiences.check(audiences: audiences, exchangeFrom: exchangeFrom)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard step.state.oauthClients[id] == nil else {
+            throw CommandRefusal(.clientExists, "a client with this id exists")
+        }
+        try step.checkRoom(step.state.oauthClients.count, below: StateLimits.oauthClientsMax, "clients with a secret")
+        step.put(
+            OAuthClientRecord(
+                client: self, secretSince: step.now, createdAt: step.now, createdBy: step.author,
+                trace: step.trace, version: step.index))
+        return step.done(id)
+    }
+}

@@ -1,0 +1,41 @@
+import HashTreeCollections
+package import Raft
+
+/// Deletes an OAuth client. Its tokens are rejected from then on.
+package struct RemoveOAuthClient: AppliedChange, ConditionalChange {
+    static let kind = ChangeKind("remove_oauth_client", event: "client-deleted", since: 2)
+    var facts: ChangeFacts { .removal }
+
+    package var id = ""
+    package var expectedVersion: LogIndex?
+
+    init() {}
+
+    package init(id: String) { self.id = id }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("id", &id, .clientID, shown: "client")
+        visit("expected_version", &expectedVersion, since: Self.conditionLevel)
+    }
+
+    func repetition(in state: TrustState) -> Repetition { Repetition(changes: [RemoveOAuthClient(id: id)]) }
+
+    /// Only a client with the admin scope or a role's scope leaves a record behind.
+    func remnant(in state: TrustState) -> TrustChangeRecord? {
+        guard let client = state.oauthClients[id] else { return nil }
+        if client.scopes.contains("admin") {
+            return TrustChangeRecord(kind: .deletedClient, id: id, name: client.name, trace: client.trace)
+        }
+        guard state.supports(.deletedRoleClients), client.scopes.contains(where: RoleScope.isRole) else { return nil }
+        return TrustChangeRecord(kind: .deletedRoleClient, id: id, name: client.name)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("clients", id) }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        let record: OAuthClientRecord = try step.oauthClient(withID: id)
+        try checkVersion(record.version)
+        step.remove(OAuthClientRecord.self, id)
+        return step.done(id)
+    }
+}

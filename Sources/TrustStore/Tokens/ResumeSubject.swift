@@ -1,0 +1,36 @@
+/// Lifts the hold of the acting role. An administrator lifts all holds.
+package struct ResumeSubject: AppliedChange {
+    static let kind = ChangeKind("resume_subject", event: "subject-resumed", since: 5)
+    var facts: ChangeFacts { ChangeFacts(access: .kept, trust: .recorded(.resumption)) }
+    private(set) var subject: String = ""
+    private var reason: String?
+
+    init() {}
+
+    package init(_ subject: String, reason: String?) {
+        self.subject = subject
+        self.reason = reason
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("subject", &subject, .text, shown: true)
+        visit("reason", &reason, .text, shown: true)
+    }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("subjects/suspended") }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        guard var record: SuspensionRecord = step.state.suspension(of: subject) else { return step.done("") }
+        if let roleID: String = step.roleID {
+            record.holds.removeAll { $0.roleID == roleID }
+        } else {
+            record.holds = []
+        }
+        if record.holds.isEmpty {
+            step.remove(SuspensionRecord.self, record.key)
+        } else {
+            step.put(record)
+        }
+        return step.done("")
+    }
+}

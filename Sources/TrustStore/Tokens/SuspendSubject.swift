@@ -1,0 +1,44 @@
+/// Adds a hold of the acting role, or of the administrators, to a subject. Repeating it changes nothing.
+package struct SuspendSubject: AppliedChange {
+    static let kind = ChangeKind("suspend_subject", event: "subject-suspended", since: 5)
+    var facts: ChangeFacts { ChangeFacts(access: .edited(narrows: narrows), trust: .unchanged) }
+
+    private(set) var subject: String = ""
+    private var reason: String?
+
+    init() {}
+
+    package init(_ subject: String, reason: String?) {
+        self.subject = subject
+        self.reason = reason
+    }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("subject", &subject, .text, shown: true)
+        visit("reason", &reason, .text, shown: true)
+    }
+
+    private func narrows(from before: TrustState, to after: TrustState) -> Bool {
+        before.suspension(of: subject) == nil && after.suspension(of: subject) != nil
+    }
+
+    func repetition(in state: TrustState) -> Repetition { .implied }
+
+    func subject(_ result: CommandResult?) -> Subject { Subject("subjects/suspended") }
+
+    func apply(to step: inout Step) throws(CommandRefusal) -> CommandResult {
+        var record: SuspensionRecord = step.state.suspension(of: subject) ?? SuspensionRecord(subject: subject)
+        let hold: Hold = step.hold(reason: reason)
+        let isAlreadyHeld: Bool = record.holds.contains { $0.roleID == hold.roleID }
+        guard !isAlreadyHeld else { return step.done("") }
+        if record.holds.isEmpty {
+            try step.checkRoom(step.state.suspensions.count, below: SuspensionRecord.countMax, "suspended subjects")
+        }
+        if !hold.isByAdministrator {
+            try step.checkRoom(record.holds.count, below: SuspensionRecord.rolesMax, "suspensions of this subject")
+        }
+        record.holds.append(hold)
+        step.put(record)
+        return step.done("")
+    }
+}
