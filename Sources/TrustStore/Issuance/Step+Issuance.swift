@@ -1,6 +1,3 @@
-import HashTreeCollections
-import Raft
-
 extension Actor {
     /// The actor as the log records it for `change`. The trace is kept only where the change stores it.
     package func recorded(for change: any Change, atFeatureLevel level: Int64) -> Actor {
@@ -42,25 +39,5 @@ extension Step {
     mutating func beginTracing() {
         guard let cluster = state.cluster, cluster.createdAt < now else { return }
         put(TracingStartRecord(seconds: now))
-    }
-}
-
-/// When an upgraded cluster began to trace every credential.
-struct TracingStartRecord: TableRow {
-    static let collection = StateCollection("tracing_start")
-    fileprivate static let onlyKey = "start"
-
-    var seconds: Int64 = 0
-
-    var key: String { Self.onlyKey }
-
-    mutating func fields(_ visit: inout some FieldVisitor) { visit("seconds", &seconds) }
-}
-
-extension TrustState {
-    /// Credentials issued up to this second can lack a trace. Nil for a cluster that has always traced them.
-    package var untracedUntil: Int64? {
-        guard supports(.issuanceTraces) else { return .max }
-        return self[TracingStartRecord.self][TracingStartRecord.onlyKey]?.seconds
     }
 }

@@ -1,0 +1,73 @@
+import HashTreeCollections
+package import Raft
+
+/// A revocation of anything other than a single token.
+package struct BroadRevocationRecord: Sendable, Equatable {
+    package var target = RevocationTarget()
+    package var reason: String?
+    package var createdAt: Int64 = 0
+    package var createdBy = ""
+    /// The index of the log entry that created the revocation.
+    package var index = LogIndex.zero
+    /// True while another revocation of the same subject is stored under the subject's key. See `StackedRevocations`.
+    var isCovered: Bool = false
+    /// The role in whose share the revocation counts.
+    package var roleID: String?
+    /// The cutoff for API keys, if a revocation of all tokens has an earlier one for them. Zero keeps all API keys.
+    package var apiKeysBefore: Int64?
+
+    package var id: String { String(index.rawValue) }
+}
+
+extension BroadRevocationRecord: TableRow {
+    static let collection = StateCollection.broadRevocations
+    static var table: WritableKeyPath<TrustState, TreeDictionary<String, BroadRevocationRecord>>? { \.broadRevocations }
+    var key: String { isCovered ? "\(target.name):\(id)" : target.name }
+
+    mutating func fields(_ visit: inout some FieldVisitor) {
+        visit("target", &target)
+        visit("reason", &reason)
+        visit("created_at", &createdAt)
+        visit("created_by", &createdBy)
+        visit("index", &index)
+        visit("is_covered", &isCovered, absent: false)
+        visit("role_id", &roleID)
+        visit("api_keys_before", &apiKeysBefore)
+    }
+}
+
+extension TrustState {
+    /// The revocation of all tokens, with the cutoff that applies to this kind of token.
+    package func revocationOfEverything(forAPIKey isAPIKey: Bool) -> BroadRevocationRecord? {
+        guard var record = broadRevocations[RevocationTarget.nameOfEverything] else { return nil }
+        guard isAPIKey, let before = record.apiKeysBefore else { return record }
+        let keepsAllAPIKeys: Bool = before == 0
+        guard !keepsAllAPIKeys else { return nil }
+        record.target = .everything(before: before)
+        return record
+    }
+}
+
+extension Step {
+    /// Removes expired session revocations. They accumulate, because each sign-out adds one.
+    mutating func forgetEndedSessions() {
+        removeAll(in: BroadRevocationRecord.sessionsByEnd, below: now)
+    }
+
+    /// Stores a revocation, in place of any earlier one with the same name. Only a new name needs room in the table.
+    ///
+    /// - Parameter owner: The role in whose share the revocation counts. The default is the acting role.
+    mutating func putRevocation(
+        of target: RevocationTarget, reason: String? = nil, roleID owner: String? = nil
+    ) throws(CommandRefusal) {
+        if state.broadRevocations[target.name] == nil {
+            let mayUseReserve = state.supports(.signOutLimits) && command.actor.method != SignOuts.method
+            let limit: Int = mayUseReserve ? SignOuts.tableSizeWithReserve : StateLimits.broadRevocationsMax
+            try checkRoom(state.broadRevocations.count, below: limit, "revocations of subjects, keys and certificates")
+        }
+        put(
+            BroadRevocationRecord(
+                target: target, reason: reason, createdAt: now, createdBy: author, index: index,
+                roleID: shareOwner(owner ?? roleID)))
+    }
+}
