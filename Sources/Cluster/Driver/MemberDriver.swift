@@ -30,7 +30,9 @@ actor MemberDriver {
 
     private var callers: [CallID: CheckedContinuation<CallResult, Never>] = [:]
     private var lastCallID: UInt64 = 0
+    /// The effects that are being performed.
     private var effects: [Effect] = []
+    /// True inside `performEffects`, which an effect can enter again by causing an input.
     private var isPerforming = false
 
     init(
@@ -52,8 +54,9 @@ actor MemberDriver {
         tickTimer = LoopTimer(on: shared.loop)
         batchTimer = LoopTimer(on: shared.loop)
         applier.start()
+        let isOneOfSeveralVoters = core.voters.count > 1 && core.voters.contains(shared.identity.id)
         // Without `--advertise`, the member's address is a guess that the others may never be able to use.
-        if shared.announcesAddresses, core.voters.count > 1, core.voters.contains(shared.identity.id) {
+        if shared.announcesAddresses, isOneOfSeveralVoters {
             inboundWait = InboundWait(startedAt: .now())
             shared.awaitsInboundConnections = true
         }
@@ -144,8 +147,8 @@ actor MemberDriver {
         guard let wait = inboundWait else { return }
         let clocks: ClockReading = .now()
         let running: Set<MemberID> = core.peerReachability(at: clocks).runningVoters
-        switch wait.outcome(runningVoters: running, isFresh: core.freshness(at: clocks).isFresh, now: clocks.monotonic)
-        {
+        let isFresh: Bool = core.freshness(at: clocks).isFresh
+        switch wait.outcome(runningVoters: running, isFresh: isFresh, now: clocks.monotonic) {
         case .waiting: return
         case .reached, .timedOut(missing: []): break
         case .timedOut(let missing):
@@ -157,10 +160,14 @@ actor MemberDriver {
         shared.awaitsInboundConnections = false
     }
 
+    /// Passes the uses of credentials that the request loops have recorded to the core.
     private func collectUses() {
         let view: MemberView = shared.view
-        let age: Int64? = view.freshness(now: .now()).ageMilliseconds
-        let upToDateAt: Int64 = age.map { shared.time.roughSeconds - $0 / 1_000 - 1 } ?? .min
+        var upToDateAt: Int64 = .min
+        if let ageMilliseconds = view.freshness(now: .now()).ageMilliseconds {
+            // One more second is subtracted, because the division rounds the age down.
+            upToDateAt = shared.time.roughSeconds - ageMilliseconds / 1_000 - 1
+        }
         let used: [UsedCredential: UTCDay] = shared.uses.take(in: view.tokens, upToDateAt: upToDateAt)
         if !used.isEmpty { handle(.credentialsUsed(used)) }
     }
@@ -172,7 +179,11 @@ actor MemberDriver {
     }
 
     private func received(_ event: StorageEvent) {
-        if let input = event.input { handle(input) } else if core.lifecycle.isRunning { event.log(to: logger) }
+        if let input = event.input {
+            handle(input)
+        } else if core.lifecycle.isRunning {
+            event.log(to: logger)
+        }
     }
 
     // MARK: - Effects
@@ -207,10 +218,7 @@ actor MemberDriver {
         case .forward(let id, let encoded, let leader):
             if !transport.enqueue(.proposal(encoded), to: leader) { handle(.forwardFailed(id, to: leader)) }
         case .flush: transport.flush()
-        // A replica's next tick may be far off, so new peers are dialed without waiting for it.
-        case .setPeers(let peers):
-            addresses.follow(peers.dial.flatMap(\.addresses))
-            if transport.update(peers) { handleLater(.deferred(.dial)) }
+        case .setPeers(let peers): setPeers(peers)
         case .dial(let preferred): transport.dial(preferred: preferred)
         case .addAddresses(let addresses, let peer): transport.add(addresses, of: peer)
         case .tryAddress(let address, let peer): transport.tryAddress(address, of: peer)
@@ -255,6 +263,13 @@ actor MemberDriver {
         applier.publish(update)
     }
 
+    private func setPeers(_ peers: PeerSet) {
+        addresses.follow(peers.dial.flatMap(\.addresses))
+        let hasNewPeers: Bool = transport.update(peers)
+        // A replica's next tick may be far off, so new peers are dialed without waiting for it.
+        if hasNewPeers { handleLater(.deferred(.dial)) }
+    }
+
     /// Only the newest waiting record is written, so that hundreds of handshakes do not each delay the log by one sync.
     private func save(_ record: LineageRecord) {
         let file = LineageFile(path: lineagePath, record: record)
@@ -281,13 +296,13 @@ actor MemberDriver {
     // MARK: - Duties
 
     private func performDuties(_ inputs: DutyInputs) {
-        let (changes, jobs) = duties.performRound(inputs, shared)
-        proposeAsLeader(changes)
-        for job in jobs {
+        let outcome: DutyRunner.Outcome = duties.performRound(inputs, shared)
+        proposeAsLeader(outcome.changes)
+        for job in outcome.jobs {
             Task { [weak self] in
                 guard let self else { return }
-                await finish(
-                    job, await job.work(JobContext(shared: shared, fetches: fetches)), begunIn: inputs.term)
+                let end: DutyJob.End = await job.work(JobContext(shared: shared, fetches: fetches))
+                await finish(job, end, begunIn: inputs.term)
             }
         }
     }

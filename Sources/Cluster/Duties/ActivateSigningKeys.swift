@@ -15,8 +15,11 @@ struct ActivateSigningKeys: Duty {
         for key in pending {
             let since = seenAt[key.kid] ?? round.now
             seenAt[key.kid] = since
-            guard round.logTime >= key.activateAfter ?? 0, round.isAppliedEverywhere(key.version) || round.isOld(since)
-            else { continue }
+            let isTime = round.logTime >= (key.activateAfter ?? 0)
+            guard isTime else { continue }
+            guard round.isAppliedEverywhere(key.version) || round.areLaggingMembersStale(keySeenAt: since) else {
+                continue
+            }
             round.propose(
                 ActivateSigningKey(kid: key.kid, retiringSeconds: round.state.settings.tokenSecondsMax),
                 once: "activate \(key.kid)")
@@ -26,13 +29,15 @@ struct ActivateSigningKeys: Duty {
 
 extension Round {
     fileprivate func isAppliedEverywhere(_ index: LogIndex) -> Bool {
-        state.members.keys.allSatisfy { $0 == identity.id || applied[$0] ?? .zero >= index }
+        state.members.keys.allSatisfy { member in
+            member == identity.id || (applied[member] ?? .zero) >= index
+        }
     }
 
     /// Returns true if every member that lacks the key must be stale. Such a member last confirmed its state before
     /// this leader saw the key. One extra second covers the errors of both clocks. A member that has not reported
     /// applying the current staleness bound may still use an older one, so the maximum is assumed in that case.
-    fileprivate func isOld(_ seenAt: MonotonicInstant) -> Bool {
+    fileprivate func areLaggingMembersStale(keySeenAt seenAt: MonotonicInstant) -> Bool {
         let isBoundKnown = isAppliedEverywhere(state.cluster?.freshnessSince ?? .zero)
         let bound =
             isBoundKnown ? state.settings.maxStalenessMilliseconds : ClusterSettings.maxStalenessRange.upperBound

@@ -23,9 +23,10 @@ struct Duties {
         proposals = round.proposals
     }
 
-    mutating func end(_ job: DutyJob, _ end: DutyJob.End, now: MonotonicInstant) -> [any Change] {
+    /// Runs the completion handler of a job, and returns the changes to propose.
+    mutating func end(_ job: DutyJob, _ completion: DutyJob.End, now: MonotonicInstant) -> [any Change] {
         proposals.endJob(job.name, now: now)
-        return end(&self, now)
+        return completion(&self, now)
     }
 
     /// Gives the completion handler of an asynchronous job access to the duty that started it.

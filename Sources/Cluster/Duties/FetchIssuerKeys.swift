@@ -5,6 +5,12 @@ import TrustStore
 
 /// Fetches each external issuer's keys at its refresh interval, and immediately when a member sees an unknown key.
 struct FetchIssuerKeys: Duty {
+    private struct Outcome {
+        let succeeded: Bool
+        /// The changes that record the new keys or the failure.
+        let changes: [any Change]
+    }
+
     private var schedule = IssuerKeySchedule()
 
     mutating func perform(_ round: inout Round) {
@@ -24,12 +30,11 @@ struct FetchIssuerKeys: Duty {
         }
     }
 
-    private static func fetch(_ issuer: IssuerRecord, by context: JobContext) async -> (
-        succeeded: Bool, changes: [any Change]
-    ) {
+    private static func fetch(_ issuer: IssuerRecord, by context: JobContext) async -> Outcome {
+        let time: ClusterTime = context.shared.time
         do throws(IssuerFetchError) {
-            let list = try await IssuerKeysFetch(issuer).run(at: { [time = context.shared.time] in time.roughSeconds })
-                .storable(atFeatureLevel: context.shared.view.state.featureLevel)
+            let fetched: IssuerKeyList = try await IssuerKeysFetch(issuer).run(at: { time.roughSeconds })
+            let list = fetched.storable(atFeatureLevel: context.shared.view.state.featureLevel)
             let keys = list.keys
             if keys != issuer.keys {
                 context.shared.logger.notice(
@@ -38,14 +43,15 @@ struct FetchIssuerKeys: Duty {
                         "issuer": "\(issuer.name)", "keys": "\(keys.map { $0.keyID ?? "-" }.joined(separator: " "))",
                     ])
             }
-            return (true, changes(after: keys, skipped: list.skipped, of: issuer, at: context.shared.time.roughSeconds))
+            let updates = changes(after: keys, skipped: list.skipped, of: issuer, at: time.roughSeconds)
+            return Outcome(succeeded: true, changes: updates)
         } catch {
             if "\(error)" != issuer.fetch.fault {
                 context.shared.logger.warning(
                     "failed to fetch an issuer's keys; keeping the cached keys",
                     metadata: ["issuer": "\(issuer.name)", "reason": "\(error)"])
             }
-            return (false, changes(after: error, of: issuer))
+            return Outcome(succeeded: false, changes: changes(after: error, of: issuer))
         }
     }
 
@@ -58,13 +64,15 @@ struct FetchIssuerKeys: Duty {
             return [SetIssuerKeys(keys, skipped: skipped, of: issuer)]
         }
         let isOld = issuer.fetchedAt.map { now - $0 >= IssuerRecord.fetchedAtSeconds } ?? true
-        return isOld || issuer.fetch.isAsked || issuer.fetch.fault != nil
-            ? [NoteIssuerFetch(fault: nil, of: issuer)] : []
+        guard isOld || issuer.fetch.isAsked || issuer.fetch.fault != nil else { return [] }
+        return [NoteIssuerFetch(fault: nil, of: issuer)]
     }
 
+    /// Returns the changes that record a failed fetch. The same error is recorded again only to clear a pending request.
     static func changes(after error: IssuerFetchError, of issuer: IssuerRecord) -> [any Change] {
         let fault = String("\(error)".prefix(faultLengthMax))
-        return issuer.fetch.isAsked || issuer.fetch.fault != fault ? [NoteIssuerFetch(fault: fault, of: issuer)] : []
+        guard issuer.fetch.isAsked || issuer.fetch.fault != fault else { return [] }
+        return [NoteIssuerFetch(fault: fault, of: issuer)]
     }
 
     /// The error text is ASCII, so this is also a limit in bytes.

@@ -8,22 +8,24 @@ struct FetchRevocationLists: Duty {
     private var schedule = RevocationListSchedule()
 
     mutating func perform(_ round: inout Round) {
+        // The keys are the fingerprints of the CAs.
         var sources: [String: RevocationListSchedule.Source] = [:]
-        var left: [String: Int64] = [:]
+        var secondsUntilExpiry: [String: Int64] = [:]
         for authority in round.state.authorities.values {
             guard let source = RevocationListSchedule.Source(authority) else { continue }
             sources[authority.fingerprint] = source
-            left[authority.fingerprint] = round.state.revocationList(ofAuthority: authority.fingerprint).map {
-                $0.contents.nextUpdateAt - round.time
+            if let list = round.state.revocationList(ofAuthority: authority.fingerprint) {
+                secondsUntilExpiry[authority.fingerprint] = list.contents.nextUpdateAt - round.time
             }
         }
-        schedule.follow(sources, left: left, now: round.now) { .random(in: 0..<1) }
+        schedule.follow(sources, left: secondsUntilExpiry, now: round.now) { .random(in: 0..<1) }
+
         for authority in schedule.begin(now: round.now) {
             guard let source = sources[authority] else { continue }
             let isSent = round.send("fetch \(authority)") { context in
                 let ending = await Self.fetch(authority, by: context)
                 return { duties, now in
-                    duties.with(Self.self) { $0.ended(authority, source, ending, context, now: now) }
+                    duties.with(Self.self) { $0.scheduleNextFetch(authority, source, ending, context, now: now) }
                     return []
                 }
             }
@@ -35,24 +37,24 @@ struct FetchRevocationLists: Duty {
     private static func fetch(_ authority: String, by context: JobContext) async -> RevocationListSchedule.Ending {
         do throws(RevocationListFetchError) {
             let fetched = try await context.fetches.fetchRevocationList(of: authority, by: .system)
-            return .done(
-                nextUpdateInSeconds: max(
-                    0, (fetched.list?.contents.nextUpdateAt ?? 0) - context.shared.time.roughSeconds))
+            let nextUpdateAt: Int64 = fetched.list?.contents.nextUpdateAt ?? 0
+            return .done(nextUpdateInSeconds: max(0, nextUpdateAt - context.shared.time.roughSeconds))
         } catch {
             // The failure has already been recorded.
             return .failed
         }
     }
 
-    private mutating func ended(
+    /// Also publishes the time of the next fetch, so that the member can show it.
+    private mutating func scheduleNextFetch(
         _ authority: String, _ source: RevocationListSchedule.Source, _ ending: RevocationListSchedule.Ending,
         _ context: JobContext, now: MonotonicInstant
     ) {
         schedule.ended(authority, source, ending, now: now, chance: .random(in: 0..<1))
-        let next = schedule.dueAt(authority).map {
-            context.shared.time.roughSeconds + max(0, ($0 - now).components.seconds)
+        let nextFetchAt: Int64? = schedule.dueAt(authority).map { dueAt in
+            context.shared.time.roughSeconds + max(0, (dueAt - now).components.seconds)
         }
-        context.shared.fetchRecords.lists.withLock { $0.next(authority, at: next) }
+        context.shared.fetchRecords.lists.withLock { $0.next(authority, at: nextFetchAt) }
     }
 }
 

@@ -16,18 +16,19 @@ struct ForgetEndedRevocations: Duty {
         guard round.mayForget else { return }
         if !found.isEmpty {
             // Propose one entry per round, so that other changes can be interleaved.
-            let some = Array(found.prefix(RevokeTokens.countMax))
-            found.removeFirst(some.count)
-            return round.propose(ForgetRevocations(tokenIDs: some))
+            let batch = Array(found.prefix(RevokeTokens.countMax))
+            found.removeFirst(batch.count)
+            return round.propose(ForgetRevocations(tokenIDs: batch))
         }
         guard !round.state.revokedTokens.isEmpty, searches.admits(round.now) else { return }
         let revoked = round.state.revokedTokens
-        let limit = round.state.appliedAtMilliseconds / 1_000 - TrustState.endedSecondsMin
+        let expiredBefore = round.state.appliedAtMilliseconds / 1_000 - TrustState.endedSecondsMin
         round.send("find ended revocations") { context in
-            let found =
-                (try? await context.shared.loop.runLong { revoked.ended(before: limit, max: Self.foundMax) }) ?? []
+            let tokenIDs: [String]? = try? await context.shared.loop.runLong {
+                revoked.ended(before: expiredBefore, max: Self.foundMax)
+            }
             return { duties, _ in
-                duties.with(Self.self) { $0.found = found }
+                duties.with(Self.self) { $0.found = tokenIDs ?? [] }
                 return []
             }
         }

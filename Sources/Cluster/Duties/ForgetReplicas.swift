@@ -12,35 +12,43 @@ import TrustStore
 struct ForgetReplicas: Duty {
     static let ephemeralSilenceMax: Duration = .seconds(30)
 
-    private var looks = Throttle(.seconds(1))
-    private var awaySince: [MemberID: MonotonicInstant] = [:]
+    private var scans = Throttle(.seconds(1))
+    /// The time of each watched replica's last report, or when this leader started to watch it if that is later.
+    private var silentSince: [MemberID: MonotonicInstant] = [:]
 
     mutating func perform(_ round: inout Round) {
-        let limit = round.state.settings.forgetAfterSeconds
-        guard looks.admits(round.now) else { return }
-        var silent: [MemberID] = []
-        defer { round.forget(silent, haveStopped: false) }
-        let before = awaySince
-        awaySince = [:]
-        for member in round.state.members.values
-        where member.role == .replica && !member.isLeaving && member.id != round.identity.id
-            && (limit > 0 || member.isEphemeral)
-        {
-            let known = before[member.id] ?? round.now
-            let since = max(known, round.heardAt[member.id] ?? known)
-            awaySince[member.id] = since
-            if member.isEphemeral, round.now - since >= Self.ephemeralSilenceMax { silent.append(member.id) }
-            guard !member.isEphemeral, round.now - since >= .seconds(limit),
-                round.proposals.begin("forget \(member.id)", now: round.now)
-            else { continue }
-            round.logger.notice(
-                "removing a replica that has been offline too long", metadata: ["member": "\(member.name)"])
-            round.propose(ChangeMember(member.id, expectedVersion: member.version, isLeaving: true))
+        let forgetAfterSeconds = round.state.settings.forgetAfterSeconds
+        guard scans.admits(round.now) else { return }
+        let previous = exchange(&silentSince, with: [:])
+        var silentVerifiers: [MemberID] = []
+        for member in round.state.members.values {
+            let isOtherReplica = member.role == .replica && !member.isLeaving && member.id != round.identity.id
+            let hasTimeLimit = forgetAfterSeconds > 0 || member.isEphemeral
+            guard isOtherReplica, hasTimeLimit else { continue }
+
+            var since: MonotonicInstant = previous[member.id] ?? round.now
+            if let reportedAt = round.heardAt[member.id] { since = max(since, reportedAt) }
+            silentSince[member.id] = since
+
+            let silence: Duration = round.now - since
+            if member.isEphemeral {
+                if silence >= Self.ephemeralSilenceMax { silentVerifiers.append(member.id) }
+            } else if silence >= .seconds(forgetAfterSeconds) {
+                Self.beginRemoving(member, in: &round)
+            }
         }
+        round.forget(silentVerifiers, haveStopped: false)
+    }
+
+    private static func beginRemoving(_ member: MemberRecord, in round: inout Round) {
+        guard round.proposals.begin("forget \(member.id)", now: round.now) else { return }
+        round.logger.notice("removing a replica that has been offline too long", metadata: ["member": "\(member.name)"])
+        round.propose(ChangeMember(member.id, expectedVersion: member.version, isLeaving: true))
     }
 }
 
 extension Round {
+    /// Proposes one change that removes ephemeral verifiers, except those whose removal may still take effect.
     mutating func forget(_ verifiers: [MemberID], haveStopped: Bool) {
         let due: [MemberID] = verifiers.sorted().prefix(ForgetVerifiers.countMax).filter {
             proposals.begin("forget \($0)", now: now)

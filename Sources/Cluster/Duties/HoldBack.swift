@@ -8,5 +8,8 @@ struct HoldBack {
 
     mutating func begin(now: MonotonicInstant) { until = now + Self.period }
 
-    func isOn(now: MonotonicInstant) -> Bool { until.map { now < $0 } ?? false }
+    func isOn(now: MonotonicInstant) -> Bool {
+        guard let until else { return false }
+        return now < until
+    }
 }

@@ -1,29 +1,31 @@
 import EventLoop
 
-/// Records when each named proposal was made.
+/// Records when each named proposal was made, so that a duty does not repeat it in every round until it is applied.
 struct ProposalTimes {
     /// The delay before a change that did not take effect is proposed again.
     static let patience: Duration = .seconds(2)
 
-    private var begun: [String: MonotonicInstant] = [:]
-    private var jobs: Set<String> = []
+    private var proposedAt: [String: MonotonicInstant] = [:]
+    private var runningJobs: Set<String> = []
 
+    /// Records a proposal. Returns false instead if an earlier one with this name may still take effect.
     mutating func begin(_ name: String, now: MonotonicInstant) -> Bool {
-        begun = begun.filter { now - $0.value < Self.patience }
-        guard begun[name] == nil else { return false }
-        begun[name] = now
+        proposedAt = proposedAt.filter { now - $0.value < Self.patience }
+        guard proposedAt[name] == nil else { return false }
+        proposedAt[name] = now
         return true
     }
 
+    /// Like `begin`, but also returns false while a job with this name is running.
     mutating func beginJob(_ name: String, now: MonotonicInstant) -> Bool {
-        guard !jobs.contains(name), begin(name, now: now) else { return false }
-        jobs.insert(name)
+        guard !runningJobs.contains(name), begin(name, now: now) else { return false }
+        runningJobs.insert(name)
         return true
     }
 
     /// Restarts the retry delay, because a job's changes are proposed when it ends.
     mutating func endJob(_ name: String, now: MonotonicInstant) {
-        jobs.remove(name)
-        begun[name] = now
+        runningJobs.remove(name)
+        proposedAt[name] = now
     }
 }

@@ -15,38 +15,48 @@ struct RenewCertificates: Duty {
     /// The limit per round. Parsing the certificates of hundreds of members in one round would delay heartbeats.
     static let readAtOnceMax = 8
 
-    private var looks = Throttle(.seconds(60))
+    private static let secondsPerDay: Int64 = 86_400
+
+    private var scans = Throttle(.seconds(60))
     /// The members that the current scan has not reached yet.
     private var unread: ArraySlice<MemberID> = []
-    /// Unix seconds.
-    private var operatorsCertificateSaidAt: Int64 = 0
+    /// When the expiry of a custom server certificate was last logged, in Unix seconds.
+    private var expiryLoggedAt: Int64 = 0
 
     mutating func perform(_ round: inout Round) {
         // After a CA rotation, all certificates must be reissued immediately.
-        if round.changed.contains(.cluster) { looks.reset() }
+        if round.changed.contains(.cluster) { scans.reset() }
         guard let cluster = round.state.cluster else { return }
-        let begins = unread.isEmpty && looks.admits(round.now)
-        if begins { unread = round.state.members.keys.sorted()[...] }
-        let time = round.time
-        let members = unread.prefix(Self.readAtOnceMax).compactMap { round.state.members[$0] }.filter {
-            isDue($0, cluster, round)
+        let beginsScan = unread.isEmpty && scans.admits(round.now)
+        if beginsScan { unread = round.state.members.keys.sorted()[...] }
+
+        let dueMembers: [MemberRecord] = takeDueMembers(cluster, round)
+        // The server certificate is checked once per scan.
+        var dueServer: Certificate?
+        if beginsScan, let der = cluster.serverCertificate.first, let server = try? Certificate(der: der) {
+            if cluster.isServerCertificateOperators {
+                logIfExpiring(custom: server, round)
+            } else if Self.isDue(server: server, cluster, at: round.time) {
+                dueServer = server
+            }
         }
-        unread = unread.dropFirst(Self.readAtOnceMax)
-        let server = begins ? cluster.serverCertificate.first.flatMap { try? Certificate(der: $0) } : nil
-        sayOperatorsCertificate(server, cluster, round)
-        let dueServer = server.flatMap { server in
-            !cluster.isServerCertificateOperators && cluster.formerAuthority == nil
-                && Self.isDue(server, term: Founding.serverCertificateYears * 365 * 86_400, at: time) ? server : nil
-        }
-        guard !members.isEmpty || dueServer != nil else { return }
+
+        guard !dueMembers.isEmpty || dueServer != nil else { return }
         do {
             let authority = try Certificate(der: cluster.caCertificate)
             let key = try PrivateKey(pkcs8: round.identity.custody.open(cluster.sealedCAKey, for: .authorityKey))
-            for member in members { try renew(member, authority, key, &round) }
+            for member in dueMembers { try renew(member, authority, key, &round) }
             if let dueServer { try renew(dueServer, cluster, authority, key, &round) }
         } catch {
             round.logger.error("failed to renew certificates", metadata: ["reason": "\(error)"])
         }
+    }
+
+    /// Advances the scan by a few members, and returns those whose certificates must be renewed.
+    private mutating func takeDueMembers(_ cluster: ClusterRecord, _ round: Round) -> [MemberRecord] {
+        let members: [MemberRecord] = unread.prefix(Self.readAtOnceMax).compactMap { round.state.members[$0] }
+        unread = unread.dropFirst(Self.readAtOnceMax)
+        return members.filter { isDue($0, cluster, round) }
     }
 
     private func renew(_ member: MemberRecord, _ authority: Certificate, _ key: PrivateKey, _ round: inout Round) throws
@@ -58,9 +68,8 @@ struct RenewCertificates: Duty {
         round.logger.notice(
             "renewing a member's certificate",
             metadata: ["member": "\(member.name)", "former_until": "\(former.notAfterAt)"])
-        let record =
-            former.notAfterAt < round.time
-            ? nil : FormerCertificateRecord(serial: former.serial, expiresAt: former.notAfterAt)
+        let hasExpired = former.notAfterAt < round.time
+        let record = hasExpired ? nil : FormerCertificateRecord(serial: former.serial, expiresAt: former.notAfterAt)
         round.propose(
             RenewMemberCertificate(member.id, publicKey: member.publicKey, certificate: certificate.der, former: record)
         )
@@ -79,23 +88,27 @@ struct RenewCertificates: Duty {
         round.propose(
             SetServerCertificate(
                 chain: [certificate.der, authority.der], sealedKey: cluster.sealedServerKey, isOperators: false,
-                fingerprint: certificate.fingerprint,
-                former: server.der))
+                fingerprint: certificate.fingerprint, former: server.der))
     }
 
     private func isDue(_ member: MemberRecord, _ cluster: ClusterRecord, _ round: Round) -> Bool {
         guard let certificate = try? Certificate(der: member.certificate) else { return false }
         // A revoked certificate is not renewed. Its member must join again.
-        guard
-            round.state.broadRevocations[RevocationTarget.certificate(fingerprint: certificate.fingerprint).name] == nil
-        else { return false }
+        let target = RevocationTarget.certificate(fingerprint: certificate.fingerprint)
+        guard round.state.broadRevocations[target.name] == nil else { return false }
         // A certificate that a previous CA issued is always due.
         if cluster.caSince != nil, let authority = try? Certificate(der: cluster.caCertificate),
             !certificate.isIssued(by: authority)
         {
             return true
         }
-        return Self.isDue(certificate, term: Founding.memberCertificateDays * 86_400, at: round.time)
+        return Self.isDue(certificate, term: Founding.memberCertificateDays * Self.secondsPerDay, at: round.time)
+    }
+
+    /// The server certificate is not renewed during the overlap of a CA rotation.
+    private static func isDue(server: Certificate, _ cluster: ClusterRecord, at time: Int64) -> Bool {
+        guard cluster.formerAuthority == nil else { return false }
+        return isDue(server, term: Founding.serverCertificateYears * 365 * secondsPerDay, at: time)
     }
 
     /// - Parameter term: The nominal lifetime in seconds. A renewed certificate spans more than that, because it keeps
@@ -105,12 +118,10 @@ struct RenewCertificates: Duty {
     }
 
     /// Logs a daily error when a custom server certificate is about to expire, because the cluster cannot renew it.
-    private mutating func sayOperatorsCertificate(_ server: Certificate?, _ cluster: ClusterRecord, _ round: Round) {
-        guard let server, cluster.isServerCertificateOperators,
-            server.notAfterAt - round.time < ServerCertificateWarning.seconds(before: server),
-            round.time - operatorsCertificateSaidAt >= 86_400
-        else { return }
-        operatorsCertificateSaidAt = round.time
+    private mutating func logIfExpiring(custom server: Certificate, _ round: Round) {
+        let expiresSoon = server.notAfterAt - round.time < ServerCertificateWarning.seconds(before: server)
+        guard expiresSoon, round.time - expiryLoggedAt >= Self.secondsPerDay else { return }
+        expiryLoggedAt = round.time
         round.logger.error(
             "the custom server certificate expires soon; replace it with credence cluster update-certificate",
             metadata: ["expires_at": "\(server.notAfterAt)"])

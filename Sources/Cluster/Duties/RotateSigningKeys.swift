@@ -10,36 +10,43 @@ struct RotateSigningKeys: Duty {
     /// cached copies of the JWKS pick it up.
     static let announcementSeconds: Int64 = 120
 
-    private var hasSaidKeysAreMany = false
+    private var hasLoggedPause = false
 
     mutating func perform(_ round: inout Round) {
         let keys = Array(round.state.signingKeys.values)
         let due = SigningKeySchedule.dueForRotation(
             keys, after: round.state.settings.keyRotationSeconds, at: round.logTime)
         guard SigningKeySchedule.hasRoom(keys) else {
-            if !due.isEmpty, !hasSaidKeysAreMany {
-                hasSaidKeysAreMany = true
+            if !due.isEmpty, !hasLoggedPause {
+                hasLoggedPause = true
                 round.logger.error(
                     "automatic key rotation is paused: too many old keys still verify tokens; increase key_rotation_seconds or decrease token_seconds_max"
                 )
             }
             return
         }
-        hasSaidKeysAreMany = false
+        hasLoggedPause = false
         for algorithm in due {
             round.send("rotate \(algorithm.rawValue)") { context in
-                context.shared.logger.notice(
-                    "rotating a signing key on schedule",
-                    metadata: ["algorithm": "\(algorithm.rawValue)"])
-                do throws(ProposeError) {
-                    let key = try await SigningKeyFactory(context.shared).generate(
-                        algorithm, activateIn: Self.announcementSeconds)
-                    return { _, _ in [key] }
-                } catch {
-                    context.shared.logger.error("failed to rotate a signing key", metadata: ["reason": "\(error)"])
-                    return { _, _ in [] }
+                let key: NewSigningKey? = await Self.generateKey(algorithm, context.shared)
+                return { _, _ in
+                    guard let key else { return [] }
+                    return [key]
                 }
             }
+        }
+    }
+
+    /// Returns nil after logging a failure.
+    private static func generateKey(_ algorithm: SigningKeyAlgorithm, _ shared: SharedMemberState) async
+        -> NewSigningKey?
+    {
+        shared.logger.notice("rotating a signing key on schedule", metadata: ["algorithm": "\(algorithm.rawValue)"])
+        do throws(ProposeError) {
+            return try await SigningKeyFactory(shared).generate(algorithm, activateIn: announcementSeconds)
+        } catch {
+            shared.logger.error("failed to rotate a signing key", metadata: ["reason": "\(error)"])
+            return nil
         }
     }
 }

@@ -5,8 +5,8 @@ import TrustStore
 /// already rejected. Deletes a retired key once no token that it signed can be valid.
 struct SettleSigningKeys: Duty {
     mutating func perform(_ round: inout Round) {
-        for key in round.state.signingKeys.values
-        where key.state == .retiring && key.retireAfter.map({ $0 <= round.logTime }) ?? false {
+        for key in round.state.signingKeys.values where key.state == .retiring {
+            guard let retireAfter = key.retireAfter, retireAfter <= round.logTime else { continue }
             round.propose(RetireSigningKey(kid: key.kid, retiringSeconds: 0), once: "retire \(key.kid)")
         }
         guard round.mayForget else { return }

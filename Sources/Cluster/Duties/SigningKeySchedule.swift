@@ -8,10 +8,11 @@ enum SigningKeySchedule {
     {
         guard seconds > 0 else { return [] }
         return SigningKeyAlgorithm.allCases.filter { algorithm in
-            let own = keys.filter { $0.algorithm == algorithm && algorithm.hasPublicKey }
-            guard !own.contains(where: { $0.state == .pending }) else { return false }
-            let newest = own.filter { $0.state == .active }.compactMap(\.activatedAt).max()
-            return newest.map { now - $0 >= seconds } ?? false
+            let keyPairs = keys.filter { $0.algorithm == algorithm && algorithm.hasPublicKey }
+            guard !keyPairs.contains(where: { $0.state == .pending }) else { return false }
+            let activationTimes: [Int64] = keyPairs.filter { $0.state == .active }.compactMap(\.activatedAt)
+            guard let lastActivatedAt = activationTimes.max() else { return false }
+            return now - lastActivatedAt >= seconds
         }
     }
 
@@ -24,11 +25,15 @@ enum SigningKeySchedule {
         let retired = keys.filter { $0.state == .retired }.sorted {
             ($0.retiredAt ?? 0, $0.kid) < ($1.retiredAt ?? 0, $1.kid)
         }
-        let tooMany = max(0, keys.count - (StateLimits.signingKeysMax - roomMin))
-        return retired.enumerated().filter { position, key in
-            position < tooMany || now - (key.retiredAt ?? now) > key.tokenSecondsMax
-        }.map(\.element.kid)
+        let excessCount = max(0, keys.count - (StateLimits.signingKeysMax - roomMin))
+        var keyIDs: [String] = []
+        for (position, key) in retired.enumerated() {
+            let retiredAt: Int64 = key.retiredAt ?? now
+            if position < excessCount || now - retiredAt > key.tokenSecondsMax { keyIDs.append(key.kid) }
+        }
+        return keyIDs
     }
 
+    /// Whether automatic rotation may add a key. It uses at most half of the reserved slots.
     static func hasRoom(_ keys: [SigningKeyRecord]) -> Bool { keys.count < StateLimits.signingKeysMax - roomMin / 2 }
 }

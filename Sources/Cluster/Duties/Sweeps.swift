@@ -39,8 +39,8 @@ struct SweepIssuedCertificates: Duty {
 
     mutating func perform(_ round: inout Round) {
         guard round.mayForget, sweeps.admits(round.now) else { return }
-        let time = round.logTime
-        if round.state.forgettableCertificates(at: time).makeIterator().next() != nil {
+        let hasForgettable = round.state.forgettableCertificates(at: round.logTime).makeIterator().next() != nil
+        if hasForgettable {
             round.propose(ForgetIssuedCertificates())
         }
     }
