@@ -48,7 +48,7 @@ struct PeerDialTests {
             }
             var turns = SeedDialLimiter()
             let now = MonotonicInstant.now()
-            let dialled = links.map { $0.tick(now: now, hints: &turns) }
+            let dialled = links.map { $0.dialIfDue(now: now, seeds: &turns) }
             for link in links { link.close() }
             finish(dialled)
         }

@@ -50,15 +50,22 @@ final class Connections {
     func dialUnconnected(except others: [MemberID], now: MonotonicInstant) {
         guard now >= nextSweep else { return }
         nextSweep = now + BackoffFactor(amongMembers: links.count).stretch(Self.sweepPeriod)
-        let unconnected = links.compactMap { inbound[$0]?.servesBothWays == true || others.contains($0) ? nil : $1 }
-        let waiting = unconnected.compactMap { link in link.dueAt.map { (at: $0, link: link) } }
+        let unconnected: [PeerLink] = links.compactMap { member, link in
+            let isServedByInbound = inbound[member]?.servesBothWays == true
+            return isServedByInbound || others.contains(member) ? nil : link
+        }
+        let waiting = unconnected.compactMap { link in link.dueAt.map { (dueAt: $0, link: link) } }
+        let longestWaitingFirst: [PeerLink] = waiting.sorted { $0.dueAt < $1.dueAt }.map(\.link)
         let room = Self.dialsAtOnceMax - unconnected.count(where: \.isDialing)
-        dial(waiting.sorted { $0.at < $1.at }.map(\.link), atMost: room, now: now)
+        dial(longestWaitingFirst, atMost: room, now: now)
     }
 
     private func dial(_ links: [PeerLink], atMost count: Int, now: MonotonicInstant) {
-        var left = count
-        for link in links where left > 0 && link.tick(now: now, hints: &seeds) { left -= 1 }
+        var started = 0
+        for link in links {
+            guard started < count else { return }
+            if link.dialIfDue(now: now, seeds: &seeds) { started += 1 }
+        }
     }
 
     func closeLinks() {
@@ -99,7 +106,11 @@ final class Connections {
     }
 
     /// Returns true once after frames were queued. The caller must then schedule a `flush`.
-    func claimFlush() -> Bool { !unflushed.isEmpty && !exchange(&isFlushDue, with: true) }
+    func claimFlush() -> Bool {
+        guard !unflushed.isEmpty, !isFlushDue else { return false }
+        isFlushDue = true
+        return true
+    }
 
     /// Flushes connections in the order in which frames were queued, so voters come before learners.
     func flush() {

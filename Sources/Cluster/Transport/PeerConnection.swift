@@ -27,7 +27,9 @@ final class PeerConnection {
 
     /// Four seconds at five checks per second. This is less than the report delay that would put the cluster's time in
     /// doubt.
-    private static let quietLooksMax = 20
+    private static let quietChecksMax = 20
+    /// A larger send buffer is freed after a flush, instead of being reused.
+    private static let reusedBufferBytesMax = 1 << 20
 
     let member: MemberID
     private let transport: any Transport
@@ -37,8 +39,10 @@ final class PeerConnection {
     private let owner: Owner
     private var incoming = FrameAssembler()
     private var outgoing: [UInt8] = []
-    private var isHeard = false
-    private var quietLooks = 0
+    private var hasAcceptedHello = false
+    /// How often `looksDead` has been called since the last bytes arrived.
+    private var quietChecks = 0
+    /// True once this member has queued its own hello.
     private var hasGreeted = false
     /// True if the last enqueued frame is the only one in the queue. The caller must then register this connection for
     /// a flush.
@@ -47,8 +51,7 @@ final class PeerConnection {
     /// - Parameter isDialled: True if this member opened the connection.
     init(
         _ transport: any Transport, with member: MemberID, speaking peerProtocol: PeerProtocol, isDialled: Bool,
-        clusterID: String,
-        owner: Owner
+        clusterID: String, owner: Owner
     ) {
         self.transport = transport
         self.member = member
@@ -61,7 +64,7 @@ final class PeerConnection {
     }
 
     /// Whether this connection can replace one in the opposite direction.
-    var servesBothWays: Bool { isHeard && peerProtocol == .bothWays }
+    var servesBothWays: Bool { hasAcceptedHello && peerProtocol == .bothWays }
 
     /// The protocol of this connection, or nil while this member cannot send on it.
     var sendingProtocol: PeerProtocol? { hasGreeted ? peerProtocol : nil }
@@ -74,7 +77,9 @@ final class PeerConnection {
     }
 
     private func greet() {
-        guard isDialled || peerProtocol == .bothWays, !hasGreeted else { return }
+        // On a one-way connection, only the side that dialed sends a hello and other frames.
+        let maySend = isDialled || peerProtocol == .bothWays
+        guard maySend, !hasGreeted else { return }
         hasGreeted = true
         for frame in owner.greeting() { frame.encode(into: &outgoing) }
     }
@@ -84,12 +89,12 @@ final class PeerConnection {
     /// Call this five times per second. It counts calls instead of elapsed time, because a member that was stalled has
     /// not yet read the data that arrived in the meantime.
     func looksDead() -> Bool {
-        quietLooks += 1
-        return quietLooks > Self.quietLooksMax
+        quietChecks += 1
+        return quietChecks > Self.quietChecksMax
     }
 
     private func received(_ bytes: borrowing Span<UInt8>) {
-        quietLooks = 0
+        quietChecks = 0
         incoming.append(bytes)
         do throws(PeerFrameError) {
             while transport.isOpen, let frame = try incoming.next() { received(frame) }
@@ -105,21 +110,20 @@ final class PeerConnection {
         case .fenced(let reason) where hasGreeted: owner.onFenced(reason)
         case .hello(let hello): received(hello)
         default:
-            guard isHeard else { return refuse("the first frame was not a hello") }
+            guard hasAcceptedHello else { return refuse("the first frame was not a hello") }
             owner.onFrame(frame)
         }
     }
 
     private func received(_ hello: PeerHello) {
-        guard !isDialled || peerProtocol == .bothWays else {
-            return refuse("this side of the connection accepts only a close reason")
-        }
-        guard !isHeard else { return refuse("received a second hello") }
+        let mayReceive = !isDialled || peerProtocol == .bothWays
+        guard mayReceive else { return refuse("this side of the connection accepts only a close reason") }
+        guard !hasAcceptedHello else { return refuse("received a second hello") }
         guard hello.clusterID == clusterID else { return refuse("the peer belongs to a different cluster") }
         guard hello.member == member else { return refuse("the member in the hello does not match the peer's key") }
         switch owner.objection(hello) {
         case nil:
-            isHeard = true
+            hasAcceptedHello = true
             greet()
             flush()
             owner.onHello()
@@ -150,7 +154,7 @@ final class PeerConnection {
     func flush() {
         guard !outgoing.isEmpty else { return }
         transport.write(outgoing)
-        outgoing.removeAll(keepingCapacity: outgoing.count <= 1 << 20)
+        outgoing.removeAll(keepingCapacity: outgoing.count <= Self.reusedBufferBytesMax)
     }
 
     static func sayGoodbye(_ reason: String, over transport: any Transport) {

@@ -13,8 +13,11 @@ final class PeerKeyFilter: Sendable {
     func admits(_ key: [UInt8], _ shared: SharedMemberState) -> Bool {
         if introducedKeys.withLock({ $0.contains(key) }) { return true }
         let state = shared.view.state
-        let own = shared.identity.id
-        if !state.hasOrHad(member: own), shared.bootstrapPeers.contains(where: { $0.publicKey == key }) { return true }
-        return state.member(publicKey: key).map { $0.id != own } ?? (state.removedMember(publicKey: key) != nil)
+        let ownID = shared.identity.id
+        // Until a joining member has applied its own join, it also relies on the peers from the join response.
+        let isJoining = !state.hasOrHad(member: ownID)
+        if isJoining, shared.bootstrapPeers.contains(where: { $0.publicKey == key }) { return true }
+        if let member = state.member(publicKey: key) { return member.id != ownID }
+        return state.removedMember(publicKey: key) != nil
     }
 }

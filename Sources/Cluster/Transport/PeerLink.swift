@@ -1,11 +1,13 @@
 import EventLoop
 import Raft
 
-/// This member's own way to one other member. Dials again for as long as the other is a member. Confined to the cluster loop.
+/// The outbound connection to one other member. It dials again after every failure, for as long as the peer is a member.
+/// Confined to the cluster loop.
 ///
-/// Nothing is kept for a peer that cannot be reached: the log repeats what matters.
+/// No frames are queued for an unreachable peer, because Raft sends again what the peer lacks.
 final class PeerLink {
     private enum State {
+        /// The link may dial from this time on.
         case waiting(until: MonotonicInstant)
         case dialing
         case ready(PeerConnection, since: MonotonicInstant)
@@ -14,27 +16,33 @@ final class PeerLink {
 
     static let firstRetryDelay: Duration = .milliseconds(50)
     static let retryDelayMax: Duration = .seconds(1)
-    /// Reports come five times a second.
+    /// Keeps the doubled retry delay from overflowing.
+    private static let retryDoublingsMax = 8
+    /// How long a peer may send no report. Reports normally arrive five times per second.
     static let silenceMax: Duration = .seconds(3)
-    /// A member that was held up itself finds all silent, until it has read what came meanwhile.
-    static let silentLooksMax = 1
+    /// The number of checks that tolerate a silent peer. After this member was stalled, every peer looks silent until
+    /// the data that arrived in the meantime has been read.
+    static let silentChecksMax = 1
+    private static let immediately = MonotonicInstant(nanoseconds: 0)
 
     private(set) var peer: Peer
-    private var places: PeerAddresses
-    private var dial: PeerDialer
+    private var addresses: PeerAddresses
+    private var dialer: PeerDialer
     private let connect: (any Transport, PeerProtocol, @escaping (String) -> Void) -> PeerConnection
     private let onChange: () -> Void
     private let onProblem: (String) -> Void
-    private var state = State.waiting(until: MonotonicInstant(nanoseconds: 0)) {
+    private var state = State.waiting(until: PeerLink.immediately) {
         didSet { onChange() }
     }
+    /// The number of consecutive failures, which determines the retry delay.
     private var failures = 0
-    private var silentLooks = 0
+    private var silentChecks = 0
+    /// The peer's last reason for closing the connection. The same reason is not reported twice in a row.
     private var lastDismissal: String?
 
     /// - Parameters:
-    ///   - hints: where any member may be, besides what is known of this one.
-    ///   - connect: makes the connection of a transport that was dialled; the closure that it gets is for the connection's end.
+    ///   - hints: The seed addresses, at which any member may be listening.
+    ///   - connect: Creates a connection over a dialed transport. The connection must call the closure when it ends.
     ///   - onChange: The link calls this whenever `connection` may have changed.
     init(
         to peer: Peer, hints: [String], dial: PeerDialer,
@@ -42,41 +50,41 @@ final class PeerLink {
         onChange: @escaping () -> Void, onProblem: @escaping (String) -> Void
     ) {
         self.peer = peer
-        places = PeerAddresses(peer.addresses, hints: hints)
-        self.dial = dial
+        addresses = PeerAddresses(peer.addresses, hints: hints)
+        dialer = dial
         self.connect = connect
         self.onChange = onChange
         self.onProblem = onProblem
     }
 
-    /// The same member at other addresses. A connection that works stays.
+    /// Updates the addresses of the same member. A working connection is kept.
     func moved(to peer: Peer) {
         self.peer = peer
-        places.moved(to: peer.addresses)
+        addresses.moved(to: peer.addresses)
         failures = 0
     }
 
-    /// Somebody says that it is, or may be, at these addresses too.
+    /// Adds addresses at which the peer may be listening. If any is new, a waiting link becomes due immediately.
     ///
-    /// - Returns: whether any of them is news.
-    @discardableResult func mayBe(at addresses: [String]) -> Bool {
-        guard places.add(addresses) else { return false }
+    /// - Returns: True if any of them is new.
+    @discardableResult func add(_ candidates: [String]) -> Bool {
+        guard addresses.add(candidates) else { return false }
         failures = 0
-        if case .waiting = state { state = .waiting(until: MonotonicInstant(nanoseconds: 0)) }
+        if case .waiting = state { state = .waiting(until: Self.immediately) }
         return true
     }
 
-    /// With a handshake, and with the silence of a connection that is new.
+    /// Extends the time allowed for a handshake, and for the silence of a new connection.
     var backoff: BackoffFactor {
-        get { dial.backoff }
-        set { dial.backoff = newValue }
+        get { dialer.backoff }
+        set { dialer.backoff = newValue }
     }
 
     var isReady: Bool { connection != nil }
 
     var isDialing: Bool { if case .dialing = state { true } else { false } }
 
-    /// From when on it would dial; nil unless it waits for that.
+    /// The earliest time of the next dial, or nil unless the link is waiting.
     var dueAt: MonotonicInstant? { if case .waiting(let until) = state { until } else { nil } }
 
     /// Nil while the peer cannot be reached.
@@ -84,91 +92,107 @@ final class PeerLink {
         if case .ready(let connection, _) = state { connection } else { nil }
     }
 
-    /// True when it has just begun to dial.
-    func tick(now: MonotonicInstant, hints: inout SeedDialLimiter) -> Bool {
+    /// Returns true if it has started a dial.
+    func dialIfDue(now: MonotonicInstant, seeds: inout SeedDialLimiter) -> Bool {
         guard case .waiting(let until) = state, until <= now else { return false }
         state = .dialing
-        guard let address = places.next() else {
-            lost("the member has no address")
+        guard let address = addresses.next() else {
+            scheduleRetry(because: "the member has no address")
             return false
         }
-        guard !places.isOnlyHint(address) || hints.take(address, now: now) else {
+        // All links share the seed addresses, so they take turns dialing them.
+        if addresses.isOnlyHint(address), !seeds.take(address, now: now) {
             state = .waiting(until: now)
             return false
         }
-        dial.dial(address, attempt: places.rounds, publicKey: peer.publicKey) { [weak self] result in
-            guard let self, case .dialing = self.state else {
-                if case .success(let dialled) = result { dialled.transport.close() }
+        dialer.dial(address, attempt: addresses.rounds, publicKey: peer.publicKey) { [weak self] result in
+            guard let self, isDialing else {
+                // The link was closed during the dial.
+                if case .success(let dialed) = result { dialed.transport.close() }
                 return
             }
             switch result {
-            case .success(let dialled):
-                let connection = connect(dialled.transport, dialled.peerProtocol) { [weak self] in self?.lost($0) }
-                state = .ready(connection, since: .now())
-                connection.start()
-            case .failure(let error): lost("\(address): \(error)")
+            case .success(let dialed): startConnection(over: dialed.transport, speaking: dialed.peerProtocol)
+            case .failure(let error): scheduleRetry(because: "\(address): \(error)")
             }
         }
         return true
     }
 
-    /// The peer closes the connection, for this reason.
+    private func startConnection(over transport: any Transport, speaking peerProtocol: PeerProtocol) {
+        let connection = connect(transport, peerProtocol) { [weak self] reason in self?.scheduleRetry(because: reason) }
+        state = .ready(connection, since: .now())
+        connection.start()
+    }
+
+    /// Call this when the peer announces that it closes the connection.
     func dismissed(_ reason: String) {
         guard reason != lastDismissal else { return }
         lastDismissal = reason
         onProblem("the member closed the connection: \(reason)")
     }
 
-    private func lost(_ reason: String) {
+    /// The delay doubles with each consecutive failure. Only the first failure is reported.
+    private func scheduleRetry(because reason: String) {
         switch state {
         case .closed: return
-        // Only a connection that lasted shows that the peer wants us; otherwise the delays go on growing.
+        // Only a connection that lasted shows that the peer accepts this member. Otherwise the delay keeps growing.
         case .ready(_, let since) where .now() - since >= Self.retryDelayMax:
             failures = 0
-            places.startOver()
+            addresses.startOver()
             lastDismissal = nil
         case .ready, .dialing, .waiting: break
         }
-        let delay = min(Self.firstRetryDelay * (1 << min(failures, 8)), Self.retryDelayMax)
+        let doublings = min(failures, Self.retryDoublingsMax)
+        let delay = min(Self.firstRetryDelay * (1 << doublings), Self.retryDelayMax)
         if failures == 0 { onProblem(reason) }
         failures += 1
         state = .waiting(until: .now() + delay)
     }
 
     func close() {
-        let former = state
+        let previous = state
         state = .closed
-        if case .ready(let connection, _) = former { connection.close() }
+        if case .ready(let connection, _) = previous { connection.close() }
     }
 
-    /// Dials anew when nothing has been heard from the peer for a while: a connection cut by the
-    /// network looks open from here, and after the cut TCP may wait a minute before it tries again.
+    /// Closes the connection and dials again if the peer has been silent for too long. A partitioned connection still
+    /// looks open, and after the partition heals, TCP may wait a minute before it retransmits.
     ///
-    /// - Parameter lastHeard: when the peer's last report came, over whichever connection.
+    /// - Parameter lastHeard: When the peer's last report arrived, over any connection.
     func resetIfSilent(lastHeard: MonotonicInstant?, now: MonotonicInstant) {
-        guard case .ready(let connection, let since) = state, now - (lastHeard ?? since) >= Self.silenceMax,
-            now - since >= backoff.stretch(Self.silenceMax)
+        guard case .ready(let connection, let since) = state,
+            isSilent(connectedAt: since, lastHeard: lastHeard, now: now)
         else {
-            silentLooks = 0
+            silentChecks = 0
             return
         }
-        silentLooks += 1
-        guard silentLooks > Self.silentLooksMax else { return }
-        lost("no response for \(Self.silenceMax)")
+        silentChecks += 1
+        guard silentChecks > Self.silentChecksMax else { return }
+        scheduleRetry(because: "no response for \(Self.silenceMax)")
         connection.close()
     }
 
-    /// The peer has dialled this member anew, so it was started again, moved, or heard nothing. A connection from before may be
-    /// dead without a sign, and the peer's reports, which come another way now, would hide that.
+    private func isSilent(connectedAt: MonotonicInstant, lastHeard: MonotonicInstant?, now: MonotonicInstant) -> Bool {
+        let silence: Duration = now - (lastHeard ?? connectedAt)
+        let connectionAge: Duration = now - connectedAt
+        return silence >= Self.silenceMax && connectionAge >= backoff.stretch(Self.silenceMax)
+    }
+
+    /// Call this when the peer has dialed this member again, which means that it restarted, moved or received nothing.
+    ///
+    /// An older outbound connection may then be dead without any sign of it. The peer's reports would hide that, because
+    /// they now arrive over its new connection.
     func renew(now: MonotonicInstant) {
         // A restarted voter is not ready until this member has connected to it (`InboundWait`).
-        if case .waiting = state {
-            state = .waiting(until: now)
-            places.startOver()
-        }
+        if case .waiting = state { makeDue(at: now) }
         guard case .ready(let connection, let since) = state, now - since >= Self.silenceMax else { return }
-        state = .waiting(until: now)
-        places.startOver()
+        makeDue(at: now)
         connection.close()
+    }
+
+    private func makeDue(at now: MonotonicInstant) {
+        state = .waiting(until: now)
+        addresses.startOver()
     }
 }

@@ -56,10 +56,10 @@ final class PeerTransport {
         return hasNewPeers
     }
 
-    func add(_ addresses: [String], of peer: MemberID) { connections.links[peer]?.mayBe(at: addresses) }
+    func add(_ addresses: [String], of peer: MemberID) { connections.links[peer]?.add(addresses) }
 
     func tryAddress(_ address: String, of peer: Peer) {
-        guard connections.links[peer.id]?.mayBe(at: [address]) == true else { return }
+        guard let link = connections.links[peer.id], link.add([address]) else { return }
         shared.logger.info(
             "trying to reach a member at an address where its key was seen",
             metadata: ["member": "\(peer.name)", "address": "\(address)"])
@@ -70,8 +70,9 @@ final class PeerTransport {
     /// See `Effect.dial`.
     func dial(preferred: [MemberID]?) {
         let now = MonotonicInstant.now()
-        connections.dial(preferred ?? Array(connections.links.keys), now: now)
-        if let preferred { connections.dialUnconnected(except: preferred, now: now) }
+        guard let preferred else { return connections.dial(Array(connections.links.keys), now: now) }
+        connections.dial(preferred, now: now)
+        connections.dialUnconnected(except: preferred, now: now)
     }
 
     private func makeLink(to peer: Peer) -> PeerLink {
@@ -153,20 +154,22 @@ final class PeerTransport {
             objection: { [weak self] hello in
                 self?.query { $0.objection(to: hello, fromVerifier: isVerifier, at: $1) } ?? nil
             },
-            onHello: { [weak self] in
-                if !isDialed {
-                    self?.connections.links[peer]?.renew(now: .now())
-                    self?.driver?.assumeIsolated { $0.acceptedConnection(from: peer) }
-                }
-                self?.reportConnection(to: peer)
-                self?.handle(.peerGreeted(peer))
-            },
+            onHello: { [weak self] in self?.acceptedHello(from: peer, isDialed: isDialed) },
             onFrame: { [weak self] frame in self?.handle(.received(frame, from: peer, asVerifier: isVerifier)) },
             onGoodbye: { [weak self] reason in self?.connections.links[peer]?.dismissed(reason) },
             onFenced: { [weak self] reason in self?.handle(.fenced(reason, byVerifier: isVerifier)) }, onEnd: onEnd)
         return PeerConnection(
             transport, with: peer, speaking: peerProtocol, isDialled: isDialed, clusterID: shared.identity.clusterID,
             owner: owner)
+    }
+
+    private func acceptedHello(from peer: MemberID, isDialed: Bool) {
+        if !isDialed {
+            connections.links[peer]?.renew(now: .now())
+            driver?.assumeIsolated { $0.acceptedConnection(from: peer) }
+        }
+        reportConnection(to: peer)
+        handle(.peerGreeted(peer))
     }
 
     // MARK: - Closing

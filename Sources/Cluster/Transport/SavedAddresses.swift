@@ -22,20 +22,25 @@ struct SavedAddresses: Sendable {
         }
     }
 
+    /// Sets the peers' addresses. Only host names are tracked, because an IP address needs no lookup.
     mutating func follow(_ addresses: [String]) {
-        hosts = Set(addresses.compactMap { try? HostPort(parsing: $0) }.filter { SocketAddress($0) == nil }.map(\.host))
+        let parsed: [HostPort] = addresses.compactMap { try? HostPort(parsing: $0) }
+        let named: [HostPort] = parsed.filter { SocketAddress($0) == nil }
+        hosts = Set(named.map(\.host))
     }
 
     /// Takes the resolver's current addresses, and returns true if they must be written.
     mutating func update() -> Bool {
         var current: [String: Set<String>] = [:]
         for host in hosts { current[host] = EventLoop.lastAddresses(of: host).map(Set.init) }
-        return exchange(&saved, with: current) != current
+        let hasChanged = current != saved
+        saved = current
+        return hasChanged
     }
 
     func write() throws(FileError) {
-        let entries: [JSONObject.Member] = saved.map {
-            .init(name: $0.key, value: .array($0.value.sorted().map(JSON.string)))
+        let entries: [JSONObject.Member] = saved.map { host, addresses in
+            JSONObject.Member(name: host, value: .array(addresses.sorted().map(JSON.string)))
         }
         try PrivateFile.store(JSON.object(JSONObject(uniqueMembers: entries)).encoded(), at: path, replacing: true)
     }
