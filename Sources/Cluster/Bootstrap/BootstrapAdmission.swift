@@ -40,9 +40,11 @@ package final class BootstrapAdmission: Sendable {
         let members = await member.status().members
         guard let old = members.first(where: { $0.name == name }) else { return nil }
         guard replacements.withLock({ $0.mayReplace(old, among: members, now: .now()) }) else {
-            return old.state == .online
-                ? "a member named \(name) is still reachable; stop it, or give this member another --name"
-                : "a member named \(name) exists; it is replaced after \(ReplacementWatch.unreachableMin.components.seconds) seconds without contact"
+            if old.state == .online {
+                return "a member named \(name) is still reachable; stop it, or give this member another --name"
+            }
+            let seconds: Int64 = ReplacementWatch.unreachableMin.components.seconds
+            return "a member named \(name) exists; it is replaced after \(seconds) seconds without contact"
         }
         logger.notice(
             "removing an unreachable member, because a new member with its name is joining",

@@ -46,7 +46,8 @@ package struct BootstrapClient: Sendable {
 
     /// Requests a join token from each member in turn. The token lists only the member that issued it, which is reachable.
     package func joinToken(for name: String, from members: [String]) async throws(Failure) -> JoinToken {
-        var refusal: String?
+        // A member's own reason is more useful than the connection failures, so it takes precedence.
+        var firstRefusal: String?
         var failures: [String] = []
         for address in members {
             do throws(Failure) {
@@ -55,14 +56,14 @@ package struct BootstrapClient: Sendable {
                     return JoinToken(
                         serverName: token.serverName, fingerprint: token.fingerprint, addresses: [address],
                         secret: token.secret, expiresAt: token.expiresAt)
-                case .notAdmitted(let reason): refusal = refusal ?? reason
+                case .notAdmitted(let reason): firstRefusal = firstRefusal ?? reason
                 case .empty, .member: failures.append("\(address): it returned no join token")
                 }
             } catch {
                 failures.append("\(address): \(error.reason)")
             }
         }
-        throw Failure(reason: refusal ?? "cannot get a join token: \(failures.joined(separator: "; "))")
+        throw Failure(reason: firstRefusal ?? "cannot get a join token: \(failures.joined(separator: "; "))")
     }
 
     private func state(of address: String) async -> BootstrapPlan.PeerState {
@@ -102,6 +103,7 @@ package struct BootstrapClient: Sendable {
         return try content(of: response)
     }
 
+    /// Returns the content only if the peer has proved that it knows the cluster secret.
     private func content(of response: ClientResponse) throws(Failure) -> BootstrapResponse.Content {
         switch response.status {
         case .ok: break

@@ -24,11 +24,11 @@ package struct BootstrapRequest: Equatable, Sendable {
         var reader = try JSONObjectReader(json)
         proof = try reader.base64URL("proof", maxBytes: Self.proofBytesMax)
         joiningName = try reader.optionalString("server_name")
-        guard joiningName.map(MemberName.isValid) ?? true else {
+        if let joiningName, !MemberName.isValid(joiningName) {
             throw reader.error("server_name", "must be a valid member name")
         }
         address = try reader.optionalString("address", max: MemberAddress.lengthMax)
-        guard address.map(MemberAddress.isValid) ?? true else { throw reader.error("address", "must be HOST:PORT") }
+        if let address, !MemberAddress.isValid(address) { throw reader.error("address", "must be HOST:PORT") }
         try reader.finish(unknown: .ignore)
     }
 
@@ -43,8 +43,11 @@ package struct BootstrapRequest: Equatable, Sendable {
 /// The response to a `BootstrapRequest` with a valid proof. The TLS connection that `proof` is bound to authenticates the rest.
 package struct BootstrapResponse: Equatable, Sendable {
     package enum Content: Equatable, Sendable {
+        /// The peer has an empty data directory too.
         case empty(BootstrapPlan.Candidate)
+        /// The peer is a member of the cluster with this ID.
         case member(cluster: String)
+        /// The peer has created a join token for the requested name.
         case admitted(JoinToken)
         case notAdmitted(reason: String)
     }

@@ -37,10 +37,17 @@ package struct BootstrapPlan: Sendable {
         case wait(BootstrapWait)
     }
 
+    /// A listed peer that has proved that it is empty.
+    private struct EmptyPeer {
+        /// The address in the peer list at which it responded.
+        let address: String
+        let candidate: Candidate
+    }
+
     private let own: Candidate
     /// By address. A listed peer without an entry is missing.
     private let states: [String: PeerState]
-    /// The round before.
+    /// The states in the previous round.
     private let previous: [String: PeerState]
 
     package init(own: Candidate, states: [String: PeerState], previous: [String: PeerState]) {
@@ -52,26 +59,34 @@ package struct BootstrapPlan: Sendable {
     package var step: Step {
         var clusters: [String: [String]] = [:]
         var missing: [String] = []
-        var empty: [(address: String, peer: Candidate)] = []
+        var empty: [EmptyPeer] = []
         for address in own.peers {
             switch states[address] {
             case .member(let cluster): clusters[cluster, default: []].append(address)
-            case .empty(let peer): empty.append((address, peer))
+            case .empty(let candidate): empty.append(EmptyPeer(address: address, candidate: candidate))
             case .missing, nil: missing.append(address)
             }
         }
         if clusters.count > 1 { return .wait(.differentClusters(clusters)) }
         if let members = clusters.values.first { return .join(through: members) }
         guard missing.isEmpty, let first = empty.first else { return .wait(.missingPeers(missing)) }
-        let differing = empty.filter { $0.peer.peers != own.peers }.map(\.address)
-        guard differing.isEmpty else { return .wait(.differentPeerLists(differing)) }
+        return step(amongEmpty: empty, first: first)
+    }
+
+    /// Decides the step when every listed peer has responded and is empty.
+    private func step(amongEmpty peers: [EmptyPeer], first: EmptyPeer) -> Step {
+        let differing = peers.filter { $0.candidate.peers != own.peers }
+        guard differing.isEmpty else { return .wait(.differentPeerLists(differing.map(\.address))) }
+
         // An alias or a load balancer may lead to any member. It could hide one that has data, or make two members first.
-        let aliases = empty.filter { address, peer in
-            let needsOwnAddress = address == first.address || empty.count { $0.peer.instance == peer.instance } > 1
-            return needsOwnAddress && !peer.addresses.contains(address)
+        let aliases = peers.filter { peer in
+            let respondsAtSeveralAddresses = peers.count { $0.candidate.instance == peer.candidate.instance } > 1
+            let mustAdvertiseAddress = peer.address == first.address || respondsAtSeveralAddresses
+            return mustAdvertiseAddress && !peer.candidate.addresses.contains(peer.address)
         }
         guard aliases.isEmpty else { return .wait(.notAdvertised(aliases.map(\.address))) }
-        guard first.peer.instance == own.instance else { return .wait(.firstPeer(first.address)) }
+
+        guard first.candidate.instance == own.instance else { return .wait(.firstPeer(first.address)) }
         return states == previous ? .create : .confirm
     }
 }

@@ -17,9 +17,7 @@ package enum BootstrapWait: Equatable, Sendable, CustomStringConvertible {
             "a new cluster is created only when every listed peer responds; missing: \(Self.list(addresses))"
         case .firstPeer(let address): "\(address) is first in the sorted peer list and will create the cluster"
         case .differentClusters(let clusters):
-            "the listed peers belong to different clusters: "
-                + clusters.sorted { $0.key < $1.key }.map { "\($0.key) (\(Self.list($0.value)))" }.joined(
-                    separator: " and ")
+            "the listed peers belong to different clusters: \(Self.list(clusters))"
                 + "; stop the members of the wrong cluster, or correct --peer"
         case .differentPeerLists(let addresses):
             "the peer list differs on \(Self.list(addresses)); give every member the same --peer options"
@@ -34,4 +32,9 @@ package enum BootstrapWait: Equatable, Sendable, CustomStringConvertible {
     }
 
     private static func list(_ addresses: [String]) -> String { addresses.joined(separator: ", ") }
+
+    private static func list(_ clusters: [String: [String]]) -> String {
+        let sorted = clusters.sorted { $0.key < $1.key }
+        return sorted.map { id, addresses in "\(id) (\(list(addresses)))" }.joined(separator: " and ")
+    }
 }

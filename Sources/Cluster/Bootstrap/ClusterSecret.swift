@@ -35,10 +35,10 @@ package struct ClusterSecret: Sendable {
         let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
         let content = file.dropFirst(file.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
         var secrets: [SecretBytes] = []
-        for (index, line) in content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated()
-        {
+        let lines = content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        for (index, line) in lines.enumerated() {
             var secret = line.drop(while: Self.isWhitespace)
-            while secret.last.map(Self.isWhitespace) == true { secret.removeLast() }
+            while let last = secret.last, Self.isWhitespace(last) { secret.removeLast() }
             if secret.isEmpty { continue }
             guard secret.count >= Self.bytesMin else { throw .tooShort(line: index + 1) }
             secrets.append(SecretBytes(Array(secret)))

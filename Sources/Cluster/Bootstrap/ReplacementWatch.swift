@@ -9,16 +9,20 @@ struct ReplacementWatch {
     /// time without contact is not enough. Has at most one entry per member of the cluster.
     private var firstRequests: [MemberID: MonotonicInstant] = [:]
 
+    /// Returns true once the old member has been unreachable for `unreachableMin` since the first request to replace it.
+    ///
     /// - Parameter members: the current status of all members.
     mutating func mayReplace(_ old: MemberStatus, among members: [MemberStatus], now: MonotonicInstant) -> Bool {
         firstRequests = firstRequests.filter { request in members.contains { $0.id == request.key } }
-        if old.state == .online || members.contains(where: { $0.hears?.contains(old.name) == true }) {
+        let isReachedByOthers = members.contains { $0.hears?.contains(old.name) == true }
+        if old.state == .online || isReachedByOthers {
             firstRequests[old.id] = nil
             return false
         }
-        let since = firstRequests[old.id] ?? now
-        firstRequests[old.id] = since
-        let withoutContact = old.lastContactMilliseconds.map { Duration.milliseconds($0) } ?? Self.unreachableMin
-        return min(now - since, withoutContact) >= Self.unreachableMin
+        let firstRequestAt = firstRequests[old.id] ?? now
+        firstRequests[old.id] = firstRequestAt
+        guard now - firstRequestAt >= Self.unreachableMin else { return false }
+        guard let lastContact = old.lastContactMilliseconds else { return true }
+        return .milliseconds(lastContact) >= Self.unreachableMin
     }
 }
