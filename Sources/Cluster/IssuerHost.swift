@@ -6,6 +6,8 @@ package enum IssuerHost {
     package static func of(_ issuer: String) -> String? {
         guard issuer.hasPrefix("https://") else { return nil }
         let authority = String(issuer.dropFirst("https://".count).prefix { $0 != "/" })
-        return ((try? HostPort(parsing: authority)) ?? (try? HostPort(parsing: authority + ":443")))?.host.lowercased()
+        // The parser requires a port, which a URL may omit.
+        let address: HostPort? = (try? HostPort(parsing: authority)) ?? (try? HostPort(parsing: authority + ":443"))
+        return address?.host.lowercased()
     }
 }

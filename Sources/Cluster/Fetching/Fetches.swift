@@ -46,15 +46,16 @@ struct Fetches: Sendable {
         }
     }
 
+    /// Logs a request for the issuer's keys, and waits until the result of the fetch is applied or the issuer is removed.
     private func refreshKeys(of name: String) async throws(ProposeError) {
         let deadline = MonotonicInstant.now() + Self.keyRefreshTimeout
         let request = try await driver.propose(
             AskForIssuerKeys(of: name), by: .system, requestID: .random(), timeout: Member.defaultTimeout)
         while true {
             let view = shared.view
-            guard let answered = view.state.issuers[name]?.fetch.answered, request.result.index > answered else {
-                return
-            }
+            guard let issuer = view.state.issuers[name] else { return }
+            let isAnswered = issuer.fetch.answered >= request.result.index
+            if isAnswered { return }
             let now = MonotonicInstant.now()
             guard now < deadline else { throw .notApplied(waitedFor: view.index.next, applied: view.index) }
             _ = try await driver.waitUntilApplied(view.index.next, timeout: deadline - now)

@@ -37,9 +37,9 @@ extension IssuerFetchError: CustomStringConvertible {
 
     private static let nameLengthMax = 200
 
+    /// Shortens a name from a remote document, and keeps only printable ASCII characters other than the space.
     private static func visible(_ name: String) -> String {
-        String(
-            String.UnicodeScalarView(
-                name.unicodeScalars.filter { $0.value > 0x20 && $0.value < 0x7F }.prefix(nameLengthMax)))
+        let printable = name.unicodeScalars.filter { $0.value > 0x20 && $0.value < 0x7F }
+        return String(String.UnicodeScalarView(printable.prefix(nameLengthMax)))
     }
 }

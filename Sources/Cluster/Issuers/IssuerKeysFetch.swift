@@ -37,29 +37,44 @@ package struct IssuerKeysFetch: Sendable {
     package func run(at now: @escaping @Sendable () -> Int64) async throws(IssuerFetchError) -> IssuerKeyList {
         guard let loop = OutboundPool.shared.reserve() else { throw .noThread }
         defer { OutboundPool.shared.release() }
-        let anchors: TrustAnchors
-        do throws(CryptoError) {
-            anchors =
-                if let authorities { try TrustAnchors(anchors: try Self.certificates(authorities)) } else {
-                    try .ofSystem()
-                }
-        } catch {
-            throw .unusableAuthorities(error)
-        }
+        let anchors: TrustAnchors = try trustAnchors()
         let client = WebClient(
             loop: loop, anchors: anchors, proxies: .ofProcess, bodyBytesMax: Self.bodyBytesMax, now: now)
-        let url = if let keysURL { try Self.url(keysURL, "keys_url") } else { try await discover(by: client) }
+        let url: WebURL
+        if let keysURL {
+            url = try Self.url(keysURL, "keys_url")
+        } else {
+            url = try await discoverKeysURL(by: client)
+        }
         let bytes = try await Self.get(url, by: client)
-        do throws(PublicKeyFile.Flaw) { return IssuerKeyList(try PublicKeyFile(bytes)) } catch {
+        do throws(PublicKeyFile.Flaw) {
+            return IssuerKeyList(try PublicKeyFile(bytes))
+        } catch {
             throw .keys(url.description, error)
         }
     }
 
-    private func discover(by client: WebClient) async throws(IssuerFetchError) -> WebURL {
-        let location =
-            if let discoveryURL { try Self.url(discoveryURL, "discovery_url") } else { try Self.discovery(of: issuer) }
+    private func trustAnchors() throws(IssuerFetchError) -> TrustAnchors {
+        do throws(CryptoError) {
+            guard let authorities else { return try .ofSystem() }
+            return try TrustAnchors(anchors: try Self.certificates(authorities))
+        } catch {
+            throw .unusableAuthorities(error)
+        }
+    }
+
+    private func discoveryLocation() throws(IssuerFetchError) -> WebURL {
+        guard let discoveryURL else { return try Self.discovery(of: issuer) }
+        return try Self.url(discoveryURL, "discovery_url")
+    }
+
+    /// Fetches the issuer's discovery document, and returns its `jwks_uri`.
+    private func discoverKeysURL(by client: WebClient) async throws(IssuerFetchError) -> WebURL {
+        let location: WebURL = try discoveryLocation()
         let bytes: [UInt8]
-        do throws(WebClientError) { bytes = try await client.getFollowingRedirects(location) } catch {
+        do throws(WebClientError) {
+            bytes = try await client.getFollowingRedirects(location)
+        } catch {
             throw .server(location.description, error)
         }
         guard case .object(let document)? = try? JSON(parsing: bytes) else { throw .noDocument(location.description) }
@@ -83,8 +98,10 @@ package struct IssuerKeysFetch: Sendable {
         do throws(WebURLFlaw) {
             return try WebURL(text)
         } catch {
-            let bare = text.firstRange(of: "://").map { text[$0.upperBound...] } ?? text[...]
-            guard error == .clearText || error == .noScheme, let secure = try? WebURL("https://\(bare)") else {
+            var withoutScheme: Substring = text[...]
+            if let separator = text.firstRange(of: "://") { withoutScheme = text[separator.upperBound...] }
+            let needsHTTPS = error == .clearText || error == .noScheme
+            guard needsHTTPS, let secure = try? WebURL("https://\(withoutScheme)") else {
                 throw .malformedURL(field: "issuer", error)
             }
             return secure
@@ -108,9 +125,7 @@ package struct IssuerKeysFetch: Sendable {
 
 extension IssuerKey {
     package init(_ key: PublicKeyFile.Key) {
-        self.init(
-            keyID: key.keyID, algorithm: key.algorithm,
-            publicKey: key.publicKey.spki)
+        self.init(keyID: key.keyID, algorithm: key.algorithm, publicKey: key.publicKey.spki)
         thumbprints = [key.sha1Thumbprint, key.sha256Thumbprint].compactMap(\.self)
     }
 }
