@@ -1,6 +1,8 @@
 /// A snapshot of `DurationCounts`, or the difference between two snapshots.
 package struct DurationSample: Sendable, Equatable {
+    /// The count in each bucket of `DurationStep`.
     private var steps: [UInt64]
+    /// The sum of all durations.
     package private(set) var microseconds: UInt64
 
     package static let zero = DurationSample(steps: Array(repeating: 0, count: DurationStep.count), microseconds: 0)
@@ -27,10 +29,19 @@ package struct DurationSample: Sendable, Equatable {
 
     /// The cumulative counts of durations below 8, 16, 32 ... microseconds, up to about 8 s.
     package var doublings: [(microseconds: UInt64, count: UInt64)] {
-        (3...23).map { doubling in
-            let end = UInt64(1) << doubling
-            return (end, steps.enumerated().prefix { DurationStep.end($0.offset) <= end }.reduce(0) { $0 + $1.element })
+        (3...23).map { exponent in
+            let limit = UInt64(1) << exponent
+            return (microseconds: limit, count: count(below: limit))
         }
+    }
+
+    private func count(below microseconds: UInt64) -> UInt64 {
+        var total: UInt64 = 0
+        for (step, number) in steps.enumerated() {
+            guard DurationStep.end(step) <= microseconds else { break }
+            total += number
+        }
+        return total
     }
 
     package static func + (first: DurationSample, second: DurationSample) -> DurationSample {

@@ -1,21 +1,22 @@
 package import EventLoop
 import Synchronization
 
-/// The newest moment at which one view was provably current; written by the cluster loop, read by
-/// every request loop.
+/// The latest time at which one view was confirmed to be up to date. The cluster loop writes it, and every request loop
+/// reads it.
 ///
-/// It belongs to its view and ends with it: a proof that comes after the view was replaced is a proof
-/// of the newer one, and must not make a request that still holds the older one look fresh.
+/// Each view has its own point. A confirmation that arrives after the view was replaced applies to the newer view. It
+/// must not make a request that still holds the older view look fresh.
 ///
-/// One atomic word: request loops read it on every verification and must not wait for the cluster loop.
+/// The point is one atomic word, because request loops read it on every verification and must not wait for the cluster
+/// loop.
 package final class FreshnessPoint: Sendable {
-    /// Nanoseconds of the boot-time clock; zero until the first proof.
+    /// Nanoseconds of the boot-time clock, or zero until the first confirmation.
     private let nanoseconds: Atomic<UInt64>
     /// Set in `nanoseconds` while the age is in doubt.
     private static let doubtBit: UInt64 = 1 << 63
 
-    /// - Parameter instant: what the view before this one had proved. A newer view holds all that an
-    ///   older one held, so it is at least as current.
+    /// - Parameter instant: When the previous view was confirmed. A newer view contains everything that an older one
+    ///   did, so it is at least as up to date.
     package init(continuing instant: MonotonicInstant? = nil) {
         nanoseconds = Atomic(instant?.nanoseconds ?? 0)
     }
@@ -26,21 +27,25 @@ package final class FreshnessPoint: Sendable {
 
     package var instant: MonotonicInstant? { reading.instant }
 
+    /// Reads both parts of the point with one load. The instant is nil if the view has no confirmation.
     var reading: (instant: MonotonicInstant?, isAgeInDoubt: Bool) {
         let word: UInt64 = nanoseconds.load(ordering: .acquiring)
-        let value: UInt64 = word & ~Self.doubtBit
-        return (value == 0 ? nil : MonotonicInstant(nanoseconds: value), word != value)
+        let time: UInt64 = word & ~Self.doubtBit
+        let instant: MonotonicInstant? = time == 0 ? nil : MonotonicInstant(nanoseconds: time)
+        return (instant: instant, isAgeInDoubt: word & Self.doubtBit != 0)
     }
 
-    /// Points only move forward: an older proof that arrives late proves nothing new.
+    /// Records a confirmation, and clears the doubt. The point only moves forward, even if an older confirmation
+    /// arrives late.
     package func advance(to instant: MonotonicInstant) {
-        nanoseconds.store(max(self.instant ?? instant, instant).nanoseconds, ordering: .releasing)
+        let latest: MonotonicInstant = max(self.instant ?? instant, instant)
+        nanoseconds.store(latest.nanoseconds, ordering: .releasing)
     }
 
     /// See `Effect.doubtAge`.
     func doubtAge() { nanoseconds.bitwiseOr(Self.doubtBit, ordering: .releasing) }
 
-    /// This member can no longer prove anything (it stopped): it is stale from now on.
+    /// Makes the view count as never confirmed, and therefore stale. See `Effect.withdrawFreshness`.
     package func clear() {
         nanoseconds.store(0, ordering: .releasing)
     }

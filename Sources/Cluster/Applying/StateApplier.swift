@@ -33,9 +33,9 @@ struct StateApplier {
     /// Makes a new state visible. When this returns, every request loop sees it.
     mutating func publish(_ update: StateUpdate) {
         let previous = shared.view
-        var distrusted: Set<String> = []
-        var hasNewCluster = true
-        var hasNewMembers = true
+        let distrusted: Set<String>
+        let hasNewCluster: Bool
+        let hasNewMembers: Bool
         switch update.source {
         case .entries(let changes, let collections):
             hasNewCluster = collections.contains(.cluster)
@@ -44,6 +44,9 @@ struct StateApplier {
             updateKeys(to: update.state, changes: changes, collections: collections)
             distrusted = Set(changes.lazy.compactMap(\.distrustedCertificate))
         case .snapshot:
+            // A snapshot may have changed anything.
+            hasNewCluster = true
+            hasNewMembers = true
             followDataKey(update)
             keys = identity.ring(of: update.state)
             distrusted = update.state.certificatesDistrusted(since: previous.state)
@@ -53,7 +56,8 @@ struct StateApplier {
                 tokens: TokenView(state: update.state, keys: keys), index: update.applied.index,
                 proven: FreshnessPoint(copying: previous.proven), member: identity.id))
         if !distrusted.isEmpty { shared.listeners.distrusted.call(distrusted) }
-        let hasNewCertificate = hasNewMembers && adoptOwnCertificate(in: update.state)
+        var hasNewCertificate = false
+        if hasNewMembers { hasNewCertificate = adoptOwnCertificate(in: update.state) }
         if hasNewCluster || hasNewCertificate { publishServerIdentity() }
     }
 
@@ -108,12 +112,15 @@ struct StateApplier {
 
     /// This machine's OpenSSL may reject a chain that another member has accepted. That must not prevent a start.
     func identityAtStart() throws -> TLSServerIdentity {
-        try (try? serverIdentity()) ?? memberIdentity(in: shared.view.state.cluster)
+        if let preferred = try? serverIdentity() { return preferred }
+        return try memberIdentity(in: shared.view.state.cluster)
     }
 
     /// The member certificate, which peers accept and most clients do not.
     private func memberIdentity(in cluster: ClusterRecord?) throws -> TLSServerIdentity {
-        let context: TLSContext = try (try? serverContext(identity.tls, cluster)) ?? serverContext(identity.tls, nil)
+        // The context without the cluster CA is the last resort. It cannot offer `ClusterIdentityProof`.
+        let contextWithAuthority: TLSContext? = try? serverContext(identity.tls, cluster)
+        let context: TLSContext = try contextWithAuthority ?? serverContext(identity.tls, nil)
         return TLSServerIdentity(context: context, chain: [], own: identity.certificate.fingerprint)
     }
 
@@ -148,9 +155,11 @@ struct StateApplier {
 
     /// Switches to the certificate in this member's record, and returns true if that is a new one.
     private func adoptOwnCertificate(in state: TrustState) -> Bool {
-        guard let record = state.members[identity.id], record.publicKey == identity.key.publicKey.spki,
-            record.certificate != identity.certificate.der, let certificate = try? Certificate(der: record.certificate)
-        else { return false }
+        guard let record = state.members[identity.id], record.publicKey == identity.key.publicKey.spki else {
+            return false
+        }
+        let isNew = record.certificate != identity.certificate.der
+        guard isNew, let certificate = try? Certificate(der: record.certificate) else { return false }
         identity.adopt(certificate)
         return true
     }

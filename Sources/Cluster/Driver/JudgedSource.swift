@@ -1,8 +1,8 @@
 import Synchronization
 
-/// Where the cluster loop learns what the request loops have judged.
+/// Lets the cluster loop read how many tokens the request loops have accepted and rejected.
 final class JudgedSource: Sendable {
-    /// In a struct of its own, as in `HandlerBox`.
+    /// Wraps the closure, because Swift would add a layer to a bare closure at each access (see `HandlerBox`).
     private struct Source: Sendable {
         let totals: @Sendable () -> JudgedTotals
     }
@@ -11,6 +11,6 @@ final class JudgedSource: Sendable {
 
     func set(_ totals: @escaping @Sendable () -> JudgedTotals) { source.withLock { $0 = Source(totals: totals) } }
 
-    /// Nothing is judged where nobody serves.
+    /// The totals are zero until a source is set.
     var totals: JudgedTotals { source.withLock { $0 }?.totals() ?? .zero }
 }
