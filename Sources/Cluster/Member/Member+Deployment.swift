@@ -19,10 +19,12 @@ extension Member {
     /// Returns true if the address is meant to lead to this cluster: it is a member's, a service address or the issuer's.
     package func isAddressOfCluster(_ address: String) -> Bool {
         let state: TrustState = view.state
-        let issuer: String = String((state.cluster?.issuer ?? "").trimmingPrefix("https://").prefix { $0 != "/" })
-        let known: [String] =
-            shared.advertisedAddresses + shared.serviceAddresses + state.joinAddresses + [issuer, issuer + ":443"]
-        return known.contains { $0.lowercased() == address.lowercased() }
+        let issuerURL: String = state.cluster?.issuer ?? ""
+        let issuerAuthority = String(issuerURL.trimmingPrefix("https://").prefix { $0 != "/" })
+        let issuerAddresses: [String] = [issuerAuthority, issuerAuthority + ":443"]
+        let addresses: [String] =
+            shared.advertisedAddresses + shared.serviceAddresses + state.joinAddresses + issuerAddresses
+        return addresses.contains { $0.lowercased() == address.lowercased() }
     }
 
     /// Raises the setting `voters_max` to `count` if it is lower. Retries until that is done or the task is canceled.
@@ -34,9 +36,8 @@ extension Member {
             }
             guard cluster.settings.votersMax < count else { return }
             // The condition keeps this change from lowering a value that another member has raised further.
-            let change = ChangeSettings(
-                SettingsChange([.votersMax: .integer(Int64(count))]),
-                expecting: view.state.supports(.expectedSettings) ? ExpectedSettings(cluster) : nil)
+            let condition: ExpectedSettings? = view.state.supports(.expectedSettings) ? ExpectedSettings(cluster) : nil
+            let change = ChangeSettings(SettingsChange([.votersMax: .integer(Int64(count))]), expecting: condition)
             guard (try? await propose(change, by: .system)) != nil else { continue }
             return logger.notice("raised voters_max, as --voters requests", metadata: ["voters_max": "\(count)"])
         } while (try? await Task.sleep(for: Self.votersRetryDelay)) != nil

@@ -33,14 +33,14 @@ extension Member {
 
     /// Returns nil if the file system does not report its free space, or the blocking job cannot run.
     package func storageSizes() async -> StorageSizes? {
-        let paths = (log: directory.logPath, state: directory.statePath, audit: directory.archivePath)
-        let sizes = try? await loop.runBlocking {
-            FileSizes.free(besides: paths.log).map {
-                StorageSizes(
-                    log: FileSizes.bytes(ofDatabase: paths.log), state: FileSizes.bytes(ofDatabase: paths.state),
-                    audit: FileSizes.bytes(ofDatabase: paths.audit), free: $0)
-            }
+        let logPath: String = directory.logPath
+        let statePath: String = directory.statePath
+        let archivePath: String = directory.archivePath
+        return try? await loop.runBlocking { () -> StorageSizes? in
+            guard let free = FileSizes.free(besides: logPath) else { return nil }
+            return StorageSizes(
+                log: FileSizes.bytes(ofDatabase: logPath), state: FileSizes.bytes(ofDatabase: statePath),
+                audit: FileSizes.bytes(ofDatabase: archivePath), free: free)
         }
-        return sizes.flatMap(\.self)
     }
 }

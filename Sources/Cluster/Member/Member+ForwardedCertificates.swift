@@ -3,8 +3,11 @@ package import Tokens
 package import TrustStore
 
 extension Member {
-    /// The verdict on a client certificate whose TLS handshake a proxy performed. The staleness policy applies as it
-    /// does to tokens. The result must never authenticate a caller of the cluster's own API.
+    /// Verifies a client certificate whose TLS handshake a proxy performed. The staleness policy applies as it does to
+    /// tokens. The result must never authenticate a caller of the cluster's own API.
+    ///
+    /// - Returns: `authority` identifies the trusted CA that issued the certificate. It is nil if the certificate has its
+    ///   own entry in the trust store.
     package func verify(
         certificate: Certificate, in view: MemberView, paths: PathCache
     ) throws(RejectionReason) -> (record: TrustedCertificateRecord, authority: String?, freshness: Freshness) {
@@ -12,16 +15,18 @@ extension Member {
         let hasEntry = view.state.certificateEntry(presented: certificate.fingerprint) != nil
         let record: TrustedCertificateRecord
         do throws(RejectionReason) {
-            record =
-                hasEntry
-                ? try CertificateVerifier.entry(of: certificate, in: view.tokens, now: now)
-                : try CertificateVerifier.vouched(certificate, sent: [], in: view.tokens, now: now, paths: paths)
+            if hasEntry {
+                record = try CertificateVerifier.entry(of: certificate, in: view.tokens, now: now)
+            } else {
+                record = try CertificateVerifier.vouched(certificate, sent: [], in: view.tokens, now: now, paths: paths)
+            }
         } catch {
             throw reported(error, about: certificate, in: view)
         }
         let freshness = freshness(of: view)
         guard freshness.vouches else { throw .memberStale }
-        if hasEntry { uses.record(record, in: view.tokens, now: now) }
-        return (record, hasEntry ? nil : record.createdBy, freshness)
+        guard hasEntry else { return (record: record, authority: record.createdBy, freshness: freshness) }
+        uses.record(record, in: view.tokens, now: now)
+        return (record: record, authority: nil, freshness: freshness)
     }
 }

@@ -4,10 +4,14 @@ package import Raft
 import TrustStore
 
 extension Member {
+    /// Returns the state of the cluster and of each member, as this member sees it.
     package func status() async -> ClusterStatus {
         await driver.refreshReports()
         let judged = shared.judged.totals
-        var (status, members) = await driver.ask { ($0.status(judged: judged, at: $1), $0.state.members) }
+        // One query returns both, so that they describe the same state.
+        var (status, members) = await driver.ask { core, clocks in
+            (core.status(judged: judged, at: clocks), core.state.members)
+        }
         for position in status.members.indices {
             let certificate = members[status.members[position].id]?.certificate
             status.members[position].certificateExpiresAt = certificate.flatMap { CertificateEnd.seconds(ofDER: $0) }

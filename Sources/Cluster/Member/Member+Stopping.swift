@@ -20,12 +20,14 @@ extension Member {
     package func prepareToStop() async -> String? {
         await announceStop()
         guard view.state.members.count > 1 else { return nil }
+        // The first pause lets the announcement spread. The check uses the reports that arrive during the second.
         await driver.pause(for: Self.reportWait)
         let since = MonotonicInstant.now()
         await driver.pause(for: Self.reportWait)
-        guard let obstacle: String = await driver.ask({ $0.obstacleToStopping(reportsSince: since, at: $1) }) else {
-            return nil
+        let obstacle: String? = await driver.ask { core, clocks in
+            core.obstacleToStopping(reportsSince: since, at: clocks)
         }
+        guard let obstacle else { return nil }
         await driver.ask { $0.handle(.stopping(false), at: $1) }
         return obstacle
     }

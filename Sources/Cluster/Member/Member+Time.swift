@@ -19,16 +19,16 @@ extension Member {
                     "the log's time does not need a reset: it is \(max(0, ahead)) s ahead, and a difference of less than a minute corrects itself"
                 ))
         }
+        let activeAlgorithms = Set(state.signingKeys.values.filter { $0.state == .active }.map(\.algorithm))
         var keyIDs: [String] = []
-        for algorithm in Set(state.signingKeys.values.filter { $0.state == .active }.map(\.algorithm)).sorted(by: {
-            $0.rawValue < $1.rawValue
-        }) {
+        for algorithm in activeAlgorithms.sorted(by: { $0.rawValue < $1.rawValue }) {
             let key = try await SigningKeyFactory(shared).generate(algorithm, activateIn: nil)
             let added = try await propose(key, by: actor)
             _ = try await untilEverywhere(added.index)
             keyIDs.append(key.kid)
         }
-        guard let time = time.seconds else { throw .clockUnsure }
-        _ = try await propose(SetTime(seconds: time, keyIDs: keyIDs), by: actor, requestID: requestID)
+        // Distributing the keys took time, so the clock is read again.
+        guard let newTime = time.seconds else { throw .clockUnsure }
+        _ = try await propose(SetTime(seconds: newTime, keyIDs: keyIDs), by: actor, requestID: requestID)
     }
 }

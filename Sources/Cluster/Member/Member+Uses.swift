@@ -16,15 +16,19 @@ extension Member {
     package func handOverUses() async {
         let deadline: MonotonicInstant = .now() + Self.handOverUsesMax
         let notes: [NoteUse] = await driver.handOverUses()
-        if notes.isEmpty, await driver.ask({ core, _ in core.leader != nil && !core.unrecordedUses.isEmpty }) {
+        guard !notes.isEmpty else {
+            let hasReportedToLeader: Bool = await driver.ask { core, _ in
+                core.leader != nil && !core.unrecordedUses.isEmpty
+            }
             // The request follows the reports on the same connection, so the response shows that they have arrived.
-            _ = try? await readBarrier(timeout: Self.handOverUsesMax)
+            if hasReportedToLeader { _ = try? await readBarrier(timeout: Self.handOverUsesMax) }
+            return
         }
         for note in notes {
             let now: MonotonicInstant = .now()
-            guard now < deadline, (try? await propose(note, by: .system, timeout: deadline - now)) != nil else {
-                return
-            }
+            guard now < deadline else { return }
+            let committed = try? await propose(note, by: .system, timeout: deadline - now)
+            guard committed != nil else { return }
         }
     }
 
