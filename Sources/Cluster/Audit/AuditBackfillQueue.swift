@@ -26,7 +26,7 @@ final class AuditBackfillQueue {
 
     func add(_ work: AuditWork) { pending.append(work) }
 
-    /// `side` must be free.
+    /// Starts the oldest pending work. `side` must be free.
     func beginNext() {
         guard !pending.isEmpty else { return }
         switch pending.removeFirst() {
@@ -61,8 +61,10 @@ final class AuditBackfillQueue {
         let reader = AuditPageReader(
             endOf: range, countMax: AuditMessage.pageEntriesMax, bytesMax: AuditMessage.pageBytesMax)
         let isArchived: Bool = range.upperBound <= stores.archive.archivedThrough
-        let fromLog: AuditRun? = isArchived ? nil : try? reader.read(from: stores.log, archiveEnd: stores.archive.end)
-        side.begin { [stores] () throws(StorageError) -> AuditRun? in
+        // The log belongs to this loop, so it is read here. The side thread reads the archive or the state.
+        var fromLog: AuditRun?
+        if !isArchived { fromLog = try? reader.read(from: stores.log, archiveEnd: stores.archive.end) }
+        side.begin { [stores, fromLog] () throws(StorageError) -> AuditRun? in
             guard let fromLog else { return try reader.read(from: stores.archive) }
             return try AuditPageReader.addingOutcomes(to: fromLog, from: stores.state)
         } end: { [deliver] result in

@@ -15,17 +15,16 @@ final class ScrubThread: Sendable {
 
     /// Starts a scan, unless one is still running.
     func scrub(state: String, archive: String) {
-        guard isBusy.compareExchange(expected: false, desired: true, ordering: .acquiringAndReleasing).exchanged else {
-            return
-        }
+        let claim = isBusy.compareExchange(expected: false, desired: true, ordering: .acquiringAndReleasing)
+        guard claim.exchanged else { return }
         loop.execute { [self] in
-            scrub(state)
+            scrub(state: state)
             scrub(archive: archive)
             isBusy.store(false, ordering: .releasing)
         }
     }
 
-    private func scrub(_ path: String) {
+    private func scrub(state path: String) {
         do throws(StorageError) {
             try StateStore.scrub(path: path)
         } catch {

@@ -7,42 +7,50 @@ import Storage
 /// The running job has exclusive use of both files. Code that needs them, or the last free disk space, must call
 /// `finish` first.
 final class SideWork {
+    private struct Job {
+        let thread: SideThread
+        /// Passes the result to the caller's handler. Call it after the thread has been joined.
+        let end: () -> Void
+    }
+
     private let loop: EventLoop
-    private var underWay: (thread: SideThread, end: () -> Void)?
-    /// Distinguishes the completion of one job from that of the next.
-    private var begunCount = 0
+    private var running: Job?
+    /// The number of the latest job. It distinguishes the completion of one job from that of the next.
+    private var jobNumber = 0
     /// Called on the loop some time after a job has ended, unless the next job has started by then.
     var onFree: () -> Void = {}
 
     init(loop: EventLoop) { self.loop = loop }
 
-    var isBusy: Bool { underWay != nil }
+    var isBusy: Bool { running != nil }
 
     /// - Parameter end: Called once on the loop when the job has released the files. It must not start a job.
     func begin<Value>(
         _ work: @escaping () throws(StorageError) -> Value, end: @escaping (Result<Value, StorageError>) -> Void
     ) {
         precondition(!isBusy, "the files are lent already")
-        begunCount += 1
-        let ended = LoopBound(confined: { [weak self, begunCount] in self?.ended(begunCount) }, on: loop)
+        jobNumber += 1
+        let ended = LoopBound(confined: { [weak self, jobNumber] in self?.ended(jobNumber) }, on: loop)
         var result: Result<Value, StorageError>?
         let thread = SideThread { [loop] in
             result = Result(catching: work)
             loop.execute { ended.value() }
         }
-        underWay = (thread, { result.map(end) })
+        running = Job(thread: thread) {
+            if let result { end(result) }
+        }
     }
 
     /// Waits for the running job and calls its `end` handler. Returns false if there was no job.
     @discardableResult func finish() -> Bool {
-        guard let (thread, end) = underWay.take() else { return false }
-        thread.join()
-        end()
+        guard let job = running.take() else { return false }
+        job.thread.join()
+        job.end()
         return true
     }
 
     private func ended(_ number: Int) {
-        guard number == begunCount else { return }
+        guard number == jobNumber else { return }
         finish()
         onFree()
     }

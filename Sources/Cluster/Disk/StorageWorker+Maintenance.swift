@@ -9,12 +9,16 @@ extension StorageWorker {
         case saveState, syncState, archive, purgeLog, reportAuditGaps, backfill
     }
 
+    /// Adds applied changes to the backlog for the state file. The larger the backlog, the sooner it is saved.
     func record(_ changes: PackedChanges, through point: AppliedPoint) {
         guard point.position.index > storedThrough else { return }
         self.changes.append(contentsOf: changes)
         changesThrough = point
-        if self.changes.count >= Self.stateChangesMax, !retryTimer.isScheduled { return beginSavingAtOnce() }
-        if self.changes.count >= Self.stateChangesMax / 2, !retryTimer.isScheduled { return queue([.saveState]) }
+        if !retryTimer.isScheduled {
+            let backlog: Int = self.changes.count
+            if backlog >= Self.stateChangesMax { return beginSavingAtOnce() }
+            if backlog >= Self.stateChangesMax / 2 { return queue([.saveState]) }
+        }
         guard !stateTimer.isScheduled else { return }
         let delay = lastSavedCount >= Self.busyChangesMin ? Self.busyStateDelay : Self.stateDelay
         stateTimer.schedule(after: delay) { [unowned self] in queue([.saveState]) }
@@ -47,6 +51,7 @@ extension StorageWorker {
         } end: { [unowned self] result in
             storedThrough = stateStore.applied.position.index
             if case .failure(let error) = result {
+                // Put the unsaved changes back, ahead of those that have arrived since.
                 let later = exchange(&changes, with: saved)
                 changes.append(contentsOf: later)
                 changesThrough = changesThrough ?? through
@@ -117,7 +122,8 @@ extension StorageWorker {
         }
     }
 
-    /// The last entry to remove for the limit in bytes. Each removal syncs the state, so it waits for a quarter more.
+    /// The last entry to remove so that the log keeps only `logKeptBytes`. Each removal syncs the state, so this is nil
+    /// until the log exceeds that size by a quarter.
     private var excessOfLog: LogIndex? {
         guard let logKeptBytes, log.index(followedBy: logKeptBytes + logKeptBytes / 4) != nil else { return nil }
         return log.index(followedBy: logKeptBytes)
@@ -126,7 +132,8 @@ extension StorageWorker {
     private func beginSyncIfDue() {
         let applied = storedThrough
         let excess: LogIndex? = excessOfLog
-        guard syncedThrough.distance(to: applied) >= entriesPerSync || excess != nil else { return }
+        let hasManyUnsynced = syncedThrough.distance(to: applied) >= entriesPerSync
+        guard hasManyUnsynced || excess != nil else { return }
         beginWithReserve(stateStore.sync) { [unowned self] result in
             switch result {
             case .success(true):
