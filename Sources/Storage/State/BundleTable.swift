@@ -1,10 +1,19 @@
 import Raft
 import TrustStore
 
-/// The bundles of one collection, each keyed by the index of the entry that created its first row. A row is stored in
-/// the last bundle that starts at or before its origin, or else in the collection's own table. Rows from before feature
-/// level 2 remain in that table.
+/// The bundles of one collection. The *origin* of a row is the index of the entry that created it, and each bundle is
+/// keyed by the origin of its first row.
+///
+/// A row is stored in the last bundle that starts at or before its origin, or else in the collection's own table. Rows
+/// from before feature level 2 remain in that table.
 struct BundleTable {
+    /// A bundle, and the range of origins whose rows belong in it.
+    struct Slot {
+        let origins: Range<LogIndex>
+        /// Nil if the bundle is damaged, or if the origins precede the first bundle.
+        let bundle: RowBundle?
+    }
+
     let collection: StateCollection
     let name: String
 
@@ -61,20 +70,21 @@ struct BundleTable {
         }
     }
 
-    /// Finds the bundle that would contain a row with this origin. The bundle is nil if it is damaged, or if the origin
-    /// precedes the first bundle.
-    func find(_ origin: LogIndex, in db: Database) throws -> (origins: Range<LogIndex>, bundle: RowBundle?) {
-        let place = [SQLValue.counter(origin.rawValue)]
+    /// Finds the bundle that would contain a row with this origin.
+    func find(_ origin: LogIndex, in db: Database) throws -> Slot {
+        let parameters = [SQLValue.counter(origin.rawValue)]
         let row = try db.firstRow(
-            "SELECT \(Self.columns) FROM \(name) WHERE first <= ? ORDER BY first DESC LIMIT 1", place)
-        let next = try db.firstRow("SELECT min(first) FROM \(name) WHERE first > ?", place)?.counter(0)
+            "SELECT \(Self.columns) FROM \(name) WHERE first <= ? ORDER BY first DESC LIMIT 1", parameters)
+        let nextRow = try db.firstRow("SELECT min(first) FROM \(name) WHERE first > ?", parameters)
+        let storedFirst: UInt64 = row?.counter(0) ?? 0
+        let storedEnd: UInt64 = min(nextRow?.counter(0) ?? .max, LogIndex.max.rawValue)
         // Clamp both bounds so that the range contains the origin, because corruption may have reordered the keys.
-        let first = LogIndex(min(row?.counter(0) ?? 0, origin.rawValue))
-        let end = max(LogIndex(min(next ?? .max, LogIndex.max.rawValue)), origin.next)
-        guard let bytes = row.flatMap(checkedBytes) else { return (first..<end, nil) }
-        return (first..<end, RowBundle(decoding: bytes.span))
+        let origins = LogIndex(min(storedFirst, origin.rawValue))..<max(LogIndex(storedEnd), origin.next)
+        guard let row, let bytes = checkedBytes(of: row) else { return Slot(origins: origins, bundle: nil) }
+        return Slot(origins: origins, bundle: RowBundle(decoding: bytes.span))
     }
 
+    /// Returns the encoded bundle, or nil if the row does not match its checksum.
     private func checkedBytes(of row: Row) -> [UInt8]? {
         guard let first = row.counter(0), let bytes = row.blob(1), row.blob(2) == checksum(first, bytes) else {
             return nil
@@ -95,11 +105,11 @@ struct BundleTable {
     /// - Parameter isNew: If true, the bundle never replaces an existing one, which might be damaged.
     func put(_ bundle: RowBundle, at first: LogIndex, isNew: Bool, in db: Database) throws {
         let bytes = bundle.encoded
-        try db.execute(
+        let sql: String =
             isNew
-                ? "INSERT INTO \(name) (\(Self.columns)) VALUES (?, ?, ?)"
-                : "UPDATE \(name) SET rows = ?2, checksum = ?3 WHERE first = ?1",
-            [.counter(first.rawValue), .blob(bytes), .blob(checksum(first.rawValue, bytes))])
+            ? "INSERT INTO \(name) (\(Self.columns)) VALUES (?, ?, ?)"
+            : "UPDATE \(name) SET rows = ?2, checksum = ?3 WHERE first = ?1"
+        try db.execute(sql, [.counter(first.rawValue), .blob(bytes), .blob(checksum(first.rawValue, bytes))])
     }
 
     func remove(at first: LogIndex, in db: Database) throws {

@@ -11,6 +11,7 @@ final class BundleWriter {
         let origins: Range<LogIndex>
         /// Nil if the bundle does not exist or cannot be read.
         var bundle: RowBundle?
+        /// True while the table has no row for this bundle.
         var isNew = false
         var isChanged = false
 
@@ -40,7 +41,8 @@ final class BundleWriter {
     /// bundle.
     func add(key: Span<UInt8>, value: Span<UInt8>, origin: LogIndex) throws {
         var draft = try draft(for: origin)
-        if draft.bundle == nil || (draft.bundle?.isFull == true && origin != newestOrigin) {
+        let isFullForThisEntry = draft.bundle?.isFull == true && origin != newestOrigin
+        if draft.bundle == nil || isFullForThisEntry {
             try close { $0 === draft }
             draft = Draft(origins: origin..<draft.origins.upperBound, bundle: RowBundle())
             draft.isNew = true
@@ -54,7 +56,8 @@ final class BundleWriter {
     /// A nil value removes the row. Changes nothing and returns false if the row is not in a bundle.
     func change(key: Span<UInt8>, to value: Span<UInt8>?, origin: LogIndex) throws -> Bool {
         let draft = try draft(for: origin)
-        guard draft.bundle?.change(key: key, to: value) == true else { return false }
+        let isInBundle = draft.bundle?.change(key: key, to: value) == true
+        guard isInBundle else { return false }
         draft.isChanged = true
         // The origin range of a removed bundle passes to the preceding bundle.
         if draft.bundle?.isEmpty == true {
@@ -66,6 +69,7 @@ final class BundleWriter {
     /// Call this before the transaction ends.
     func finish() throws { try close { _ in true } }
 
+    /// Returns the draft that covers this origin, and loads it from the table if necessary.
     private func draft(for origin: LogIndex) throws -> Draft {
         if let draft = drafts.first(where: { $0.origins.contains(origin) }) { return draft }
         // Save new bundles first, because the table needs them to determine where the preceding bundle ends.
@@ -74,15 +78,16 @@ final class BundleWriter {
             let oldest = drafts.map(\.origins.lowerBound).min()
             try close { $0.origins.lowerBound == oldest }
         }
-        let (origins, bundle) = try table.find(origin, in: db)
-        let draft = Draft(origins: origins, bundle: bundle)
+        let slot: BundleTable.Slot = try table.find(origin, in: db)
+        let draft = Draft(origins: slot.origins, bundle: slot.bundle)
         drafts.append(draft)
         return draft
     }
 
-    private func close(where isMeant: (Draft) -> Bool) throws {
-        for draft in drafts where isMeant(draft) { try save(draft) }
-        drafts.removeAll(where: isMeant)
+    /// Saves the matching drafts and drops them from memory.
+    private func close(where shouldClose: (Draft) -> Bool) throws {
+        for draft in drafts where shouldClose(draft) { try save(draft) }
+        drafts.removeAll(where: shouldClose)
     }
 
     private func save(_ draft: Draft) throws {

@@ -27,6 +27,7 @@ final class CollectionWriter {
             if origin.isNew, let value { return try bundles.add(key: key, value: value, origin: origin.index) }
             if try bundles.change(key: key, to: value, origin: origin.index) { return }
         }
+        // The row has no origin or is in no bundle, so it belongs in the collection's own table.
         guard let value else { return try deletion.execute(key: key) }
         let checksum = checksums.of(key: key, value: value)
         try insertion.execute(key: key, value: value, checksum: checksum.span)

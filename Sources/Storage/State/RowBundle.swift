@@ -21,9 +21,16 @@ struct RowBundle {
         var textCount: Int { max(valueCount, key.upperBound) }
     }
 
+    private struct StoredRow {
+        /// The position of the row's text in `texts`.
+        let text: Range<Int>
+        let layout: Layout
+    }
+
     /// Also contains the texts of rows that were replaced or removed.
     private var texts: [UInt8] = []
-    private var rows: [(text: Range<Int>, layout: Layout)] = []
+    private var rows: [StoredRow] = []
+    /// The total length of the texts of `rows`.
     private var byteCount = 0
 
     init() {}
@@ -32,32 +39,39 @@ struct RowBundle {
     var isFull: Bool { rows.count >= Self.fullRows || byteCount >= Self.fullBytes }
 
     mutating func append(key: Span<UInt8>, value: Span<UInt8>) {
-        rows.append(keep(key: key, value: value))
+        rows.append(storeText(key: key, value: value))
     }
 
     /// A nil value removes the row. Changes nothing and returns false if no row has that key.
     mutating func change(key: Span<UInt8>, to value: Span<UInt8>?) -> Bool {
-        guard let place = place(of: key) else { return false }
-        byteCount -= rows[place].text.count
-        if let value { rows[place] = keep(key: key, value: value) } else { rows.remove(at: place) }
+        guard let index = index(of: key) else { return false }
+        byteCount -= rows[index].text.count
+        if let value {
+            rows[index] = storeText(key: key, value: value)
+        } else {
+            rows.remove(at: index)
+        }
         return true
     }
 
-    private func place(of key: Span<UInt8>) -> Int? {
+    private func index(of key: Span<UInt8>) -> Int? {
         let all = texts.span
-        for place in rows.indices {
-            let own = all.extracting(rows[place].text).extracting(rows[place].layout.key)
-            if own.count == key.count, own.endOfSame(as: key, from: 0) == key.count { return place }
+        for index in rows.indices {
+            let rowKey = all.extracting(rows[index].text).extracting(rows[index].layout.key)
+            if rowKey.count == key.count, rowKey.endOfMatch(with: key, from: 0) == key.count { return index }
         }
         return nil
     }
 
-    private mutating func keep(key: Span<UInt8>, value: Span<UInt8>) -> (text: Range<Int>, layout: Layout) {
-        let keyStart = value.firstPlace(of: key) ?? value.count
-        let text =
-            texts.append(value).lowerBound..<(keyStart == value.count ? texts.append(key).upperBound : texts.count)
+    private mutating func storeText(key: Span<UInt8>, value: Span<UInt8>) -> StoredRow {
+        let keyInValue: Int? = value.firstOffset(of: key)
+        let start = texts.count
+        texts.append(value)
+        if keyInValue == nil { texts.append(key) }
+        let text = start..<texts.count
         byteCount += text.count
-        return (text, Layout(valueCount: value.count, key: keyStart..<keyStart + key.count))
+        let keyStart = keyInValue ?? value.count
+        return StoredRow(text: text, layout: Layout(valueCount: value.count, key: keyStart..<keyStart + key.count))
     }
 
     // MARK: Encoding
@@ -69,33 +83,41 @@ struct RowBundle {
         let all = texts.span
         var bytes: [UInt8] = []
         bytes.reserveCapacity(byteCount / 2)
-        var before = 0..<0
+        var previous = 0..<0
         for row in rows {
             bytes.append(number: row.layout.valueCount)
             bytes.append(number: row.layout.key.lowerBound)
             bytes.append(number: row.layout.key.count)
-            Self.encode(all.extracting(row.text), after: all.extracting(before), into: &bytes)
-            before = row.text
+            Self.encode(all.extracting(row.text), after: all.extracting(previous), into: &bytes)
+            previous = row.text
         }
         return bytes
     }
 
-    private static func encode(_ text: Span<UInt8>, after before: Span<UInt8>, into bytes: inout [UInt8]) {
+    /// Appends the pairs of counts and the literal bytes that turn `previous` into `text`.
+    private static func encode(_ text: Span<UInt8>, after previous: Span<UInt8>, into bytes: inout [UInt8]) {
         var start = 0
         while start < text.count {
-            let sameEnd = text.endOfSame(as: before, from: start)
-            var end = sameEnd
-            var sameCount = 0
-            while end < text.count, sameCount < sameCountMin {
-                sameCount = end < before.count && text[end] == before[end] ? sameCount + 1 : 0
-                end += 1
-            }
-            if sameCount == sameCountMin { end -= sameCount }
-            bytes.append(number: sameEnd - start)
-            bytes.append(number: end - sameEnd)
-            bytes.append(text.extracting(sameEnd..<end))
-            start = end
+            let literalStart = text.endOfMatch(with: previous, from: start)
+            let literalEnd = endOfLiteral(in: text, after: previous, from: literalStart)
+            bytes.append(number: literalStart - start)
+            bytes.append(number: literalEnd - literalStart)
+            bytes.append(text.extracting(literalStart..<literalEnd))
+            start = literalEnd
         }
+    }
+
+    /// Returns the offset of the next match of at least `sameCountMin` bytes, or the end of the text.
+    @inline(__always)
+    private static func endOfLiteral(in text: Span<UInt8>, after previous: Span<UInt8>, from start: Int) -> Int {
+        var end = start
+        var sameCount = 0
+        while end < text.count, sameCount < sameCountMin {
+            let isSame = end < previous.count && text[end] == previous[end]
+            sameCount = isSame ? sameCount + 1 : 0
+            end += 1
+        }
+        return sameCount == sameCountMin ? end - sameCount : end
     }
 
     /// Returns nil unless the bytes consist of complete rows.
@@ -105,7 +127,8 @@ struct RowBundle {
         rows.reserveCapacity(Self.fullRows)
         while reader.position < bytes.count {
             guard let layout = reader.next(in: bytes) else { return nil }
-            rows.append((texts.append(reader.text.span), layout))
+            let text: Range<Int> = texts.append(reader.text.span)
+            rows.append(StoredRow(text: text, layout: layout))
         }
         byteCount = texts.count
     }
@@ -124,7 +147,8 @@ struct RowBundle {
         return true
     }
 
-    /// The bytes are passed to each call, because a type that stored a `Span` would be non-escapable.
+    /// Decodes one row after another. The bytes are passed to each call, because a type that stored a `Span` would be
+    /// non-escapable.
     private struct Reader {
         /// A number has at most four bytes, which is enough for 256 MiB.
         private static let numberBitsMax = 28
@@ -134,28 +158,30 @@ struct RowBundle {
         private(set) var text: [UInt8] = []
         private var bytesLeft = RowBundle.bytesMax
 
+        /// Decodes the next row into `text`. Returns nil if the encoding is invalid.
         mutating func next(in bytes: Span<UInt8>) -> Layout? {
             guard let valueCount = number(bytes), let keyStart = number(bytes), let keyCount = number(bytes) else {
                 return nil
             }
             let layout = Layout(valueCount: valueCount, key: keyStart..<keyStart + keyCount)
             let count = layout.textCount
-            let beforeCount = text.count
-            guard count <= bytesLeft, count <= beforeCount + bytes.count - position else { return nil }
+            let previousCount = text.count
+            // Each byte of the text comes from the previous text or from the remaining input.
+            guard count <= bytesLeft, count <= previousCount + bytes.count - position else { return nil }
             bytesLeft -= count
-            if count > beforeCount { text += repeatElement(0, count: count - beforeCount) }
+            if count > previousCount { text += repeatElement(0, count: count - previousCount) }
             var end = 0
             while end < count {
-                guard let sameCount = number(bytes), let newCount = number(bytes) else { return nil }
-                let start = end + sameCount
-                end = start + newCount
-                guard sameCount == 0 || start <= beforeCount, end <= count, newCount <= bytes.count - position else {
-                    return nil
-                }
-                text.overwrite(from: start, with: bytes.extracting(position..<position + newCount))
-                position += newCount
+                guard let sameCount = number(bytes), let literalCount = number(bytes) else { return nil }
+                // The matching bytes are already in place, so only the literal bytes are written.
+                let literalStart = end + sameCount
+                end = literalStart + literalCount
+                let isMatchInPreviousText = sameCount == 0 || literalStart <= previousCount
+                guard isMatchInPreviousText, end <= count, literalCount <= bytes.count - position else { return nil }
+                text.overwrite(from: literalStart, with: bytes.extracting(position..<position + literalCount))
+                position += literalCount
             }
-            if count < beforeCount { text.removeLast(beforeCount - count) }
+            if count < previousCount { text.removeLast(previousCount - count) }
             return layout
         }
 

@@ -18,28 +18,29 @@ extension [UInt8] {
 
 extension Span<UInt8> {
     /// Returns the first offset from `start` at which the spans differ or one of them ends.
-    func endOfSame(as other: Span<UInt8>, from start: Int) -> Int {
+    func endOfMatch(with other: Span<UInt8>, from start: Int) -> Int {
         let end = Swift.min(count, other.count)
-        var place = start
-        while place + 8 <= end, word(at: place) == other.word(at: place) { place += 8 }
-        while place < end, self[place] == other[place] { place += 1 }
-        return place
+        var offset = start
+        while offset + 8 <= end, word(at: offset) == other.word(at: offset) { offset += 8 }
+        while offset < end, self[offset] == other[offset] { offset += 1 }
+        return offset
     }
 
     /// Returns the first offset of `part`. Returns nil if it is absent, or shorter than eight bytes and not worth a
     /// search.
-    func firstPlace(of part: Span<UInt8>) -> Int? {
+    func firstOffset(of part: Span<UInt8>) -> Int? {
         guard part.count >= 8, part.count <= count else { return nil }
-        let beginning = part.word(at: 0)
-        for place in 0...count - part.count where word(at: place) == beginning {
-            if extracting(droppingFirst: place).endOfSame(as: part, from: 0) == part.count { return place }
+        let firstWord = part.word(at: 0)
+        for offset in 0...count - part.count where word(at: offset) == firstWord {
+            if extracting(droppingFirst: offset).endOfMatch(with: part, from: 0) == part.count { return offset }
         }
         return nil
     }
 
+    /// Returns eight bytes as one number, so that they can be compared in one step.
     @inline(__always)
-    private func word(at place: Int) -> UInt64 {
+    private func word(at offset: Int) -> UInt64 {
         // Safe: the load is bounds-checked, and every bit pattern is a valid `UInt64`.
-        unsafe bytes.unsafeLoadUnaligned(fromByteOffset: place, as: UInt64.self)
+        unsafe bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self)
     }
 }

@@ -9,46 +9,65 @@ struct StateLoading: ~Copyable {
     /// The row count needs its own limit, because rows may be empty.
     static let batchRows = 16_384
 
+    /// The positions of one row's parts in `Batch.bytes`.
+    private struct RowRanges {
+        let key: Range<Int>
+        let value: Range<Int>
+        /// Nil for a row that was verified as part of its bundle.
+        let checksum: Range<Int>?
+    }
+
+    /// Marks where a collection begins in a batch. It has the rows up to the next collection's `firstRow`.
+    private struct CollectionStart {
+        let collection: StateCollection
+        let firstRow: Int
+    }
+
+    /// The rows that are handed to the second thread together.
     private struct Batch {
         /// The key, value and checksum of each row.
         var bytes: [UInt8] = []
-        /// A row without a checksum was verified as part of its bundle.
-        var rows: [(key: Range<Int>, value: Range<Int>, checksum: Range<Int>?)] = []
-        /// Each collection has the rows from its `firstRow` up to that of the next collection.
-        var collections: [(collection: StateCollection, firstRow: Int)] = []
+        var rows: [RowRanges] = []
+        var collections: [CollectionStart] = []
 
         /// The rows before this index match their checksums.
         var firstUnchecked = 0
 
-        private var runs: [(collection: StateCollection, rows: Range<Int>)] {
-            zip(collections, collections.dropFirst().map(\.firstRow) + [rows.count]).map {
-                ($0.collection, $0.firstRow..<$1)
-            }
+        /// The indexes in `rows` of the collection that starts at this position of `collections`.
+        private func rowRange(ofCollectionAt position: Int) -> Range<Int> {
+            let isLast = position == collections.count - 1
+            let end = isLast ? rows.count : collections[position + 1].firstRow
+            return collections[position].firstRow..<end
         }
 
-        /// Stops before a row that does not match its checksum.
-        mutating func check(while goesOn: () -> Bool) { firstUnchecked = endOfChecked(while: goesOn) }
+        /// Verifies checksums for as long as `shouldContinue` returns true. Stops before a row that does not match.
+        mutating func check(while shouldContinue: () -> Bool) { firstUnchecked = endOfChecked(while: shouldContinue) }
 
-        private func endOfChecked(while goesOn: () -> Bool) -> Int {
+        private func endOfChecked(while shouldContinue: () -> Bool) -> Int {
             let all = bytes.span
-            for (collection, range) in runs {
+            for position in collections.indices {
+                let collection: StateCollection = collections[position].collection
+                let range: Range<Int> = rowRange(ofCollectionAt: position)
                 var checksums = RowChecksum(table: collection.rawValue)
-                for place in range.clamped(to: firstUnchecked..<rows.count) {
-                    let row = rows[place]
+                for index in range.clamped(to: firstUnchecked..<rows.count) {
+                    let row = rows[index]
                     guard let checksum = row.checksum else { continue }
-                    guard goesOn(),
-                        checksums.matches(
-                            all.extracting(checksum), key: all.extracting(row.key), value: all.extracting(row.value))
-                    else { return place }
+                    guard shouldContinue() else { return index }
+                    let isIntact = checksums.matches(
+                        all.extracting(checksum), key: all.extracting(row.key), value: all.extracting(row.value))
+                    guard isIntact else { return index }
                 }
             }
             return rows.count
         }
 
+        /// Verifies the remaining checksums, and passes the rows to the loader.
         func add(to loader: inout TrustStateLoader, file: String) throws(StorageError) {
             let all = bytes.span
             let checkedEnd = endOfChecked { true }
-            for (collection, range) in runs {
+            for position in collections.indices {
+                let collection: StateCollection = collections[position].collection
+                let range: Range<Int> = rowRange(ofCollectionAt: position)
                 guard range.upperBound <= checkedEnd else { throw StateSchema.damagedRow(of: collection, file: file) }
                 for row in rows[range] {
                     do {
@@ -84,7 +103,9 @@ struct StateLoading: ~Copyable {
         func finish(file: String) {
             read(file: file)
             guard failure == nil else { return }
-            do { state = try exchange(&loader, with: TrustStateLoader()).finish() } catch {
+            do {
+                state = try exchange(&loader, with: TrustStateLoader()).finish()
+            } catch {
                 failure = StorageError(error, in: file)
             }
         }
@@ -100,12 +121,16 @@ struct StateLoading: ~Copyable {
     deinit { thread?.join() }
 
     /// Sets the collection of the rows that follow.
-    mutating func begin(_ collection: StateCollection) { batch.collections.append((collection, batch.rows.count)) }
+    mutating func begin(_ collection: StateCollection) {
+        batch.collections.append(CollectionStart(collection: collection, firstRow: batch.rows.count))
+    }
 
     /// - Throws: An error from an earlier row.
     mutating func add(key: Span<UInt8>, value: Span<UInt8>, checksum: Span<UInt8>) throws(StorageError) {
-        let row = (batch.bytes.append(key), batch.bytes.append(value), batch.bytes.append(checksum))
-        batch.rows.append(row)
+        let key = batch.bytes.append(key)
+        let value = batch.bytes.append(value)
+        let checksum = batch.bytes.append(checksum)
+        batch.rows.append(RowRanges(key: key, value: value, checksum: checksum))
         try handOverIfFull()
     }
 
@@ -113,7 +138,7 @@ struct StateLoading: ~Copyable {
     mutating func add(checkedKey key: Span<UInt8>, value: Span<UInt8>) throws(StorageError) {
         let key = batch.bytes.append(key)
         let value = batch.bytes.append(value)
-        batch.rows.append((key, value, nil))
+        batch.rows.append(RowRanges(key: key, value: value, checksum: nil))
         try handOverIfFull()
     }
 
@@ -123,10 +148,12 @@ struct StateLoading: ~Copyable {
         try awaitReader()
         let reader = reader
         swap(&batch, &reader.batch)
+        // The new batch continues the collection with which the full one ended.
         if let current = reader.batch.collections.last?.collection { begin(current) }
         thread = SideThread { [reader, file] in reader.read(file: file) }
     }
 
+    /// Loads the remaining rows, and returns the state.
     mutating func finish() throws(StorageError) -> TrustState {
         try awaitReader()
         let reader = reader

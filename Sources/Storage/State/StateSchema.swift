@@ -29,9 +29,8 @@ enum StateSchema {
     /// that lacks one of these is corrupt, and must not be treated as empty.
     private static let firstCollections: Set = [
         "meta", "cluster", "members", "join_tokens", "signing_keys", "revoked_tokens", "broad_revocations",
-        "named_tokens", "certificates", "add_tokens",
-        "imported_keys", "authorities", "revocation_lists", "revoked_serials", "issued_certificates", "cluster_list",
-        "requests",
+        "named_tokens", "certificates", "add_tokens", "imported_keys", "authorities", "revocation_lists",
+        "revoked_serials", "issued_certificates", "cluster_list", "requests",
     ]
 
     private static func isLater(_ collection: StateCollection) -> Bool {
@@ -59,11 +58,11 @@ enum StateSchema {
         let damaged = StorageError.corrupt(file: file, index: nil, what: "the applied index is unreadable")
         guard let row = try db.firstRow("SELECT \(appliedColumns) FROM applied") else { throw damaged }
         guard let index = row.counter(0), let term = row.counter(1), let chain = row.blob(2),
-            let encoded = row.blob(3), let configuration = try? Configuration(decoding: encoded),
-            let effects = row.blob(4)
+            let encodedConfiguration = row.blob(3), let effects = row.blob(4)
         else { throw damaged }
-        let most = AppliedPoint.positionMax
-        guard index <= most.index.rawValue, term <= most.term.rawValue else { throw damaged }
+        guard let configuration = try? Configuration(decoding: encodedConfiguration) else { throw damaged }
+        let limit = AppliedPoint.positionMax
+        guard index <= limit.index.rawValue, term <= limit.term.rawValue else { throw damaged }
         let point = AppliedPoint(
             position: LogPosition(term: Term(term), index: LogIndex(index)), chain: chain, configuration: configuration,
             effects: effects)
@@ -79,7 +78,9 @@ enum StateSchema {
             writers.append(writer)
             return writer
         }
-        try changes.read { try writer(of: $0).change(key: $1, to: $2, origin: $3) }
+        try changes.read { collection, key, value, origin in
+            try writer(of: collection).change(key: key, to: value, origin: origin)
+        }
         for writer in writers { try writer.finish() }
     }
 
@@ -105,7 +106,8 @@ enum StateSchema {
         if isLater(collection), try !db.tableExists(collection.rawValue) { return }
         let rows = try db.cursor("SELECT key, value, checksum FROM \(collection.rawValue) ORDER BY key")
         while try rows.advance() {
-            guard try rows.withKeyValueChecksum(body) != nil else { throw damagedRow(of: collection, file: file) }
+            let hasValidColumnTypes = try rows.withKeyValueChecksum(body) != nil
+            guard hasValidColumnTypes else { throw damagedRow(of: collection, file: file) }
         }
     }
 
