@@ -15,10 +15,12 @@ extension AuditArchive {
         do {
             try align(with: log)
             return try read { db in
-                AuditGaps(try ArchiveSchema.starts(db, file: path).compactMap { try Self.gap(endingAt: $0, db) })
+                let starts: [LogTail] = try ArchiveSchema.starts(db, file: path)
+                return AuditGaps(try starts.compactMap { try Self.gap(endingAt: $0, db) })
             }
         } catch {
-            return AuditGaps(through: (try? log.recordStartIndex()) ?? log.lastIndex)
+            let logStart: LogIndex? = try? log.recordStartIndex()
+            return AuditGaps(through: logStart ?? log.lastIndex)
         }
     }
 
@@ -41,12 +43,14 @@ extension AuditArchive {
         return .stored
     }
 
+    /// Returns true if the page lies within a gap, and its hash chain leads to the hash that is stored for the gap's end.
     private func endsGap(_ page: AuditRun) throws(StorageError) -> Bool {
         guard let last = page.records.last, Self.isChained(page) else { return false }
         let end = LogTail(position: last.entry.position, chain: last.chain)
         return try read { db in
             guard try ArchiveSchema.starts(db, file: path).contains(end) else { return false }
-            return try Self.gap(endingAt: end, db)?.contains(page.base.index.next) == true
+            guard let gap = try Self.gap(endingAt: end, db) else { return false }
+            return gap.contains(page.base.index.next)
         }
     }
 
@@ -64,6 +68,9 @@ extension AuditArchive {
         }
     }
 
+    /// Returns the missing entries before a run of stored entries, or nil if none are missing.
+    ///
+    /// - Parameter start: A row of the table `starts`, which holds the position and hash that precede each run.
     private static func gap(endingAt start: LogTail, _ db: Database) throws -> ClosedRange<LogIndex>? {
         let end: LogIndex = start.position.index
         let row: Row? = try db.firstRow("SELECT max(idx) FROM entries WHERE idx <= ?", [.counter(end.rawValue)])
@@ -77,6 +84,7 @@ extension AuditArchive {
         for record in records { outcomes[record.entry.index] = record.outcome?.encodedJSON.encoded() }
         try AuditRows.insert(db, records, outcomes: outcomes)
 
+        // The run of stored entries now starts at `base`, unless it has reached the previous run.
         let baseIndex: SQLValue = .counter(base.position.index.rawValue)
         try db.execute("DELETE FROM starts WHERE idx BETWEEN ? AND ?", [baseIndex, .counter(last.rawValue)])
         let isGapClosed: Bool = try ArchiveSchema.point(db, at: base.position.index, file: path) == base

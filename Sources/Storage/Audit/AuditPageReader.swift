@@ -33,8 +33,9 @@ package struct AuditPageReader {
         guard let last = page.records.last?.entry.index else { return page }
         let outcomes: [LogIndex: [UInt8]] = try state.outcomes(in: page.base.index.next...last)
         let records: [AuditRecord] = page.records.map { record in
-            let outcome: CommandOutcome? = outcomes[record.entry.index].flatMap {
-                try? CommandOutcome(encodedJSON: JSON(trusting: $0))
+            var outcome: CommandOutcome?
+            if let encoded = outcomes[record.entry.index] {
+                outcome = try? CommandOutcome(encodedJSON: JSON(trusting: encoded))
             }
             return AuditRecord(entry: record.entry, chain: record.chain, outcome: outcome)
         }
@@ -48,9 +49,11 @@ package struct AuditPageReader {
             [.counter(range.lowerBound.rawValue), .counter(range.upperBound.rawValue), .counter(countMax)])
         var base: LogIndex = range.upperBound
         var bytes: UInt64 = 0
+        // The page grows backward from the end of the range, until an entry is missing or a limit is reached.
         while let row = try rows.next(), row.counter(0) == base.rawValue {
             bytes += row.counter(1) ?? 0
-            if bytes > bytesMax, base < range.upperBound { break }
+            let hasEntry = base < range.upperBound
+            if bytes > bytesMax, hasEntry { break }
             base = base.previous
         }
         return base

@@ -16,7 +16,10 @@ struct RetainedWAL {
     init(ofDatabase path: String) { self.path = path + "-wal" }
 
     /// Whether the file has anything to keep.
-    var holdsSpace: Bool { (try? FileFacts(of: path)).map { $0.byteCount > 0 || $0.bytesOnDisk > 0 } ?? false }
+    var holdsSpace: Bool {
+        guard let facts = try? FileFacts(of: path) else { return false }
+        return facts.byteCount > 0 || facts.bytesOnDisk > 0
+    }
 
     /// Allocates space beyond the end of the file, so that `headroom` remains after a write of `writeBytes`.
     ///
@@ -40,7 +43,9 @@ struct RetainedWAL {
     func rewrite() throws(FileError) {
         let file = try OverwrittenFile(path)
         var offset: UInt64 = 0
-        while case let piece = try file.read(from: offset, countMax: Self.pieceBytes), !piece.isEmpty {
+        while true {
+            let piece = try file.read(from: offset, countMax: Self.pieceBytes)
+            if piece.isEmpty { return }
             try file.write(piece, at: offset)
             offset += UInt64(piece.count)
         }

@@ -8,7 +8,7 @@ final class Acknowledgements {
     /// The mark that the journal implies. It is cleared when the mark file is written.
     private var journaled: AckMark?
     /// The records that the journal contained when it was opened. They are cleared when the mark file is written.
-    private var found: [JournalRecord] = []
+    private var recordsAtOpen: [JournalRecord] = []
 
     var mark: AckMark? { journaled ?? markFile.content?.mark }
     /// Term and vote are never in the journal.
@@ -21,8 +21,8 @@ final class Acknowledgements {
         journal = try LogJournal.open(
             path: LogStore.journalPath(logPath), isNew: markFile.content == nil, isSpaceShort: isSpaceShort)
         guard let journal else { return }
-        found = try journal.records(sinceMark: markFile.sequence)
-        journaled = found.last?.mark
+        recordsAtOpen = try journal.records(sinceMark: markFile.sequence)
+        journaled = recordsAtOpen.last?.mark
     }
 
     /// Returns the entries after `tail` that the log lost in a power failure, as far as the journal has them without a
@@ -30,7 +30,7 @@ final class Acknowledgements {
     func entriesLost(after tail: LogTail) -> [Entry] {
         var tail = tail
         var lost = [Entry]()
-        for record in found where record.mark.position.index > tail.position.index {
+        for record in recordsAtOpen where record.mark.position.index > tail.position.index {
             guard let entries = record.entries(after: tail) else { break }
             lost += entries
             tail = LogTail(position: record.mark.position, chain: record.chain)
@@ -43,24 +43,27 @@ final class Acknowledgements {
     ///
     /// - Parameter entries: All entries that were appended since the last acknowledgement, up to `tail`.
     func keep(_ entries: [Entry], through tail: LogTail, in term: Term) throws(StorageError) -> Bool {
-        guard let journal, let first = entries.first, mark?.position.index == first.index.previous else { return false }
+        guard let journal, let first = entries.first else { return false }
+        let continuesMark = mark?.position.index == first.index.previous
+        guard continuesMark else { return false }
         let record = JournalRecord(markSequence: markFile.sequence, term: term, entries: entries, chain: tail.chain)
         guard try journal.append(record) else { return false }
         journaled = record.mark
         return true
     }
 
-    /// Call this only after the log has been synced.
+    /// Writes the mark file, which invalidates the journal's records. Call this only after the log has been synced.
     func write(_ mark: AckMark, _ hardState: HardState) throws(StorageError) {
         let content = AckMarkFile.Content(mark: mark, hardState: hardState)
         // If all journaled entries were truncated, the content is unchanged. It is still written, because only a new
         // mark invalidates the journal's records.
         guard content != markFile.content || reliesOnJournal else { return }
         try markFile.write(content)
-        // The mark file had lost marks, and this write has not moved its sequence number past the journal's.
-        if found.contains(where: { $0.markSequence >= markFile.sequence }) { try journal?.erase() }
+        // If the mark file had lost marks, this write may not have moved its sequence number past the journal's.
+        let hasRecordsThatLookCurrent = recordsAtOpen.contains { $0.markSequence >= markFile.sequence }
+        if hasRecordsThatLookCurrent { try journal?.erase() }
         journal?.beginAnew()
         journaled = nil
-        found = []
+        recordsAtOpen = []
     }
 }

@@ -33,9 +33,11 @@ struct JournalRecord: Equatable {
             unsafe withUnsafeBytes(of: number.bigEndian) { unsafe bytes.append(contentsOf: $0) }
         }
         let start = bytes.count
-        for number in [Self.magic, UInt64(byteCount), markSequence, term.rawValue, entries.first?.index.rawValue ?? 0] {
-            write(number)
-        }
+        write(Self.magic)
+        write(UInt64(byteCount))
+        write(markSequence)
+        write(term.rawValue)
+        write(entries.first?.index.rawValue ?? 0)
         bytes += chain
         for entry in entries {
             write(entry.term.rawValue)
@@ -51,7 +53,10 @@ struct JournalRecord: Equatable {
     /// Returns the entries after `tail`, or nil if they do not continue its chain.
     func entries(after tail: LogTail) -> [Entry]? {
         let missing = entries.drop { $0.index <= tail.position.index }
-        return missing.reduce(tail.chain) { LogChain.link($1, after: $0) } == chain ? Array(missing) : nil
+        var expectedChain: [UInt8] = tail.chain
+        for entry in missing { expectedChain = LogChain.link(entry, after: expectedChain) }
+        guard expectedChain == chain else { return nil }
+        return Array(missing)
     }
 }
 
@@ -75,8 +80,11 @@ extension JournalRecord {
             SHA256.hash(body).elementsEqual(bytes.suffix(SHA256.byteCount))
         else { return nil }
         var rest = body.dropFirst(Self.announcementBytes)
-        guard let markSequence = rest.takeNumber(), let term = rest.takeNumber(atMost: Term.max.rawValue),
-            let first = rest.takeNumber(atMost: LogIndex.max.rawValue - UInt64(bytes.count)),
+        // A record has fewer entries than bytes, so this limit keeps every entry's index valid.
+        let firstIndexMax: UInt64 = LogIndex.max.rawValue - UInt64(bytes.count)
+        guard let markSequence = rest.takeNumber(),
+            let term = rest.takeNumber(atMost: Term.max.rawValue),
+            let first = rest.takeNumber(atMost: firstIndexMax),
             let chain = rest.take(LogChain.byteCount)
         else { return nil }
         var entries: [Entry] = []
@@ -96,13 +104,16 @@ extension ArraySlice<UInt8> {
     }
 
     fileprivate mutating func takeNumber(atMost limit: UInt64 = .max) -> UInt64? {
-        guard let number = take(8)?.reduce(UInt64(0), { $0 << 8 | UInt64($1) }), number <= limit else { return nil }
-        return number
+        guard let bigEndian = take(8) else { return nil }
+        let number: UInt64 = bigEndian.reduce(0) { $0 << 8 | UInt64($1) }
+        return number <= limit ? number : nil
     }
 
     fileprivate mutating func takeEntry(at index: LogIndex) -> Entry? {
-        guard let term = takeNumber(atMost: Term.max.rawValue), let code = takeNumber(atMost: 0xff),
-            let kind = EntryKind(rawValue: UInt8(code)), let length = takeNumber(atMost: UInt64(count)),
+        guard let term = takeNumber(atMost: Term.max.rawValue),
+            let kindCode = takeNumber(atMost: UInt64(UInt8.max)),
+            let kind = EntryKind(rawValue: UInt8(kindCode)),
+            let length = takeNumber(atMost: UInt64(count)),
             let payload = take(Int(length))
         else { return nil }
         return Entry(index: index, term: Term(term), kind: kind, payload: Array(payload))

@@ -29,9 +29,9 @@ final class LogJournal {
         do throws(StorageError) {
             return try onDisk(path) {
                 if isNew, PrivateFile.exists(path) { try PrivateFile.remove(path) }
-                guard PrivateFile.exists(path) || !isSpaceShort else { return nil }
-                return LogJournal(
-                    path: path, file: try PrivateFile.exists(path) ? OverwrittenFile(path) : make(at: path))
+                if PrivateFile.exists(path) { return LogJournal(path: path, file: try OverwrittenFile(path)) }
+                guard !isSpaceShort else { return nil }
+                return LogJournal(path: path, file: try make(at: path))
             }
         } catch {
             guard case .diskFull = error, !PrivateFile.exists(path) else { throw error }
@@ -81,7 +81,8 @@ final class LogJournal {
     func append(_ record: JournalRecord) throws(StorageError) -> Bool {
         let length = record.byteCount
         let padding = (Self.blockBytes - length % Self.blockBytes) % Self.blockBytes
-        guard length <= Self.recordBytesMax, end + 2 * (length + padding) <= Self.fileBytes else { return false }
+        let bothCopiesFit = end + 2 * (length + padding) <= Self.fileBytes
+        guard length <= Self.recordBytesMax, bothCopiesFit else { return false }
         var copy: [UInt8] = []
         copy.reserveCapacity(length + padding)
         record.encode(into: &copy)

@@ -26,6 +26,7 @@ struct LogSizeMarks {
 
     /// The newest marked entry that has at least this many bytes after it. Nil if the log is too small.
     func index(followedBy byteCount: Int) -> LogIndex? {
-        marks.dropLast((byteCount + Self.stepBytes - 1) / Self.stepBytes).last
+        let stepsRoundedUp: Int = (byteCount + Self.stepBytes - 1) / Self.stepBytes
+        return marks.dropLast(stepsRoundedUp).last
     }
 }

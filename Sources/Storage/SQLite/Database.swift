@@ -132,12 +132,14 @@ import Glibc
         guard code == SQLITE_OK else { throw failure(code, unsafe String(cString: sqlite3_errstr(code))) }
     }
 
+    /// - Parameter which: `SQLITE_FCNTL_FILE_POINTER` for the database, or `SQLITE_FCNTL_JOURNAL_POINTER` for its WAL.
     private func file(_ which: CInt) -> UnsafeMutablePointer<sqlite3_file>? {
         var file: UnsafeMutablePointer<sqlite3_file>?
         unsafe sqlite3_file_control(handle, "main", which, &file)
         return unsafe file
     }
 
+    /// Builds the error for a result code. After a failed sync, it also disables the checkpoint at closing.
     private func failure(_ code: CInt, _ message: String) -> SQLiteError {
         guard code == SQLiteError.syncFailed || code == SQLiteError.truncateFailed else {
             return SQLiteError(code: code, message: message)
@@ -145,8 +147,8 @@ import Glibc
         // The WAL may have lost pages, which a checkpoint would copy without noticing. The next open verifies their
         // checksums.
         if code == SQLiteError.syncFailed { _ = unsafe credence_sqlite_close_without_checkpoint(handle) }
-        let reasons = [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER].map(lastErrno).filter { $0 != 0 }
-        let lacksSpace = !reasons.isEmpty && reasons.allSatisfy { $0 == ENOSPC || $0 == EDQUOT }
+        let errnos: [CInt] = [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER].map(lastErrno).filter { $0 != 0 }
+        let lacksSpace = !errnos.isEmpty && errnos.allSatisfy { $0 == ENOSPC || $0 == EDQUOT }
         return SQLiteError(code: code, message: message, lacksSpace: lacksSpace)
     }
 
@@ -169,6 +171,7 @@ import Glibc
         return unsafe Statement(owning: compiled, sql: sql)
     }
 
+    /// Returns the statement of a released cursor to the cache.
     func takeBack(_ statement: Statement) {
         statement.reset()
         guard keptStatements.count < Self.keptStatementsMax, !statement.isPragma else { return }

@@ -34,7 +34,9 @@ import CSQLite
     func bind(_ bytes: Span<UInt8>, asText: Bool, to parameter: CInt) -> CInt {
         guard !bytes.isEmpty else { return bind(asText ? .text([]) : .blob([]), to: parameter) }
         return unsafe bytes.withUnsafeBytes { bytes in
-            let (start, count, copied) = unsafe (bytes.baseAddress, CInt(bytes.count), credence_sqlite_transient())
+            let start = bytes.baseAddress
+            let count = CInt(bytes.count)
+            let copied = unsafe credence_sqlite_transient()
             guard asText else { return unsafe sqlite3_bind_blob(handle, parameter, start, count, copied) }
             return unsafe sqlite3_bind_text(
                 handle, parameter, start?.assumingMemoryBound(to: CChar.self), count, copied)
