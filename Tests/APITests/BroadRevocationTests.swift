@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import Crypto
 import EventLoop
@@ -149,7 +150,7 @@ struct BroadRevocationTests {
 
     @Test("what stops a long list says how far it came; what stops it at once is told as it is")
     func partlyDone() {
-        let obstacle = Problem.unavailable("no_leader: nobody leads", retryAfterSeconds: 3)
+        let obstacle = Problem.unavailable(.noLeader, "nobody leads", retryAfterSeconds: 3)
         let told = obstacle.afterPart(1_600, of: 80_000)
         #expect(told.message.hasPrefix("no_leader: nobody leads; of the 80000 token_ids, the first 1600 were revoked"))
         #expect(told.status == obstacle.status && told.retryAfterSeconds == 3)

@@ -127,7 +127,7 @@ struct ConsoleSessions {
             )
         }
         guard case .accepted(let session) = judge(session: text, in: exchange.member.view) else {
-            throw .unavailable("the session became invalid as soon as it was created; sign in again")
+            throw .unavailable(withoutCode: "the session became invalid as soon as it was created; sign in again")
         }
         let answer = try page(of: session, in: exchange.member.view, more)
             .with(

@@ -86,7 +86,7 @@ extension Problem {
         case .key: self = .badRequest("header Sec-WebSocket-Key must be 16 bytes in base64")
         case .body: self = .badRequest("a WebSocket handshake must not have a body")
         case .origin: self = Problem(.forbidden, "not authorized: cross-site requests are not allowed")
-        case .unsupported: self = .unavailable("WebSockets require SHA-1, which this member's OpenSSL does not provide; use server-sent events instead")
+        case .unsupported: self = .unavailable(withoutCode: "WebSockets require SHA-1, which this member's OpenSSL does not provide; use server-sent events instead")
         case .version:
             self = Problem(.upgradeRequired, "header Sec-WebSocket-Version must be \(version)")
             fields = [.secWebSocketVersion: version]
@@ -199,10 +199,10 @@ struct StreamAdmission {
             return try exchange.settings.events.place(for: exchange.caller)
         } catch {
             switch error {
-            case .left: throw .unavailable("busy: this member has reached its limit of open streams; try another member", retryAfterSeconds: 5)
+            case .left: throw .unavailable(.busy, "this member has reached its limit of open streams; try another member", retryAfterSeconds: 5)
             case .leftForCaller:
                 throw .unavailable(
-                    "busy: this caller already has \(EventHub.streamsOfCallerMax) streams open on this member; close one, or try another member", retryAfterSeconds: 5)
+                    .busy, "this caller already has \(EventHub.streamsOfCallerMax) streams open on this member; close one, or try another member", retryAfterSeconds: 5)
             }
         }
     }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import HTTP
 import HTTPTypes
@@ -79,14 +80,14 @@ extension Caller {
 
 extension Problem {
     static let memberStale = Problem.unavailable(
-        "member_stale: this member cannot confirm that its state is up to date; try another member")
-    static let clockUnsure = Problem.unavailable("clock_unsure: this member cannot determine the current time, because it has not reached the voters or their clocks disagree; try another member")
+        .memberStale, "this member cannot confirm that its state is up to date; try another member")
+    static let clockUnsure = Problem.unavailable(.clockUnsure, "this member cannot determine the current time, because it has not reached the voters or their clocks disagree; try another member")
 
     /// - Parameter reason: one that says nothing of the token.
     init(ofMember reason: RejectionReason) {
         switch reason {
         case .clockUnsure: self = .clockUnsure
-        case .secretRequired: self = .unavailable("secret_required: this token is signed with a shared secret, and a verifier holds no secrets; try a member that is not a verifier")
+        case .secretRequired: self = .unavailable(.secretRequired, "this token is signed with a shared secret, and a verifier holds no secrets; try a member that is not a verifier")
         default: self = .memberStale
         }
     }

@@ -1,3 +1,4 @@
+import Bodies
 import HTTPTypes
 
 /// The special conditions under which an endpoint is still served.
@@ -23,7 +24,8 @@ struct Availability: OptionSet, Sendable {
 
 extension Problem {
     static let stillJoining = Problem.unavailable(
-        "member_stale: this member is still joining and has not received the cluster's state; retry, or use another member"
+        .memberStale,
+        "this member is still joining and has not received the cluster's state; retry, or use another member"
     )
 
     static let onlyVerifies = Problem(

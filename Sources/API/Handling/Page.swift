@@ -79,7 +79,7 @@ extension Exchange {
         } catch let problem as Problem {
             return .failure(problem)
         } catch {
-            return .failure(.unavailable("busy: this member is handling too many requests; try again"))
+            return .failure(.unavailable(.busy, "this member is handling too many requests; try again"))
         }
     }
 }

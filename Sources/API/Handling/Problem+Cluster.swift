@@ -12,40 +12,40 @@ extension Problem {
     init(_ error: ProposeError) {
         switch error {
         case .noLeader:
-            self = .unavailable("no_leader: no leader responded in time, and nothing was changed; retry on any member")
+            self = .unavailable(.noLeader, "no leader responded in time, and nothing was changed; retry on any member")
         case .clockUnsure:
-            self = .unavailable("clock_unsure: the cluster cannot determine the time to timestamp this change, so nothing was changed; run credence doctor to find the wrong clock")
+            self = .unavailable(.clockUnsure, "the cluster cannot determine the time to timestamp this change, so nothing was changed; run credence doctor to find the wrong clock")
         case .outcomeUnknown(let storageTrouble):
             self = .unavailable(
-                "outcome_unknown: the leader did not respond in time, so the change may or may not have been applied; repeat the request "
+                .outcomeUnknown, "the leader did not respond in time, so the change may or may not have been applied; repeat the request "
                     + "with the same Idempotency-Key to get the result"
                     + (storageTrouble.map { "; this member cannot write to its disk: \($0)" } ?? ""))
         case .refused(let refusal):
             self.init(refusal)
         case .notApplied(let wanted, let applied):
             self = .unavailable(
-                "not_applied: this member has applied the log up to index \(applied), but the request requires index \(wanted); try again, or try another member")
+                .notApplied, "this member has applied the log up to index \(applied), but the request requires index \(wanted); try again, or try another member")
         case .busy:
-            self = .unavailable("busy: too many writes are queued on this member, and nothing was changed; try again")
+            self = .unavailable(.busy, "too many writes are queued on this member, and nothing was changed; try again")
         case .tooLarge:
             self = .badRequest("the change exceeds the maximum size of a Raft log entry")
         case .notUnderstoodByLeader:
             self = .unavailable(
-                "not_understood: the leader runs an older version that does not support this change; upgrade the leader", retryAfterSeconds: 30)
+                .notUnderstood, "the leader runs an older version that does not support this change; upgrade the leader", retryAfterSeconds: 30)
         case .featureLevel(let needed, let behind):
             self = .conflict(
                 "this operation requires feature level \(needed), which not every member supports: \(behind.joined(separator: ", ")); upgrade "
                     + "those members, or restart them without --hold-feature-level, and the cluster raises its level automatically")
         case .halted(let reason):
-            self = .unavailable("halted: this member has stopped replicating: \(reason)", retryAfterSeconds: 30)
+            self = .unavailable(.halted, "this member has stopped replicating: \(reason)", retryAfterSeconds: 30)
         case .storageUnavailable(let reason):
-            self = .unavailable("storage_unavailable: \(reason); nothing was changed", retryAfterSeconds: 5)
+            self = .unavailable(.storageUnavailable, "\(reason); nothing was changed", retryAfterSeconds: 5)
         case .cancelled:
-            self = .unavailable("cancelled: the client disconnected")
+            self = .unavailable(.cancelled, "the client disconnected")
         case .stopping:
-            self = .unavailable("stopping: this member is shutting down; try another member")
+            self = .unavailable(.stopping, "this member is shutting down; try another member")
         case .keyUnavailable(let reason):
-            self = .unavailable("key_unavailable: \(reason)", retryAfterSeconds: 30)
+            self = .unavailable(.keyUnavailable, "\(reason)", retryAfterSeconds: 30)
         }
     }
 
@@ -54,7 +54,7 @@ extension Problem {
         case .noAuthority: self = .notFound("Authority not found")
         case .noURL: self = .conflict("the authority has no crl_url; set one with PATCH (credence authority edit --crl-url)")
         case .underWay: self = .conflict("\(error) on this member; try again when that fetch has finished")
-        case .noThread: self = .unavailable("busy: \(error)")
+        case .noThread: self = .unavailable(.busy, "\(error)")
         case .notCommitted(.refused), .server, .status, .refused:
             self = Problem(.badGateway, "crl_fetch_failed: \(error)").with(ErrorCode(rawValue: "crl_fetch_failed"))
         case .notCommitted(let obstacle): self.init(obstacle)
@@ -63,16 +63,16 @@ extension Problem {
 
     init(_ error: TransferError) {
         switch error {
-        case .noLeader: self = .unavailable("no_leader: the cluster has no leader right now, so leadership cannot be transferred; try again")
+        case .noLeader: self = .unavailable(.noLeader, "the cluster has no leader right now, so leadership cannot be transferred; try again")
         case .unknownMember(let name): self = .notFound("the cluster has no member named \(name)")
         case .notVoter(let name): self = .conflict("\(name) is a replica; only a voter can become the leader")
         case .alreadyLeader(let name): self = .conflict("\(name) is already the leader")
         case .silent(let name): self = .conflict("\(name) is unreachable; check `credence cluster status`")
         case .nobodyToTakeOver: self = .conflict("no other voter is reachable, so leadership cannot be transferred; check `credence cluster status`")
         case .notTakenOver:
-            self = .unavailable("not_taken_over: the leadership transfer timed out, and the leader has not changed; try again")
-        case .halted(let reason): self = .unavailable("halted: this member has stopped replicating: \(reason)", retryAfterSeconds: 30)
-        case .stopping: self = .unavailable("stopping: this member is shutting down; try another member")
+            self = .unavailable(.notTakenOver, "the leadership transfer timed out, and the leader has not changed; try again")
+        case .halted(let reason): self = .unavailable(.halted, "this member has stopped replicating: \(reason)", retryAfterSeconds: 30)
+        case .stopping: self = .unavailable(.stopping, "this member is shutting down; try another member")
         }
     }
 
@@ -87,13 +87,13 @@ extension Problem {
         case .takenBack(let name): self = .conflict("the removal of \(name) was cancelled before it finished")
         case .underWay(let name):
             self = .unavailable(
-                "removing: the removal of \(name) has started, and the leader will finish it automatically; check `credence cluster status`", retryAfterSeconds: 5)
+                .removing, "the removal of \(name) has started, and the leader will finish it automatically; check `credence cluster status`", retryAfterSeconds: 5)
         }
     }
 
     init(_ error: HealError) {
         switch error {
-        case .notRunning: self = .unavailable("this member has stopped replicating; restart it, or remove it and join it again")
+        case .notRunning: self = .unavailable(withoutCode: "this member has stopped replicating; restart it, or remove it and join it again")
         case .nobodyToHealFrom: self = .conflict("there is no other voter to heal this member from")
         case .leads:
             self = .conflict("the leader cannot heal from itself; run `credence cluster transfer` first, then try again")
@@ -103,23 +103,23 @@ extension Problem {
     init(_ error: AuditError) {
         switch error {
         case .unreadable(let reason): self = Problem(.internalServerError, "cannot read the audit log: \(reason)")
-        case .busy: self = .unavailable("busy: this member is handling too many list requests; try again")
-        case .stopping: self = .unavailable("stopping: this member is shutting down; try another member")
+        case .busy: self = .unavailable(.busy, "this member is handling too many list requests; try again")
+        case .stopping: self = .unavailable(.stopping, "this member is shutting down; try another member")
         }
     }
 
     init(_ failure: BackupFailure) {
         switch failure {
-        case .busy: self = .unavailable("busy: this member is already creating or sending a backup; try again when it has finished, or try another member", retryAfterSeconds: 10)
+        case .busy: self = .unavailable(.busy, "this member is already creating or sending a backup; try again when it has finished, or try another member", retryAfterSeconds: 10)
         case .passphraseRequired:
             self = .conflict(
                 "the backup needs a passphrase to protect its encryption key, and this member's keystore has none. Provide one (--snapshot-passphrase-file, or POST "
                     + "{\"passphrase\": ...}), or store the key in plaintext (--key-in-clear, or ?data_key=clear), which gives every key of the cluster to anyone who can read the file")
         case .passphraseUnusable: self = .field("passphrase", "must be 1 to \(Scrypt.passphraseBytesMax) bytes long")
-        case .notFounded: self = .unavailable("this member has not received the cluster's state yet; try again, or try another member")
+        case .notFounded: self = .unavailable(withoutCode: "this member has not received the cluster's state yet; try again, or try another member")
         case .outOfService(let reason): self = .conflict("cannot back up a member that is out of service (\(reason)); try another member")
-        case .unavailable(let reason): self = .unavailable("cannot create the backup: \(reason)", retryAfterSeconds: 10)
-        case .stopping: self = .unavailable("stopping: this member is shutting down; try another member")
+        case .unavailable(let reason): self = .unavailable(withoutCode: "cannot create the backup: \(reason)", retryAfterSeconds: 10)
+        case .stopping: self = .unavailable(.stopping, "this member is shutting down; try another member")
         }
     }
 
@@ -139,7 +139,9 @@ extension Problem {
         case .noActiveKey: self = .conflict("\(error); create one with POST /1.0/keys")
         case .roleForbids(let message): self = Problem(roleRefusal: message)
         case .dead: self = .conflict("\(error)")
-        case .noCluster, .signingFailed, .logAhead: self = .unavailable("\(error)")
+        case .noCluster, .signingFailed: self = .unavailable(withoutCode: "\(error)")
+        // The text of this error already begins with the code.
+        case .logAhead: self = .unavailable(withoutCode: "\(error)").with(.clockUnsure)
         }
     }
 

@@ -43,10 +43,13 @@ package struct Problem: Error, Equatable, Sendable {
 
     static func conflict(_ message: String) -> Problem { Problem(.conflict, message) }
 
-    static func unavailable(_ message: String, retryAfterSeconds: Int = 1) -> Problem {
+    /// A 503 whose message is the code, a colon and the explanation.
+    static func unavailable(_ code: ErrorCode, _ explanation: String, retryAfterSeconds: Int = 1) -> Problem {
+        unavailable(withoutCode: "\(code.rawValue): \(explanation)", retryAfterSeconds: retryAfterSeconds).with(code)
+    }
+
+    static func unavailable(withoutCode message: String, retryAfterSeconds: Int = 1) -> Problem {
         var problem = Problem(.serviceUnavailable, message)
-        let prefix = message.prefix { $0.isLowercase || $0 == "_" }
-        if [nil, ":"].contains(message.dropFirst(prefix.count).first) { problem.code = ErrorCode(rawValue: String(prefix)) }
         problem.retryAfterSeconds = retryAfterSeconds
         return problem
     }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import Tokens
@@ -25,7 +26,7 @@ struct IssuerKeyRefresh {
         do throws(ProposeError) { try await exchange.member.refreshedKeys(of: issuer) } catch {
             // Strangers read this, so it has nothing of disks or members.
             throw .unavailable(
-                "busy: this member cannot fetch new keys from the token's issuer right now; retry on any member")
+                .busy, "this member cannot fetch new keys from the token's issuer right now; retry on any member")
         }
     }
 }

@@ -1,3 +1,4 @@
+import Bodies
 import Cluster
 import EventLoop
 import HTTP
@@ -33,7 +34,7 @@ struct ProviderCalls {
     {
         let connections = exchange.settings.providers
         guard connections.beginCall(to: provider.name) else {
-            throw .unavailable("busy: too many sign-ins are waiting for \(provider.name); try again")
+            throw .unavailable(.busy, "too many sign-ins are waiting for \(provider.name); try again")
         }
         defer { connections.endCall(to: provider.name) }
         do throws(SignInError) {
@@ -52,7 +53,12 @@ struct ProviderCalls {
 
     private func problem(_ error: SignInError) -> Problem {
         let message = "\(provider.name): \(error)"
-        if error.isTemporary { return .unavailable(message) }
+        if error.isTemporary {
+            let problem = Problem.unavailable(withoutCode: message)
+            // Released versions send the provider's name as the code if it has the form of one.
+            let nameLooksLikeCode = provider.name.allSatisfy { $0.isLowercase || $0 == "_" }
+            return nameLooksLikeCode ? problem.with(ErrorCode(rawValue: provider.name)) : problem
+        }
         var problem = Problem.badRequest(message)
         problem.detail = "sign-in failed: \(message.prefix(Self.loggedCharactersMax))"
         return problem

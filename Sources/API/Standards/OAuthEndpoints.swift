@@ -79,7 +79,7 @@ enum OAuthEndpoints {
 
     private static func discovery(_ exchange: Exchange) throws(Problem) -> Answer {
         guard let cluster = exchange.state.cluster, let place = exchange.view.tokens.documentsURL(at: exchange.member.id) else {
-            throw .unavailable("the cluster has not been bootstrapped yet")
+            throw .unavailable(withoutCode: "the cluster has not been bootstrapped yet")
         }
         
         let algorithms = Set(exchange.state.signingKeys.values.filter { $0.algorithm.hasPublicKey && $0.state != .retired }.map(\.algorithm.rawValue))

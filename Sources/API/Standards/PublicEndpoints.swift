@@ -131,14 +131,10 @@ enum PublicEndpoints {
     /// A fault of the member is reported before staleness, because the staleness is only a consequence of the fault.
     static func ready(_ exchange: Exchange) throws(Problem) -> Answer {
         guard !exchange.settings.shutdown.hasBegun else {
-            throw .unavailable("shutting_down: this member is about to stop; send new requests to another member")
+            throw .unavailable(.shuttingDown, "this member is about to stop; send new requests to another member")
         }
         if let trouble = exchange.member.trouble {
-            // The details can include local paths, so only trusted callers see them.
-            let why =
-                exchange.caller.isTrusted
-                ? ": \(trouble)" : exchange.member.isSuperseded ? ": \(Member.supersededSummary)" : ""
-            throw .unavailable("out_of_service\(why)", retryAfterSeconds: 5)
+            throw outOfService(because: trouble, exchange)
         }
         let freshness = exchange.member.freshness(of: exchange.view)
         guard freshness.vouches else {
@@ -146,16 +142,27 @@ enum PublicEndpoints {
             let why =
                 age.map { "has not been confirmed up to date for \($0) ms" }
                 ?? "has not been confirmed up to date since the member started"
-            throw .unavailable("member_stale: this member's state \(why)")
+            throw .unavailable(.memberStale, "this member's state \(why)")
         }
         guard exchange.member.time.seconds != nil else { throw .clockUnsure }
         guard !exchange.member.awaitsInboundConnections else {
-            throw .unavailable("not_reachable: other voters have not connected to this member since it started")
+            throw .unavailable(.notReachable, "other voters have not connected to this member since it started")
         }
         if let warning = StalenessWarning(freshness) {
             return health("ready", warning: warning.text).with(.warning, warning.value)
         }
         return health("ready")
+    }
+
+    /// The details can include local paths, so only trusted callers see them.
+    private static func outOfService(because trouble: String, _ exchange: Exchange) -> Problem {
+        let retrySeconds = 5
+        if exchange.caller.isTrusted { return .unavailable(.outOfService, trouble, retryAfterSeconds: retrySeconds) }
+        if exchange.member.isSuperseded {
+            return .unavailable(.outOfService, Member.supersededSummary, retryAfterSeconds: retrySeconds)
+        }
+        return .unavailable(withoutCode: ErrorCode.outOfService.rawValue, retryAfterSeconds: retrySeconds).with(
+            .outOfService)
     }
 
     private static func health(_ status: String, warning: String? = nil) -> Answer {

@@ -27,7 +27,7 @@ enum StatusListEndpoint {
                 let hasWaited = await withCheckedContinuation { (done: CheckedContinuation<Bool, Never>) in
                     if !workspace.value.statusLists.whenIdle({ done.resume(returning: true) }) { done.resume(returning: false) }
                 }
-                guard hasWaited else { throw .unavailable("busy: too many requests are waiting for a status list; try again") }
+                guard hasWaited else { throw .unavailable(.busy, "too many requests are waiting for a status list; try again") }
             }
         }
     }

@@ -1,6 +1,6 @@
 /// The stable cause of an error. A member sends it in a header, so that programs need not match the message.
 ///
-/// Besides these values, the header can have a `RefusalCode`, or the code with which the message of a 503 begins.
+/// The header can also have other values, such as a `RefusalCode`.
 package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     package static let headerName: String = "Credence-Error"
 
@@ -11,6 +11,26 @@ package struct ErrorCode: RawRepresentable, Equatable, Sendable {
     /// The request exceeds the limits of the caller's role.
     package static let roleForbids = ErrorCode(rawValue: "role_forbids")
     package static let signingKeyExists = ErrorCode(rawValue: "signing_key_exists")
+
+    // The causes of a 503. Its message begins with the code.
+    package static let busy = ErrorCode(rawValue: "busy")
+    package static let cancelled = ErrorCode(rawValue: "cancelled")
+    package static let clockUnsure = ErrorCode(rawValue: "clock_unsure")
+    package static let halted = ErrorCode(rawValue: "halted")
+    package static let keyUnavailable = ErrorCode(rawValue: "key_unavailable")
+    package static let memberStale = ErrorCode(rawValue: "member_stale")
+    package static let noLeader = ErrorCode(rawValue: "no_leader")
+    package static let notApplied = ErrorCode(rawValue: "not_applied")
+    package static let notReachable = ErrorCode(rawValue: "not_reachable")
+    package static let notTakenOver = ErrorCode(rawValue: "not_taken_over")
+    package static let notUnderstood = ErrorCode(rawValue: "not_understood")
+    package static let outOfService = ErrorCode(rawValue: "out_of_service")
+    package static let outcomeUnknown = ErrorCode(rawValue: "outcome_unknown")
+    package static let removing = ErrorCode(rawValue: "removing")
+    package static let secretRequired = ErrorCode(rawValue: "secret_required")
+    package static let shuttingDown = ErrorCode(rawValue: "shutting_down")
+    package static let stopping = ErrorCode(rawValue: "stopping")
+    package static let storageUnavailable = ErrorCode(rawValue: "storage_unavailable")
 
     package let rawValue: String
 

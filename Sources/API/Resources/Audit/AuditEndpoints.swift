@@ -140,7 +140,7 @@ struct AuditPage {
                 records.map(AuditItem.init).filter { query.takes($0, state) }.map { ($0.record.entry.index, $0.body(state, isRaw: query.isRaw)) }
             }
         } catch {
-            throw .unavailable("busy: this member is handling too many list requests; try again")
+            throw .unavailable(.busy, "this member is handling too many list requests; try again")
         }
     }
 }

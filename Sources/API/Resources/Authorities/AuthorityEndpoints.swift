@@ -141,7 +141,7 @@ private struct RevocationListUpload {
         } catch let refusal as RevocationListRefusal {
             throw .badRequest("the CRL was rejected: \(refusal)")
         } catch {
-            throw .unavailable("busy: this member is parsing too many uploads; try again")
+            throw .unavailable(.busy, "this member is parsing too many uploads; try again")
         }
     }
 }

@@ -44,7 +44,7 @@ enum ClusterAuthorityEndpoints {
         summary: "End the CA overlap now. Members serve a certificate from the new CA, and the previous CA is deleted", statuses: [200, 404])
 
     private static func describe(_ state: TrustState) throws(Problem) -> JSON {
-        guard let cluster = state.cluster else { throw .unavailable("this member has not received the cluster's state yet; try again, or try another member") }
+        guard let cluster = state.cluster else { throw .unavailable(withoutCode: "this member has not received the cluster's state yet; try again, or try another member") }
         return Body<ClusterAuthorityFields> {
             $0.current = describe(cluster.caCertificate)
             $0.former = cluster.formerAuthority.map { former in

@@ -55,7 +55,7 @@ enum ClusterListEndpoints {
                 do throws(ClusterListBytes.Mismatch) {
                     bytes = try ClusterListBytes(list, entries: state.clusterListEntries)
                 } catch {
-                    throw .unavailable("\(error); the leader will sign a new CRL, so try again")
+                    throw .unavailable(withoutCode: "\(error); the leader will sign a new CRL, so try again")
                 }
                 return ClusterListCache.Answers(current: answer(bytes.der), former: bytes.formerDER.map(answer))
             }

@@ -115,7 +115,7 @@ struct RenewalEndpoint {
                 guard error.status == .preconditionFailed else { throw error }
             }
         }
-        throw .unavailable("busy: the certificate's entry changed during the renewal; try again")
+        throw .unavailable(.busy, "the certificate's entry changed during the renewal; try again")
     }
 
     private func renew(_ presented: Certificate) async throws(Problem) -> TrustedCertificateRecord {
