@@ -4,12 +4,22 @@ internal import JOSE
 internal import TrustStore
 
 /// A holder's stored credentials, and the stored credentials that descend from them at any depth.
+///
+/// A credential descends from the holder if the holder issued it, or if another descendant did. Access lists show this
+/// graph, and `AccessRevocation` revokes its items.
 package struct AccessGraph: Sendable {
     /// API keys that agree in these facts are counted together.
     private struct KeyClass: Hashable {
         let isMade: Bool
         let standing: CredentialStanding
         let isVisible: Bool
+    }
+
+    /// The API keys of one class that have their own element in `items`.
+    private struct ListedKeys {
+        var count: Int = 0
+        /// The position in `items` of the last listed key, which also stands for the keys that are only counted.
+        var lastPosition: Int = 0
     }
 
     /// The holder's own items first, then the descendants, each oldest first.
@@ -23,8 +33,7 @@ package struct AccessGraph: Sendable {
 
     /// The caller's roles, or nil for an administrator.
     private let roles: [RoleRecord]?
-    /// For each class of API keys, how many are listed, and the position of the last one.
-    private var listedKeys: [KeyClass: (count: Int, last: Int)] = [:]
+    private var listedKeys: [KeyClass: ListedKeys] = [:]
 
     /// Further keys are only counted. They cannot issue anything, and a revocation reaches them by subject or by trace.
     static let listedKeysMax: Int = 1_000
@@ -33,53 +42,77 @@ package struct AccessGraph: Sendable {
 
     /// - Parameter since: what the holder issued before this second does not count.
     package init(of holder: Match, since: Int64 = 0, in view: TokenView, at now: Int64) {
-        self.init(of: holder, since: since, knowing: [:], roles: nil, in: view, at: now)
+        self.init(of: holder, since: since, earlierSources: [:], roles: nil, in: view, at: now)
     }
 
-    /// - Parameter known: the sources of an earlier graph, whose records may have been removed since.
+    /// - Parameter earlierSources: the sources of an earlier graph, whose records may have been removed since.
     init(
-        of holder: Match, since: Int64, knowing known: [String: RevokeDescendants.Source], roles: [RoleRecord]?,
-        in view: TokenView,
-        at now: Int64
+        of holder: Match, since: Int64, earlierSources: [String: RevokeDescendants.Source], roles: [RoleRecord]?,
+        in view: TokenView, at now: Int64
     ) {
         spellings = [holder.principal(in: view.state)].compactMap(\.self)
-        sources = known
+        sources = earlierSources
         self.roles = roles
-        fingerprint =
-            holder.kind == .certificate || holder.kind == .owner && holder.way == .id
-            ? FingerprintText.whole(holder.id) : nil
+        let mayBeFingerprint = holder.kind == .certificate || (holder.kind == .owner && holder.way == .id)
+        fingerprint = mayBeFingerprint ? FingerprintText.whole(holder.id) : nil
+
         let isOwn: (AccessItem) -> Bool = holder.owns(in: view.state)
-        var others: [AccessItem] = []
-        // A leak can have thousands of tokens that are related to nothing else.
-        let isUnrelated: Bool = holder.token != nil && spellings.isEmpty
-        let certificates: CertificateItems? = isUnrelated ? nil : CertificateItems(in: view, at: now)
-        let ownCertificates: [AccessItem] =
-            certificates.map { $0.items(holder.candidates(among: $0, in: view.state)).filter(isOwn) } ?? []
-        for item in isUnrelated ? [] : ownCertificates + view.accessItems(at: now) {
+        var otherItems: [AccessItem] = []
+        for item in itemsToExamine(for: holder, isOwn: isOwn, in: view, at: now) {
             if isOwn(item) {
                 addOwn(view.judged(item, at: now), of: holder.id, since: since, in: view.state)
             } else {
-                others.append(item)
+                otherItems.append(item)
             }
         }
         for record in holder.candidateTokens(in: view.state) where isOwn(view.item(of: record)) {
             addOwn(view.judged(view.item(of: record), at: now), of: holder.id, since: since, in: view.state)
             if record.apiKey != nil { foldLastKey(in: view.state) }
         }
-        for name in spellings + [fingerprint].compactMap(\.self) { addSource(name, since: since) }
+
+        for name in spellings { addSource(name, since: since) }
+        if let fingerprint { addSource(fingerprint, since: since) }
         for position in items.indices { items[position].isSelfIssued = covers(items[position].trace) }
-        if !sources.isEmpty { addDescendants(among: others, except: isOwn, in: view, at: now) }
-        items.sort { ($0.isMade ? 1 : 0, $0.createdAt, $0.id) < ($1.isMade ? 1 : 0, $1.createdAt, $1.id) }
+
+        if !sources.isEmpty {
+            var search = DescendantSearch(among: otherItems, except: isOwn, in: view, at: now)
+            addDescendants(from: &search, in: view, at: now)
+            addTracedKeys(ofGroups: search.reachedTokenGroups, except: isOwn, in: view, at: now)
+        }
+        items.sort(by: Self.isListedBefore)
     }
 
     /// Whether something with this trace descends from the holder.
-    func covers(_ trace: IssuanceTrace) -> Bool { trace.steps.contains { counts($0.principal, at: $0.seconds) } }
+    func covers(_ trace: IssuanceTrace) -> Bool { trace.steps.contains { isSource($0.principal, at: $0.seconds) } }
+
+    private static func isListedBefore(_ left: AccessItem, _ right: AccessItem) -> Bool {
+        guard left.isMade == right.isMade else { return right.isMade }
+        return (left.createdAt, left.id) < (right.createdAt, right.id)
+    }
+
+    // MARK: The holder's own credentials
+
+    /// The holder's certificates, and every stored item that is neither a certificate nor a stored token.
+    private func itemsToExamine(for holder: Match, isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64)
+        -> [AccessItem]
+    {
+        // A leak can have thousands of tokens that are related to nothing else.
+        let isUnrelatedToken = holder.token != nil && spellings.isEmpty
+        if isUnrelatedToken { return [] }
+
+        let certificates = CertificateItems(in: view, at: now)
+        let candidates: [AccessItem] = certificates.items(holder.candidates(among: certificates, in: view.state))
+        return candidates.filter(isOwn) + view.accessItems(at: now)
+    }
 
     private mutating func addOwn(_ item: AccessItem, of holder: String, since: Int64, in state: TrustState) {
         items.append(item)
-        let name = item.owner
-        if name == holder, !spellings.contains(where: { $0.hasSameBytes(as: name) }) { spellings.append(name) }
+        let name: String = item.owner
+        // `==` ignores Unicode normalization, but revocations and traces compare bytes.
+        let isNewSpelling = name == holder && !spellings.contains { $0.hasSameBytes(as: name) }
+        if isNewSpelling { spellings.append(name) }
         for principal in Self.principals(of: item, in: state) { addSource(principal, since: since) }
+
         guard item.kind == .certificate || item.kind == .oauthClient else { return }
         let firstName: String = Identifier.names(ofID: item.id, in: state).first ?? item.name
         if Principal.isTracedByName(firstName, trace: item.trace) {
@@ -87,94 +120,76 @@ package struct AccessGraph: Sendable {
         }
     }
 
+    /// Limits the number of listed API keys. If the class of the key that was just appended is full, this removes the key
+    /// again and adds it to the `count` of the last listed key of that class.
     private mutating func foldLastKey(in state: TrustState) {
         guard let key: AccessItem = items.last else { return }
-        let kind = KeyClass(
+        let keyClass = KeyClass(
             isMade: key.isMade, standing: key.standing, isVisible: Resolver.isVisible(key, to: roles, in: state))
-        let listed: (count: Int, last: Int) = listedKeys[kind] ?? (0, 0)
+        let listed: ListedKeys = listedKeys[keyClass] ?? ListedKeys()
         if listed.count < Self.listedKeysMax {
-            listedKeys[kind] = (listed.count + 1, items.count - 1)
+            listedKeys[keyClass] = ListedKeys(count: listed.count + 1, lastPosition: items.count - 1)
         } else {
             items.removeLast()
-            items[listed.last].count += 1
+            items[listed.lastPosition].count += 1
         }
     }
 
-    /// A trace names every principal above an item. An item from before traces names only its creator, so the items
-    /// that it created in turn are found in a further pass.
+    // MARK: Descendants
+
+    /// Adds every descendant except for API keys with a trace.
     ///
-    /// Stored tokens and certificates become candidates only once a principal above them is found.
-    private mutating func addDescendants(
-        among candidates: [AccessItem], except isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64
+    /// A trace names every principal above an item. An item from before traces names only its creator, so the items
+    /// that it created in turn are found in a further pass. The search ends with the first pass that finds nothing.
+    private mutating func addDescendants(from search: inout DescendantSearch, in view: TokenView, at now: Int64) {
+        var hasFoundDescendant: Bool
+        repeat {
+            hasFoundDescendant = false
+            for candidate in search.takeCandidates(below: sources) {
+                if isDescendant(candidate, in: search) {
+                    addDescendant(candidate, to: &search, in: view, at: now)
+                    hasFoundDescendant = true
+                } else {
+                    search.keepForNextPass(candidate)
+                }
+            }
+        } while hasFoundDescendant
+    }
+
+    private func isDescendant(_ candidate: DescendantSearch.Candidate, in search: DescendantSearch) -> Bool {
+        if covers(candidate.item.trace) { return true }
+        guard let creator: String = candidate.untracedCreator else { return false }
+        let createdAt: Int64 = candidate.item.createdAt
+        return isSource(creator, at: createdAt) || search.hadExpiredToken(creator, at: createdAt)
+    }
+
+    private mutating func addDescendant(
+        _ candidate: DescendantSearch.Candidate, to search: inout DescendantSearch, in view: TokenView, at now: Int64
+    ) {
+        var item: AccessItem = view.judged(candidate.item, at: now)
+        item.isMade = true
+        items.append(item)
+
+        // What a traced item issued names the holder in its own trace, so only an untraced item becomes a source.
+        guard candidate.untracedCreator != nil else { return }
+        for name in Self.principals(of: item, in: view.state) {
+            if let lifetime: ClosedRange<Int64> = search.lifetime(ifExpiredBeforeTraces: item) {
+                search.addExpiredToken(ofSubject: name, lifetime: lifetime)
+            } else {
+                addSource(name, since: item.createdAt)
+            }
+        }
+    }
+
+    /// API keys cannot issue anything, so one scan at the end finds them. There can be a million of them.
+    ///
+    /// - Parameter groups: one token of each group that can contain descendants.
+    private mutating func addTracedKeys(
+        ofGroups groups: [NamedTokenRecord], except isOwn: (AccessItem) -> Bool, in view: TokenView, at now: Int64
     ) {
         let state: TrustState = view.state
-        let untracedUntil = state.untracedUntil ?? -1
-        func candidate(_ item: AccessItem) -> (item: AccessItem, creator: String?) {
-            let isUntraced = item.trace.isEmpty || item.createdAt <= untracedUntil
-            return (item: item, creator: isUntraced ? Principal.digest(of: item.createdBy) : nil)
-        }
-        let certificates = CertificateItems(in: view, at: now)
-        var certificateTraces: [IssuanceTrace] = state.certificateTraces
-        var reachedCertificates: Set<String> = certificates.untraced(through: untracedUntil)
-        var rest = (candidates + certificates.items(reachedCertificates).filter { !isOwn($0) }).map(candidate)
-        var tokenGroups: [(token: NamedTokenRecord, principals: [String])] = state.oneTokenOfEachIssuer.map {
-            ($0, $0.trace.steps.map(\.principal) + [Principal.digest(of: $0.createdBy)])
-        }
-        // An admin token that expired before traces began issued only untraced items. Others may share its subject, so
-        // only its own lifetime counts.
-        var lifetimes: [String: [ClosedRange<Int64>]] = [:]
-        var reachedGroups: [NamedTokenRecord] = []
-        var countBefore: Int
-        repeat {
-            let start: Int = tokenGroups.partition { [sources, lifetimes] in
-                $0.principals.contains { sources[$0] != nil || lifetimes[$0] != nil }
-            }
-            for group in tokenGroups[start...] {
-                reachedGroups.append(group.token)
-                rest += state.tokens(withIssuerOf: group.token).filter { $0.apiKey == nil || $0.trace.isEmpty }.map(
-                    view.item
-                ).filter { !isOwn($0) }.map(candidate)
-            }
-            tokenGroups.removeSubrange(start...)
-            let firstReached: Int = certificateTraces.partition { [sources] in
-                $0.steps.contains { sources[$0.principal] != nil }
-            }
-            for trace in certificateTraces[firstReached...] {
-                let new = Set<String>(state.fingerprints(withPrincipalsOf: trace, createdThrough: .max))
-                    .subtracting(reachedCertificates)
-                reachedCertificates.formUnion(new)
-                rest += certificates.items(new).filter { !isOwn($0) }.map(candidate)
-            }
-            certificateTraces.removeSubrange(firstReached...)
-            countBefore = rest.count
-            var unrelated: [(item: AccessItem, creator: String?)] = []
-            for (var item, creator) in rest {
-                let isTraced = covers(item.trace)
-                let isCreated =
-                    creator.map { creator in
-                        counts(creator, at: item.createdAt)
-                            || lifetimes[creator, default: []].contains { $0.contains(item.createdAt) }
-                    } ?? false
-                guard isTraced || isCreated else {
-                    unrelated.append((item, creator))
-                    continue
-                }
-                item = view.judged(item, at: now)
-                item.isMade = true
-                items.append(item)
-                guard creator != nil else { continue }
-                for name in Self.principals(of: item, in: state) {
-                    if item.kind == .token, item.standing == .expired, let end = item.expiresAt, end <= untracedUntil {
-                        lifetimes[Principal.digest(of: name), default: []].append(min(item.createdAt, end)...end)
-                    } else {
-                        addSource(name, since: item.createdAt)
-                    }
-                }
-            }
-            rest = unrelated
-        } while rest.count < countBefore
-        for record in reachedGroups.map(state.tokens(withIssuerOf:)).joined()
-        where record.apiKey != nil && covers(record.trace) {
+        let records = groups.map(state.tokens(withIssuerOf:)).joined()
+        for record in records where record.apiKey != nil && covers(record.trace) {
             var key: AccessItem = view.item(of: record)
             guard !isOwn(key) else { continue }
             key.isMade = true
@@ -183,13 +198,18 @@ package struct AccessGraph: Sendable {
         }
     }
 
-    private func counts(_ principal: String, at seconds: Int64) -> Bool {
-        sources[principal].map { $0.since <= seconds } ?? false
+    // MARK: Sources
+
+    /// Whether what the principal with this digest issued in this second descends from the holder.
+    private func isSource(_ principal: String, at seconds: Int64) -> Bool {
+        guard let source: RevokeDescendants.Source = sources[principal] else { return false }
+        return source.since <= seconds
     }
 
+    /// If the name already is a source, the earlier of the two times counts.
     private mutating func addSource(_ name: String, since: Int64) {
-        let principal = Principal.digest(of: name)
-        guard !counts(principal, at: since) else { return }
+        let principal: String = Principal.digest(of: name)
+        guard !isSource(principal, at: since) else { return }
         sources[principal] = RevokeDescendants.Source(name: name, principal: principal, since: since)
     }
 
@@ -197,11 +217,20 @@ package struct AccessGraph: Sendable {
     private static func principals(of item: AccessItem, in state: TrustState) -> [String] {
         switch item.kind {
         case .certificate:
-            [item.id, item.firstFingerprint ?? item.id] + (state.certificates[item.id]?.renewal?.former ?? [])
-                + (state.certificates[item.id]?.history?.fingerprints ?? [])
-        case .oauthClient: [item.id]
-        case .token: ScopeSet(item.scopes ?? []).permits(ScopeSet.administration) ? [item.subject ?? ""] : []
-        case .addToken, .joinToken, .authority, .issuer, .importedKey, .member, .role: []
+            let entry: TrustedCertificateRecord? = state.certificates[item.id]
+            return [item.id, item.firstFingerprint ?? item.id] + (entry?.earlierFingerprints ?? [])
+        case .oauthClient:
+            return [item.id]
+        case .token:
+            let isAdminToken: Bool = ScopeSet(item.scopes ?? []).permits(ScopeSet.administration)
+            return isAdminToken ? [item.subject ?? ""] : []
+        case .addToken, .joinToken, .authority, .issuer, .importedKey, .member, .role:
+            return []
         }
     }
+}
+
+extension TrustedCertificateRecord {
+    /// The fingerprints of the entry's earlier certificates, as far as they are stored in full.
+    var earlierFingerprints: [String] { (renewal?.former ?? []) + (history?.fingerprints ?? []) }
 }

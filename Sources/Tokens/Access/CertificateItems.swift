@@ -7,18 +7,18 @@ struct CertificateItems: Sendable {
     private let view: TokenView
     private let now: Int64
     /// The deleted entries that could issue credentials, by fingerprint.
-    private var remnants: [String: AccessItem] = [:]
+    private var deletedEntries: [String: AccessItem] = [:]
 
     init(in view: TokenView, at now: Int64) {
         self.view = view
         self.now = now
         for record in view.state.trustChanges where record.kind == .deletedCertificate {
-            remnants[record.id] = AccessItem(deleted: .certificate, record)
+            deletedEntries[record.id] = AccessItem(deleted: .certificate, record)
         }
     }
 
     var all: [AccessItem] {
-        items(Set(view.state.certificates.keys).union(view.state.issuedCertificates.keys).union(remnants.keys))
+        items(Set(view.state.certificates.keys).union(view.state.issuedCertificates.keys).union(deletedEntries.keys))
     }
 
     /// Pass an item through `judged` before you read its standing.
@@ -28,10 +28,10 @@ struct CertificateItems: Sendable {
     func candidates(for identifier: Identifier) -> Set<String> {
         let state: TrustState = view.state
         var found = Set<String>(state.fingerprints(named: identifier.text))
-        found.formUnion(remnants.values.filter { $0.name == identifier.text }.map(\.id))
+        found.formUnion(deletedEntries.values.filter { $0.name == identifier.text }.map(\.id))
         guard let digits: String = identifier.digits else { return found }
         found.formUnion(state.fingerprints(beginningWith: digits))
-        found.formUnion(remnants.keys)
+        found.formUnion(deletedEntries.keys)
         found.formUnion(state.replacedCertificates.map(\.fingerprint))
         // No index has the earlier fingerprints of renewed entries. A current fingerprint is not one of them.
         if state.certificates[digits] == nil { found.formUnion(state.renewableCertificates.map(\.fingerprint)) }
@@ -41,14 +41,15 @@ struct CertificateItems: Sendable {
     /// The certificates that may descend from a principal which their traces do not name. The traces of deleted
     /// entries have no index, so those are included too.
     func untraced(through time: Int64) -> Set<String> {
-        var found = Set<String>(remnants.keys)
+        var found = Set<String>(deletedEntries.keys)
         for trace in view.state.certificateTraces {
-            found.formUnion(
-                view.state.fingerprints(withPrincipalsOf: trace, createdThrough: trace.isEmpty ? .max : time))
+            let untracedUntil: Int64 = trace.isEmpty ? .max : time
+            found.formUnion(view.state.fingerprints(withPrincipalsOf: trace, createdThrough: untracedUntil))
         }
         return found
     }
 
+    /// Prefers the trust store entry, then the record of an issued certificate, and then that of a deleted entry.
     private func item(_ fingerprint: String) -> AccessItem? {
         let state: TrustState = view.state
         if let record: TrustedCertificateRecord = state.certificates[fingerprint] {
@@ -56,17 +57,17 @@ struct CertificateItems: Sendable {
                 kind: .certificate, id: record.fingerprint, name: record.name, standing: .works,
                 createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
         }
-        let remnant: AccessItem? = remnants[fingerprint]
+        let deletedEntry: AccessItem? = deletedEntries[fingerprint]
         guard let record: IssuedCertificateRecord = state.issuedCertificates[fingerprint],
             state.certificateEntry(everNamed: fingerprint) == nil
-        else { return remnant }
+        else { return deletedEntry }
         // Its entry may still exist under a newer fingerprint.
-        if record.isSuperseded, record.expiresAt < now { return remnant }
+        if record.isSuperseded, record.expiresAt < now { return deletedEntry }
         var standing: CredentialStanding = now <= record.expiresAt ? .works : .expired
         if view.revocation(ofCertificate: fingerprint) != nil { standing = .revoked }
         return AccessItem(
-            kind: .certificate, id: fingerprint, name: record.subject, scopes: remnant?.scopes, standing: standing,
+            kind: .certificate, id: fingerprint, name: record.subject, scopes: deletedEntry?.scopes, standing: standing,
             createdAt: record.issuedAt, createdBy: record.issuedBy, trace: record.trace, expiresAt: record.expiresAt,
-            isDeleted: true, firstFingerprint: remnant?.firstFingerprint)
+            isDeleted: true, firstFingerprint: deletedEntry?.firstFingerprint)
     }
 }

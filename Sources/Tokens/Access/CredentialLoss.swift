@@ -13,22 +13,32 @@ package struct CredentialLoss: Sendable, Equatable {
     package let isPermanent: Bool
 
     package init(from before: TokenView, to after: TokenView, at now: Int64) {
-        let old: TrustState = before.state
-        let new: TrustState = after.state
-        certificateCount = old.certificates.values.count { record in
-            new.certificateEntry(everNamed: record.fingerprint).map(after.isRevoked) ?? true
-                && !before.standing(of: record, at: now).hasEnded
-        }
-        // A role, client or issuer that is created again has another identity.
-        isPermanent =
-            old.revocationOfEverything(forAPIKey: false) != new.revocationOfEverything(forAPIKey: false)
-            || old.revokedTokens.count < new.revokedTokens.count
-            || old.roles.keys.contains { new.roles[$0] == nil } || old.issuers.keys.contains { new.issuers[$0] == nil }
-            || old.oauthClients.keys.contains { new.oauthClients[$0] == nil }
-            || old.signingKeys.values.contains { $0.state != .retired && new.signingKeys[$0.kid]?.state == .retired }
-        for record in old.namedTokens.values where Self.isLost(record, from: before, to: after, at: now) {
+        certificateCount = before.state.certificates.values.count { Self.isLost($0, from: before, to: after, at: now) }
+        isPermanent = Self.isPermanent(from: before.state, to: after.state)
+        for record in before.state.namedTokens.values where Self.isLost(record, from: before, to: after, at: now) {
             if record.apiKey == nil { tokenCount += 1 } else { apiKeyCount += 1 }
         }
+    }
+
+    private static func isPermanent(from old: TrustState, to new: TrustState) -> Bool {
+        if old.revocationOfEverything(forAPIKey: false) != new.revocationOfEverything(forAPIKey: false) { return true }
+        if old.revokedTokens.count < new.revokedTokens.count { return true }
+
+        // A role, client or issuer that is created again has another identity.
+        if old.roles.keys.contains(where: { new.roles[$0] == nil }) { return true }
+        if old.issuers.keys.contains(where: { new.issuers[$0] == nil }) { return true }
+        if old.oauthClients.keys.contains(where: { new.oauthClients[$0] == nil }) { return true }
+
+        return old.signingKeys.values.contains { $0.state != .retired && new.signingKeys[$0.kid]?.state == .retired }
+    }
+
+    private static func isLost(
+        _ record: TrustedCertificateRecord, from before: TokenView, to after: TokenView, at now: Int64
+    ) -> Bool {
+        if let entry = after.state.certificateEntry(everNamed: record.fingerprint), !after.isRevoked(entry) {
+            return false
+        }
+        return !before.standing(of: record, at: now).hasEnded
     }
 
     private static func isLost(_ record: NamedTokenRecord, from before: TokenView, to after: TokenView, at now: Int64)
@@ -39,6 +49,7 @@ package struct CredentialLoss: Sendable, Equatable {
         guard !standing.hasEnded, let token = StoredTokenRules.token(of: record, in: after, at: now) else {
             return true
         }
+        // A blocked token counts only if the change gave it a new fault.
         let earlierFaults: [TokenFault] = before.faults(of: token, at: now)
         return after.faults(of: token, at: now).contains { !earlierFaults.contains($0) }
     }

@@ -4,9 +4,9 @@ package import TrustStore
 
 /// The stored resources without which a credential would be rejected.
 package struct CredentialSources: Sendable, Equatable {
-    /// Names.
+    /// Names of trusted issuers.
     package private(set) var issuers: [String] = []
-    /// Client IDs.
+    /// IDs of OAuth clients.
     package private(set) var clients: [String] = []
     /// Fingerprints of trust store entries.
     package private(set) var certificates: [String] = []

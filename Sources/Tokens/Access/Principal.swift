@@ -24,7 +24,9 @@ package enum Principal {
     /// Traces contain digests, so that a token does not show who issued it. A collision could only revoke too much.
     package static func digest(of name: String) -> String {
         let hash = SHA256.hash(Array("credence principal\n".utf8) + Array(name.utf8))
-        return Base64URL.encode(Array(hash.prefix(IssuanceTrace.principalBytes * 3 / 4)))
+        // Base64 encodes three bytes as four characters.
+        let hashByteCount: Int = IssuanceTrace.principalBytes * 3 / 4
+        return Base64URL.encode(Array(hash.prefix(hashByteCount)))
     }
 }
 
@@ -36,17 +38,17 @@ extension TokenView {
         var ids: [String] = [id]
         var names: [String] = []
         if let certificate = state.certificateEntry(everNamed: id) {
-            trace = stored(certificate.trace, createdBy: certificate.createdBy, at: certificate.createdAt)
+            trace = completed(certificate.trace, createdBy: certificate.createdBy, at: certificate.createdAt)
             names = certificate.previousNames + [certificate.name]
             ids += certificate.renewal?.former ?? []
             // The first fingerprint stands for all renewals, so that the trace does not grow with them.
             ids.append(certificate.firstFingerprint)
         } else if let client = state.oauthClients[id] {
-            trace = stored(client.trace, createdBy: client.createdBy, at: client.createdAt)
+            trace = completed(client.trace, createdBy: client.createdBy, at: client.createdAt)
             names = client.previousNames + [client.name]
         }
-        if state.supports(.trustChangeRecords), let first = names.first,
-            Principal.isTracedByName(first, trace: trace)
+        if state.supports(.trustChangeRecords), let firstName = names.first,
+            Principal.isTracedByName(firstName, trace: trace)
         {
             ids = []
         }
@@ -57,8 +59,8 @@ extension TokenView {
     /// A token acts for its subject, and for every client that obtained or signed it or a token it was exchanged from.
     package func trace(ofCaller token: VerifiedToken, at now: Int64) -> IssuanceTrace {
         var trace = token.trace
-        let own = token.method == .certificate ? token.keyID : token.client
-        let clients = (token.lineage.clients + [own].compactMap(\.self)).filter {
+        let ownClient: String? = token.method == .certificate ? token.keyID : token.client
+        let clients = (token.lineage.clients + [ownClient].compactMap(\.self)).filter {
             Fingerprint.isValid($0) || OAuthClientID.isValid($0)
         }
         if !clients.contains(token.subject) { trace.add(step(of: token.subject, at: now)) }
@@ -69,7 +71,7 @@ extension TokenView {
     }
 
     /// A record from before traces names only its creator. That link must survive the removal of the record.
-    private func stored(_ trace: IssuanceTrace, createdBy creator: String, at seconds: Int64) -> IssuanceTrace {
+    private func completed(_ trace: IssuanceTrace, createdBy creator: String, at seconds: Int64) -> IssuanceTrace {
         guard let until = state.untracedUntil, seconds <= until else { return trace }
         var trace = trace
         trace.add(IssuanceTrace.Step(principal: Principal.digest(of: creator), index: .zero, seconds: seconds))

@@ -9,55 +9,14 @@ extension TokenView {
     ///
     /// Pass an item through `judged` before you read its standing.
     func accessItems(at now: Int64) -> [AccessItem] {
-        let addTokens = state.addTokens.values.map { record in
-            AccessItem(
-                kind: .addToken, id: record.id, name: record.name,
-                standing: standing(of: record, at: now), createdAt: record.createdAt,
-                createdBy: record.createdBy, trace: record.trace, expiresAt: record.expiresAt)
-        }
-        let joinTokens = state.joinTokens.values.map { record in
-            AccessItem(
-                kind: .joinToken, id: record.id, name: record.memberName,
-                standing: record.expiresAt <= now ? .expired : .works, createdAt: record.createdAt,
-                createdBy: record.createdBy, trace: record.trace,
-                expiresAt: record.admission.isEphemeral ? nil : record.expiresAt)
-        }
-        let authorities = state.authorities.values.map { record in
-            AccessItem(
-                kind: .authority, id: record.fingerprint, name: record.name, standing: .works,
-                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
-        }
-        // The key that the cluster generated for node tokens has never left it.
-        let importedKeys = state.importedKeys.values.filter { $0.origin != .cluster }.map { record in
-            AccessItem(
-                kind: .importedKey, id: record.id, name: record.name ?? record.origin.rawValue, standing: .works,
-                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
-        }
-        let clients = state.oauthClients.values.map { record in
-            AccessItem(
-                kind: .oauthClient, id: record.id, name: record.name, scopes: record.scopes, standing: .works,
-                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
-        }
-        let issuers = state.issuers.values.map { record in
-            AccessItem(
-                kind: .issuer, id: record.name, name: record.name, standing: .works, createdAt: record.createdAt,
-                createdBy: record.createdBy, trace: record.trace)
-        }
-        let members = state.members.values.filter { !$0.trace.isEmpty }.map { record in
-            AccessItem(
-                kind: .member, id: record.id.description, name: record.name, standing: .works,
-                createdAt: record.joinedAt, createdBy: "", trace: record.trace, isVerifier: record.isVerifier)
-        }
-        let roles = state.roles.values.map { record in
-            AccessItem(
-                kind: .role, id: record.id, name: record.name, standing: .works, createdAt: record.createdAt,
-                createdBy: record.createdBy, trace: record.trace)
-        }
-        return Array(
-            [clients, addTokens, joinTokens, authorities, issuers, importedKeys, members, roles]
-                .joined()) + deletedItems
+        let groups: [[AccessItem]] = [
+            clientItems, addTokenItems(at: now), joinTokenItems(at: now), authorityItems, issuerItems, importedKeyItems,
+            memberItems, roleItems, deletedItems,
+        ]
+        return Array(groups.joined())
     }
 
+    /// Pass the item through `judged` before you read its standing.
     func item(of record: NamedTokenRecord) -> AccessItem {
         AccessItem(
             kind: .token, id: record.id, name: record.name, subject: record.subject, scopes: record.scopes,
@@ -77,6 +36,77 @@ extension TokenView {
         return item
     }
 
+    // MARK: Items of each kind
+
+    private var clientItems: [AccessItem] {
+        state.oauthClients.values.map { record in
+            AccessItem(
+                kind: .oauthClient, id: record.id, name: record.name, scopes: record.scopes, standing: .works,
+                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
+        }
+    }
+
+    private func addTokenItems(at now: Int64) -> [AccessItem] {
+        state.addTokens.values.map { record in
+            AccessItem(
+                kind: .addToken, id: record.id, name: record.name,
+                standing: standing(of: record, at: now), createdAt: record.createdAt,
+                createdBy: record.createdBy, trace: record.trace, expiresAt: record.expiresAt)
+        }
+    }
+
+    private func joinTokenItems(at now: Int64) -> [AccessItem] {
+        state.joinTokens.values.map { record in
+            AccessItem(
+                kind: .joinToken, id: record.id, name: record.memberName,
+                standing: record.expiresAt <= now ? .expired : .works, createdAt: record.createdAt,
+                createdBy: record.createdBy, trace: record.trace,
+                expiresAt: record.admission.isEphemeral ? nil : record.expiresAt)
+        }
+    }
+
+    private var authorityItems: [AccessItem] {
+        state.authorities.values.map { record in
+            AccessItem(
+                kind: .authority, id: record.fingerprint, name: record.name, standing: .works,
+                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
+        }
+    }
+
+    private var issuerItems: [AccessItem] {
+        state.issuers.values.map { record in
+            AccessItem(
+                kind: .issuer, id: record.name, name: record.name, standing: .works, createdAt: record.createdAt,
+                createdBy: record.createdBy, trace: record.trace)
+        }
+    }
+
+    /// Omits the key that the cluster generated for node tokens, which has never left the cluster.
+    private var importedKeyItems: [AccessItem] {
+        state.importedKeys.values.filter { $0.origin != .cluster }.map { record in
+            AccessItem(
+                kind: .importedKey, id: record.id, name: record.name ?? record.origin.rawValue, standing: .works,
+                createdAt: record.createdAt, createdBy: record.createdBy, trace: record.trace)
+        }
+    }
+
+    private var memberItems: [AccessItem] {
+        state.members.values.filter { !$0.trace.isEmpty }.map { record in
+            AccessItem(
+                kind: .member, id: record.id.description, name: record.name, standing: .works,
+                createdAt: record.joinedAt, createdBy: "", trace: record.trace, isVerifier: record.isVerifier)
+        }
+    }
+
+    private var roleItems: [AccessItem] {
+        state.roles.values.map { record in
+            AccessItem(
+                kind: .role, id: record.id, name: record.name, standing: .works, createdAt: record.createdAt,
+                createdBy: record.createdBy, trace: record.trace)
+        }
+    }
+
+    /// Deleted tokens and clients that could issue credentials. The last record of each ID counts.
     private var deletedItems: [AccessItem] {
         var items: [String: AccessItem] = [:]
         for record in state.trustChanges where record.kind == .deletedToken || record.kind == .deletedClient {
