@@ -9,7 +9,9 @@ struct Exposure {
     private let now: Int64
     /// The first second in which the holder's credential can have been misused.
     private let start: Int64
+    /// The changes to trust that the holder or a descendant made.
     private let changes: [TrustChangeRecord]
+    /// Whether the holder or a descendant may have had an administrator's access.
     private let isAdministrator: Bool
     /// The roles whose enrollment tokens the holder could read.
     private let roleIDs: Set<String>
@@ -20,45 +22,70 @@ struct Exposure {
         self.now = now
         let holder: Match = revocation.holder
         let state: TrustState = view.state
-        let own: [AccessItem] = graph.items.filter { !$0.isMade }
-        let issuer: IssuerRecord? =
-            holder.kind == .owner ? IssuerName.prefix(ofSubject: holder.id).flatMap { state.issuers[$0] } : nil
-        // The tokens of a node's secret are not stored, and can have the admin scope.
-        let secret: ImportedKeyRecord? = state.importedKeys.values.first {
-            holder.id == (holder.kind == .key ? $0.id : VerifiedToken.importedSubject(keyID: $0.id))
-        }
-        start = max(revocation.since, issuer?.createdAt ?? secret?.createdAt ?? own.map(\.createdAt).min() ?? 0)
+        let issuer: IssuerRecord? = holder.kind == .owner ? state.issuer(ofPrefixedSubject: holder.id) : nil
+        let nodeSecret: ImportedKeyRecord? = Self.nodeSecret(of: holder, in: state)
+
+        let firstOwnCreatedAt: Int64? = graph.items.filter { !$0.isMade }.map(\.createdAt).min()
+        let existsSince: Int64 = issuer?.createdAt ?? nodeSecret?.createdAt ?? firstOwnCreatedAt ?? 0
+        start = max(revocation.since, existsSince)
         changes = state.trustChanges.filter {
             ![.deletedCertificate, .deletedClient, .enrollment].contains($0.kind) && graph.covers($0.trace)
         }
-        var scopes: [String] = graph.items.flatMap { $0.scopes ?? [] } + (holder.token?.scopes.names ?? [])
+
+        var scopes: [String] = graph.items.flatMap { $0.scopes ?? [] }
+        scopes += holder.token?.scopes.names ?? []
         scopes += issuer?.rules.flatMap(\.scopes) ?? []
-        let entries: [TrustedCertificateRecord] = graph.items.compactMap { state.certificates[$0.id] }
-        let mayBeAdmitted: Bool =
-            graph.fingerprint != nil && entries.isEmpty && state.authorities.values.contains { !$0.isRestricted }
+
+        let hasAdminScope: Bool = scopes.contains(ScopeSet.administration)
+        let hasActedAsAdministrator: Bool = changes.contains { $0.kind != .resumption }
+        // The tokens of a node's secret are not stored, and can have the admin scope.
+        let hasNodeSecret = nodeSecret != nil
         isAdministrator =
-            scopes.contains(ScopeSet.administration) || changes.contains { $0.kind != .resumption } || mayBeAdmitted
-            || secret != nil
-            || entries.contains { !$0.isRestricted && $0.type == .client }
+            hasAdminScope || hasActedAsAdministrator || hasNodeSecret || Self.mayHaveAdminCertificate(graph, in: state)
+
         // A subject can hold any role through an unnamed token, so a revocation after a theft assumes that it did.
-        let held: [RoleRecord] =
-            holder.kind == .owner && revocation.extent != .own ? Array(state.roles.values) : view.roles(namedIn: scopes)
-        roleIDs = Set(held.filter { $0.allows(.certificates) }.map(\.id))
+        let mayHoldAnyRole = holder.kind == .owner && revocation.extent != .own
+        let heldRoles: [RoleRecord] = mayHoldAnyRole ? Array(state.roles.values) : view.roles(namedIn: scopes)
+        roleIDs = Set(heldRoles.filter { $0.allows(.certificates) }.map(\.id))
     }
 
+    /// The imported key that the holder identifies, either by its ID or by the subject of its tokens.
+    private static func nodeSecret(of holder: Match, in state: TrustState) -> ImportedKeyRecord? {
+        guard holder.kind == .key else { return state.importedKey(ofSubject: holder.id) }
+        return state.importedKeys.values.first { $0.id == holder.id }
+    }
+
+    private static func mayHaveAdminCertificate(_ graph: AccessGraph, in state: TrustState) -> Bool {
+        let entries: [TrustedCertificateRecord] = graph.items.compactMap { state.certificates[$0.id] }
+        guard entries.isEmpty else { return entries.contains { !$0.isRestricted && $0.type == .client } }
+        // An unrestricted CA may admit a certificate that has no entry.
+        return graph.fingerprint != nil && state.authorities.values.contains { !$0.isRestricted }
+    }
+
+    /// What an operator must review, because the revocation does not undo it.
     var entries: [PlanEntry] {
         guard isAdministrator || !roleIDs.isEmpty || !changes.isEmpty else { return [] }
         let review = TrustChangeReview(in: view, at: now, since: start)
-        return review.entries(for: changes) + openTokens + redeemedTokens + (isAdministrator ? review.gap : [])
+        var entries: [PlanEntry] = review.entries(for: changes) + openTokens + redeemedTokens
+        if isAdministrator { entries += review.gap }
+        return entries
     }
 
+    /// The enrollment tokens and join tokens that have not ended, and whose secrets the holder could read.
     private var openTokens: [PlanEntry] {
-        view.accessItems(at: now).filter { item in
-            guard item.kind == .addToken || item.kind == .joinToken, !item.standing.hasEnded else { return false }
-            // The cluster does not store the secret of such a token.
-            guard view.state.joinTokens[item.id]?.admission.isEphemeral != true else { return false }
-            return isAdministrator || view.state.addTokens[item.id]?.roleID.map(roleIDs.contains) == true
-        }.sorted { $0.id < $1.id }.map { PlanEntry($0, note: ", which the owner may have read") }
+        view.accessItems(at: now)
+            .filter(isReadableOpenToken)
+            .sorted { $0.id < $1.id }
+            .map { PlanEntry($0, note: ", which the owner may have read") }
+    }
+
+    private func isReadableOpenToken(_ item: AccessItem) -> Bool {
+        guard item.kind == .addToken || item.kind == .joinToken, !item.standing.hasEnded else { return false }
+        // The cluster does not store the secret of such a token.
+        guard view.state.joinTokens[item.id]?.admission.isEphemeral != true else { return false }
+        if isAdministrator { return true }
+        guard let roleID: String = view.state.addTokens[item.id]?.roleID else { return false }
+        return roleIDs.contains(roleID)
     }
 
     /// The cluster cannot tell whether the intended user or the holder redeemed a token.
@@ -67,11 +94,7 @@ struct Exposure {
             guard change.changedAt >= start, !graph.covers(change.trace) else { return nil }
             switch change.kind {
             case .enrollment where isAdministrator || roleIDs.contains(change.id):
-                let entry: String? = view.state.certificateEntry(everNamed: change.name)?.fingerprint
-                if change.changedAt == start, graph.items.count(where: { !$0.isMade }) == 1, graph.items[0].id == entry
-                {
-                    return nil
-                }
+                if isHoldersOwnEnrollment(change) { return nil }
                 return PlanEntry(
                     kind: "enrollment",
                     summary: "Certificates that were enrolled with tokens that the owner could read",
@@ -83,5 +106,12 @@ struct Exposure {
             default: return nil
             }
         }
+    }
+
+    /// Whether this enrollment created the holder's only credential.
+    private func isHoldersOwnEnrollment(_ change: TrustChangeRecord) -> Bool {
+        guard change.changedAt == start, graph.items.count(where: { !$0.isMade }) == 1 else { return false }
+        // The holder's own items come first in the graph.
+        return graph.items[0].id == view.state.certificateEntry(everNamed: change.name)?.fingerprint
     }
 }

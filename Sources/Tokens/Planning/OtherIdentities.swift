@@ -3,49 +3,66 @@ internal import TrustStore
 
 /// The identities that an owner may have at trusted CAs and issuers. A revocation of the owner's name leaves them alone.
 struct OtherIdentities {
+    /// A warning lists the names of CAs or issuers only if there are at most this many.
     private static let namesMax: Int = 5
 
-    /// Those that the cluster has seen.
+    /// The identities that the cluster has seen.
     private(set) var entries: [PlanEntry] = []
-    /// Names the sources about which it cannot know.
+    /// These name the sources at which the owner may have an identity that the cluster has not seen.
     private(set) var warnings: [String] = []
 
     init(of revocation: AccessRevocation, in view: TokenView, at now: Int64) {
         let holder: Match = revocation.holder
         let state: TrustState = view.state
-        if holder.kind == .certificate, !holder.isJoint, state.cluster?.rebuild != nil,
-            state.certificateEntry(everNamed: holder.id) == nil, state.issuedCertificates[holder.id] == nil
-        {
+        if Self.mayBeLostRenewal(holder, in: state) {
             warnings = [
                 "Not covered: a trust store entry whose renewal a restore has lost. To cover it, revoke the certificate by its file or its name."
             ]
         }
-        guard holder.kind == .owner, revocation.extent != .descendants,
-            !state.issuers.isEmpty || !state.authorities.isEmpty
-        else { return }
-        let own: String? = IssuerName.prefix(ofSubject: holder.id).flatMap { state.issuers[$0]?.name }
-        let name = String(holder.id.dropFirst(own.map { $0.count + 1 } ?? 0))
-        let issuers: [String] = state.issuers.keys.filter { $0 != own }.sorted()
+        let hasExternalSources = !state.issuers.isEmpty || !state.authorities.isEmpty
+        guard holder.kind == .owner, revocation.extent != .descendants, hasExternalSources else { return }
+
+        let ownIssuer: String? = state.issuer(ofPrefixedSubject: holder.id)?.name
+        let otherIssuers: [String] = state.issuers.keys.filter { $0 != ownIssuer }.sorted()
         let resolver = Resolver(in: view, at: now, roles: revocation.roles)
-        for subject in issuers.map({ "\($0):\(name)" }) + (own == nil ? [] : [name])
+        for subject in Self.subjects(like: holder.id, of: ownIssuer, at: otherIssuers)
         where resolver.hasAccess(owner: subject) {
             entries.append(
                 PlanEntry(
                     kind: "owner", id: subject, summary: "The credentials of \(subject), who may be the same person",
                     remedy: .revoke(subject, kind: .owner)))
         }
-        let sources: [(String, [String])] = [
-            ("certificates from trusted CAs", state.authorities.values.map(\.name).sorted()),
-            ("sign-ins through issuers", issuers),
-        ]
-        let texts: [String] = sources.filter { !$1.isEmpty }.map { label, names in
-            revocation.roles != nil || names.count > Self.namesMax
-                ? label : "\(label) (\(names.joined(separator: ", ")))"
-        }
-        if !texts.isEmpty {
+
+        let authorities: [String] = state.authorities.values.map(\.name).sorted()
+        let showsNames = revocation.roles == nil
+        let uncovered: [String] = [
+            Self.describe("certificates from trusted CAs", names: authorities, showsNames: showsNames),
+            Self.describe("sign-ins through issuers", names: otherIssuers, showsNames: showsNames),
+        ].compactMap(\.self)
+        if !uncovered.isEmpty {
             warnings = [
-                "Not covered: \(texts.joined(separator: " and ")). The cluster cannot tell whether this owner has any."
+                "Not covered: \(uncovered.joined(separator: " and ")). The cluster cannot tell whether this owner has any."
             ]
         }
+    }
+
+    /// Whether the holder is a fingerprint of which a restored cluster has no record.
+    private static func mayBeLostRenewal(_ holder: Match, in state: TrustState) -> Bool {
+        guard holder.kind == .certificate, !holder.isJoint, state.cluster?.rebuild != nil else { return false }
+        return state.certificateEntry(everNamed: holder.id) == nil && state.issuedCertificates[holder.id] == nil
+    }
+
+    /// The subjects that have the same name at the other issuers, or in the cluster itself.
+    private static func subjects(like subject: String, of ownIssuer: String?, at otherIssuers: [String]) -> [String] {
+        guard let ownIssuer else { return otherIssuers.map { "\($0):\(subject)" } }
+        let name = String(subject.dropFirst(ownIssuer.count + ":".count))
+        return otherIssuers.map { "\($0):\(name)" } + [name]
+    }
+
+    /// Returns nil if there are no sources of this kind.
+    private static func describe(_ kind: String, names: [String], showsNames: Bool) -> String? {
+        guard !names.isEmpty else { return nil }
+        guard showsNames, names.count <= namesMax else { return kind }
+        return "\(kind) (\(names.joined(separator: ", ")))"
     }
 }

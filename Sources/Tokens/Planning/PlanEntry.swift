@@ -17,29 +17,36 @@ package struct PlanEntry: Sendable, Equatable {
 
     /// - Parameter note: says why the item is listed.
     init(_ item: AccessItem, note: String = "") {
-        let (label, remedy): (String, Remedy) =
-            switch item.kind {
-            case .token: ("Token", .revoke(item.id))
-            case .certificate: (item.isDeleted ? "Removed certificate" : "Certificate", .revoke(item.id))
-            case .oauthClient: ("OAuth client", .revoke(item.id))
-            case .addToken: ("Enrollment token", .revoke(item.id))
-            case .joinToken:
-                (
-                    item.expiresAt == nil ? "All ephemeral verifiers and their join token" : "Join token",
-                    .revoke(item.id)
-                )
-            case .importedKey: ("Imported secret", .revoke(item.id))
-            case .authority: ("Trusted CA", .remove(.authority, item.id))
-            case .issuer: ("Issuer", .remove(.issuer, item.name))
-            case .role: ("Role", .remove(.role, item.name))
-            case .member:
-                item.isVerifier ? ("Verifier", .remove(.member, item.name)) : ("Member", .removeKeyHolder(item.name))
-            }
-        let subject: String = item.subject.map { " of \($0)" } ?? ""
-        var summary: String = "\(label) \"\(item.name)\"\(subject)"
+        var summary: String = "\(Self.label(of: item)) \"\(item.name)\""
+        if let subject: String = item.subject { summary += " of \(subject)" }
         if case .blocked = item.standing { summary += " (\(TokenStatus(item.standing).rawValue), not permanently)" }
-        self.init(kind: item.kind.rawValue, id: item.id, summary: summary + note, remedy: remedy)
+        self.init(kind: item.kind.rawValue, id: item.id, summary: summary + note, remedy: Self.remedy(for: item))
         count = item.count
+    }
+
+    private static func label(of item: AccessItem) -> String {
+        switch item.kind {
+        case .token: "Token"
+        case .certificate: item.isDeleted ? "Removed certificate" : "Certificate"
+        case .oauthClient: "OAuth client"
+        case .addToken: "Enrollment token"
+        case .joinToken: item.expiresAt == nil ? "All ephemeral verifiers and their join token" : "Join token"
+        case .importedKey: "Imported secret"
+        case .authority: "Trusted CA"
+        case .issuer: "Issuer"
+        case .role: "Role"
+        case .member: item.isVerifier ? "Verifier" : "Member"
+        }
+    }
+
+    private static func remedy(for item: AccessItem) -> Remedy {
+        switch item.kind {
+        case .token, .certificate, .oauthClient, .addToken, .joinToken, .importedKey: .revoke(item.id)
+        case .authority: .remove(.authority, item.id)
+        case .issuer: .remove(.issuer, item.name)
+        case .role: .remove(.role, item.name)
+        case .member: item.isVerifier ? .remove(.member, item.name) : .removeKeyHolder(item.name)
+        }
     }
 }
 

@@ -5,33 +5,47 @@ internal import Notation
 package enum Remedy: Sendable, Equatable {
     case revoke(String, kind: Match.Kind? = nil, options: [String] = [])
     case remove(AccessItem.Kind, String)
+    /// Removes a member that has a copy of the cluster's secrets, and then replaces those secrets.
     case removeKeyHolder(String)
     case revokeEverything(before: Int64?)
+    /// Lists entries of the audit log. If `since` is zero, the list has no start time.
     case review(kind: String? = nil, since: Int64)
     case enable(key: String)
     case resume(subject: String)
     case rotateSecrets, resetServerCertificate, uploadServerCertificate
 
+    /// The command line, quoted for a shell.
     package var command: String {
         switch self {
         case .revoke(let id, let kind, let options):
-            Self.line(["revoke"] + (kind.map { ["--kind", $0.rawValue] } ?? []) + options, id)
-        case .remove(let kind, let name): Self.line([kind == .member ? "cluster" : kind.rawValue, "remove"], name)
-        case .removeKeyHolder(let name): "\(Remedy.remove(.member, name).command) && \(Remedy.rotateSecrets.command)"
-        case .revokeEverything(let time): "credence revoke everything --before \(time.map(RFC3339.text) ?? "now")"
+            var words: [String] = ["revoke"]
+            if let kind { words += ["--kind", kind.rawValue] }
+            return Self.line(words + options, id)
+        case .remove(let kind, let name):
+            let group: String = kind == .member ? "cluster" : kind.rawValue
+            return Self.line([group, "remove"], name)
+        case .removeKeyHolder(let name):
+            return "\(Remedy.remove(.member, name).command) && \(Remedy.rotateSecrets.command)"
+        case .revokeEverything(let time):
+            return "credence revoke everything --before \(time.map(RFC3339.text) ?? "now")"
         case .review(let kind, let since):
-            "credence audit list" + (kind.map { " --kind \($0)" } ?? "")
-                + (since > 0 ? " --since \(RFC3339.text(since))" : "")
-        case .enable(let id): Self.line(["token", "edit", "--enable"], id)
-        case .resume(let subject): Self.line(["subject", "resume"], subject)
-        case .rotateSecrets: "credence cluster rotate-secrets"
-        case .resetServerCertificate: "credence cluster update-certificate --reset"
-        case .uploadServerCertificate: "credence cluster update-certificate CERTIFICATE KEY"
+            var line = "credence audit list"
+            if let kind { line += " --kind \(kind)" }
+            if since > 0 { line += " --since \(RFC3339.text(since))" }
+            return line
+        case .enable(let id): return Self.line(["token", "edit", "--enable"], id)
+        case .resume(let subject): return Self.line(["subject", "resume"], subject)
+        case .rotateSecrets: return "credence cluster rotate-secrets"
+        case .resetServerCertificate: return "credence cluster update-certificate --reset"
+        case .uploadServerCertificate: return "credence cluster update-certificate CERTIFICATE KEY"
         }
     }
 
-    private static func line(_ words: [String], _ operand: String) -> String {
-        (["credence"] + words + (operand.hasPrefix("-") ? ["--"] : []) + [operand]).map(ShellWord.quoted).joined(
-            separator: " ")
+    private static func line(_ arguments: [String], _ operand: String) -> String {
+        var words: [String] = ["credence"] + arguments
+        // Otherwise, the operand would be read as an option.
+        if operand.hasPrefix("-") { words.append("--") }
+        words.append(operand)
+        return words.map(ShellWord.quoted).joined(separator: " ")
     }
 }

@@ -6,9 +6,9 @@ internal import TrustStore
 /// What a revocation stops, and what it leaves working. A blocked credential is in both lists like one that works,
 /// because it can work again.
 package struct RevocationPlan: Sendable {
-    package private(set) var stops: [PlanEntry] = []
-    package private(set) var stillWorks: [PlanEntry] = []
-    package private(set) var warnings: [String] = []
+    package let stops: [PlanEntry]
+    package let stillWorks: [PlanEntry]
+    package let warnings: [String]
     /// Whether this view already rejects everything that the revocation is meant to stop.
     package let isEnforced: Bool
     package let graph: AccessGraph
@@ -16,43 +16,53 @@ package struct RevocationPlan: Sendable {
     /// - Parameter isApplied: true after the revocation. Everything that works is then listed in `stillWorks`.
     package init(of revocation: AccessRevocation, in view: TokenView, at now: Int64, isApplied: Bool = false) {
         let holder: Match = revocation.holder
-        graph = revocation.graph(in: view, at: now)
+        let graph: AccessGraph = revocation.graph(in: view, at: now)
+        self.graph = graph
         func isVisible(_ item: AccessItem) -> Bool { Resolver.isVisible(item, to: revocation.roles, in: view.state) }
+
         let remaining: [AccessItem] = graph.items.filter { !$0.standing.hasEnded && isVisible($0) }
         let included: [AccessItem] = remaining.filter(revocation.includes)
         isEnforced = included.isEmpty && Self.isRevoked(holder, in: view, at: now)
-        let stopping: [AccessItem] =
-            isApplied ? [] : included + Self.dependents(of: included, holder, in: view, at: now).filter(isVisible)
-        stops =
-            (Self.unnamedTokens(of: revocation, graph, stopping, in: view.state) + stopping.map { PlanEntry($0) })
-            .distinct
-        for position in stops.indices { stops[position].remedy = nil }
+
+        var stopping: [AccessItem] = []
+        if !isApplied {
+            stopping = included + Self.dependents(of: included, holder, in: view, at: now).filter(isVisible)
+        }
+        let unnamedTokens: [PlanEntry] = Self.unnamedTokens(of: revocation, graph, stopping, in: view.state)
+        stops = Self.withoutRemedies(unnamedTokens + stopping.map { PlanEntry($0) })
+
+        var working: [PlanEntry] = []
         if revocation.roles == nil {
-            stillWorks = Self.limits(of: revocation, in: view, at: now)
-            stillWorks += Exposure(of: revocation, graph: graph, in: view, at: now).entries
+            working += Self.limits(of: revocation, in: view, at: now)
+            working += Exposure(of: revocation, graph: graph, in: view, at: now).entries
         }
-        if graph.items.contains(where: { !$0.standing.hasEnded && !isVisible($0) }) {
-            stillWorks.append(
-                PlanEntry(
-                    kind: "outside_role",
-                    summary:
-                        "Related credentials that your role cannot revoke. Ask an administrator to repeat this revocation"
-                ))
-        }
-        let others = OtherIdentities(of: revocation, in: view, at: now)
-        stillWorks += others.entries
+        if graph.items.contains(where: { !$0.standing.hasEnded && !isVisible($0) }) { working.append(Self.outsideRole) }
+        let otherIdentities = OtherIdentities(of: revocation, in: view, at: now)
+        working += otherIdentities.entries
         // Tokens come last, because there can be very many.
-        stillWorks += (remaining.filter { $0.kind != .token } + remaining.filter { $0.kind == .token }).map {
-            PlanEntry($0)
-        }
-        let stopped = Set(stopping.map { [$0.kind.rawValue, $0.id] })
-        stillWorks = stillWorks.distinct.filter { !stopped.contains([$0.kind, $0.id]) }
-        warnings = Self.warnings(about: holder, in: view, at: now) + others.warnings
-        let needsCRL: Bool = graph.items.contains {
-            revocation.includes($0) && view.state.issuedCertificates[$0.id] != nil
-        }
-        if needsCRL, let delay: String = ClusterListDelay.warning(in: view.state, at: now) { warnings.append(delay) }
+        working += remaining.filter { $0.kind != .token }.map { PlanEntry($0) }
+        working += remaining.filter { $0.kind == .token }.map { PlanEntry($0) }
+        stillWorks = Self.entries(working, except: stopping)
+
+        warnings =
+            Self.warnings(about: holder, in: view, at: now) + otherIdentities.warnings
+            + Self.crlWarnings(for: revocation, graph, in: view, at: now)
     }
+
+    /// Keeps one entry for each resource. What the revocation stops needs no further action.
+    private static func withoutRemedies(_ entries: [PlanEntry]) -> [PlanEntry] {
+        var distinct: [PlanEntry] = entries.distinct
+        for position in distinct.indices { distinct[position].remedy = nil }
+        return distinct
+    }
+
+    /// Keeps one entry for each resource that is not among the items.
+    private static func entries(_ entries: [PlanEntry], except items: [AccessItem]) -> [PlanEntry] {
+        let excluded = Set(items.map { [$0.kind.rawValue, $0.id] })
+        return entries.distinct.filter { !excluded.contains([$0.kind, $0.id]) }
+    }
+
+    // MARK: Whether the revocation is enforced
 
     private static func isRevoked(_ holder: Match, in view: TokenView, at now: Int64) -> Bool {
         let state: TrustState = view.state
@@ -60,10 +70,16 @@ package struct RevocationPlan: Sendable {
         case .owner, .client: state.broadRevocations[RevocationTarget.name(ofSubject: holder.id)] != nil
         case .token: state.revokedTokens.contains(holder.id) || hasExpired(token: holder, in: view, at: now)
         case .certificate: view.revocation(ofCertificate: holder.id) != nil
-        case .key: state.importedKeys[holder.id] == nil && state.signingKeys[holder.id]?.isRetired(at: now) != false
+        case .key: isRemovedOrRetired(key: holder.id, in: state, at: now)
         case .issuer: state.broadRevocations[RevocationTarget.name(ofIssuer: holder.id)] != nil
         case .addToken, .joinToken: true
         }
+    }
+
+    private static func isRemovedOrRetired(key id: String, in state: TrustState, at now: Int64) -> Bool {
+        guard state.importedKeys[id] == nil else { return false }
+        guard let key = state.signingKeys[id] else { return true }
+        return key.isRetired(at: now)
     }
 
     /// False for an API key, whose expiry is not final.
@@ -73,27 +89,32 @@ package struct RevocationPlan: Sendable {
         return view.standing(of: record, at: now) == .expired
     }
 
+    // MARK: What the revocation stops
+
     /// Stored tokens that are valid only as long as one of these certificates or clients is.
     private static func dependents(of items: [AccessItem], _ holder: Match, in view: TokenView, at now: Int64)
         -> [AccessItem]
     {
-        let certificates = Set(
-            items.filter { $0.kind == .certificate }.map(\.id) + (holder.kind == .certificate ? [holder.id] : []))
+        let state: TrustState = view.state
+        var certificates = Set(items.filter { $0.kind == .certificate }.map(\.id))
+        if holder.kind == .certificate { certificates.insert(holder.id) }
         let clients = Set(items.filter { $0.kind == .oauthClient }.map(\.id))
-        let tokens: [NamedTokenRecord] =
-            certificates.flatMap { view.state.tokens(boundTo: $0) + view.state.tokens(ofSubject: $0) }
-            + clients.flatMap { view.state.tokens(ofSubject: $0).filter { $0.originClaims != nil } }
-        var seen: Set<String> = []
-        return tokens.filter { seen.insert($0.id).inserted }.map { view.judged(view.item(of: $0), at: now) }.filter {
-            !$0.standing.hasEnded
-        }.sorted { $0.id < $1.id }
+
+        var tokens: [NamedTokenRecord] = certificates.flatMap {
+            state.tokens(boundTo: $0) + state.tokens(ofSubject: $0)
+        }
+        tokens += clients.flatMap { state.tokens(ofSubject: $0).filter { $0.originClaims != nil } }
+        var seenIDs: Set<String> = []
+        return tokens.filter { seenIDs.insert($0.id).inserted }
+            .map { view.judged(view.item(of: $0), at: now) }
+            .filter { !$0.standing.hasEnded }
+            .sorted { $0.id < $1.id }
     }
 
+    /// The credentials that the revocation stops although they are not stored. Most entries stand for a class of tokens.
     private static func unnamedTokens(
         of revocation: AccessRevocation, _ graph: AccessGraph, _ stopping: [AccessItem], in state: TrustState
-    )
-        -> [PlanEntry]
-    {
+    ) -> [PlanEntry] {
         let holder: Match = revocation.holder
         var entries: [PlanEntry] = []
         func add(_ kind: String, _ summary: String) {
@@ -108,13 +129,14 @@ package struct RevocationPlan: Sendable {
         case .certificate where stopping.isEmpty: add("certificate", "Certificate \(holder.id)")
         case .token, .certificate, .addToken, .joinToken: break
         }
-        let canBeExchanged: Bool = holder.kind == .token && state.namedTokens[holder.id]?.apiKey == nil
-        if canBeExchanged || stopping.contains(where: { $0.kind == .certificate || $0.kind == .oauthClient }) {
-            add(
-                "derived_tokens",
+        let canBeExchanged = holder.kind == .token && state.namedTokens[holder.id]?.apiKey == nil
+        let stopsClients: Bool = stopping.contains { $0.kind == .certificate || $0.kind == .oauthClient }
+        if canBeExchanged || stopsClients {
+            let summary: String =
                 holder.kind == .token
-                    ? "All tokens obtained in exchange for it"
-                    : "All tokens that the listed certificates and clients signed, obtained or are bound to")
+                ? "All tokens obtained in exchange for it"
+                : "All tokens that the listed certificates and clients signed, obtained or are bound to"
+            add("derived_tokens", summary)
         }
         if revocation.extent != .own, !graph.sources.isEmpty {
             let period: String = revocation.since > 0 ? " since \(RFC3339.text(revocation.since))" : ""
@@ -125,71 +147,4 @@ package struct RevocationPlan: Sendable {
         return entries
     }
 
-    /// What this kind of revocation cannot reach.
-    private static func limits(of revocation: AccessRevocation, in view: TokenView, at now: Int64) -> [PlanEntry] {
-        let holder: Match = revocation.holder
-        var entries: [PlanEntry] = []
-        if holder.kind == .issuer {
-            entries.append(
-                PlanEntry(
-                    kind: "issuer", id: holder.id, summary: "New tokens of the issuer \(holder.id)",
-                    remedy: .remove(.issuer, holder.id)))
-        }
-        if holder.kind == .owner, holder.id.hasPrefix("uid:") {
-            entries.append(
-                PlanEntry(
-                    kind: "socket",
-                    summary: "This user's access to the Unix socket, which the operating system controls"))
-        }
-        guard revocation.extent != .own else { return entries }
-        if holder.kind == .issuer || holder.kind == .key || holder.kind == .token && holder.subject == nil {
-            entries.append(
-                PlanEntry(
-                    kind: "unknown_descendants",
-                    summary: "Anything that was issued with a revoked token whose subject is not stored",
-                    remedy: .revoke("SUBJECT", kind: .owner, options: ["--unseen", "--with-descendants"])))
-        }
-        if let until = view.untracedTokensIssuedUntil(at: now), revocation.since <= until,
-            view.mayHaveDescendants(holder)
-        {
-            entries.append(
-                PlanEntry(
-                    kind: "untraced_tokens",
-                    summary: "Any unnamed tokens that the owner issued before all members ran version 0.3.0",
-                    remedy: .revokeEverything(before: until == .max ? nil : until)))
-        }
-        return entries
-    }
-
-    private static func warnings(about holder: Match, in view: TokenView, at now: Int64) -> [String] {
-        let state: TrustState = view.state
-        if holder.kind == .key, let key = state.signingKeys[holder.id],
-            !state.signingKeys.values.contains(where: {
-                $0.kid != key.kid && $0.algorithm == key.algorithm && $0.state == .active
-            })
-        {
-            return [
-                "No other \(key.algorithm.rawValue) key is active. To issue such tokens again, run `credence key rotate --algorithm \(key.algorithm.rawValue)`."
-            ]
-        }
-        if holder.way == .format, !holder.isJoint {
-            return ["The cluster has no record of this credential, so it cannot detect a typing error."]
-        }
-        guard holder.kind == .owner else {
-            return holder.standing.hasEnded ? ["This credential was already revoked or expired."] : []
-        }
-        if let key = state.importedKeys.values.first(where: { VerifiedToken.importedSubject(keyID: $0.id) == holder.id }
-        ) {
-            let remedy: String =
-                key.origin == .cluster
-                ? "`credence auth create-token` generates a new secret." : "Give the node a new secret, and import it."
-            return [
-                "All Forest and Lotus tokens of this secret share this subject, so all of them are rejected. " + remedy
-            ]
-        }
-        guard let issuer = IssuerName.prefix(ofSubject: holder.id), state.issuers[issuer] != nil else { return [] }
-        return [
-            "The issuer \(issuer) can issue new tokens for this subject. To prevent that, disable the account there."
-        ]
-    }
 }

@@ -4,10 +4,12 @@ internal import TrustStore
 
 /// Describes recorded changes to trust as things that an operator must review.
 package struct TrustChangeReview {
+    /// Further API keys are only counted.
     private static let listedKeysMax: Int = 200
 
     private let view: TokenView
     private let now: Int64
+    /// The first second of the period under review.
     private let since: Int64
     private let items: [AccessItem]
     private let certificates: CertificateItems
@@ -33,15 +35,14 @@ package struct TrustChangeReview {
         return (created + entries(for: changes) + gap + apiKeys).distinct
     }
 
-    /// No signing key ends an API key, so a thief keeps those that they created, imported or rotated. A rotation adds
-    /// its caller and its time to the key's trace.
+    /// API keys do not depend on a signing key, so a thief keeps those that they created, imported or rotated. A
+    /// rotation adds its caller and its time to the key's trace.
     private var apiKeys: [PlanEntry] {
         var entries: [PlanEntry] = []
         var othersCount: Int = 0
         for record in view.state.tokensByCreation(newestFirst: true) where record.apiKey != nil {
-            guard record.createdAt >= since || record.trace.steps.contains(where: { $0.seconds >= since }),
-                !view.standing(of: record, at: now).hasEnded
-            else { continue }
+            let hasChangedInPeriod = record.createdAt >= since || record.trace.steps.contains { $0.seconds >= since }
+            guard hasChangedInPeriod, !view.standing(of: record, at: now).hasEnded else { continue }
             if entries.count < Self.listedKeysMax {
                 entries.append(
                     PlanEntry(
@@ -71,22 +72,45 @@ package struct TrustChangeReview {
         ]
     }
 
+    /// At most one entry for each change, in reverse order. A change to a credential that has ended needs no review.
     func entries(for changes: [TrustChangeRecord]) -> [PlanEntry] {
-        let resources = Dictionary(
-            items.filter { $0.kind != .token && !$0.isDeleted }.map {
-                ([$0.kind.rawValue, $0.kind == .role ? $0.name : $0.id], $0)
-            }
-        ) { first, _ in first }
+        let resources: [ResourceKey: AccessItem] = resourcesByKey
         return changes.reversed().compactMap { change in
-            let id: String =
-                (change.kind == .certificate
-                    ? Identifier(change.id).certificateEntry(in: view.state)?.fingerprint : nil) ?? change.id
-            let kind: String = change.kind == .key ? AccessItem.Kind.importedKey.rawValue : change.kind.rawValue
-            let found: AccessItem? =
-                change.kind == .certificate ? certificates.items([id]).first { !$0.isDeleted } : resources[[kind, id]]
-            guard let item: AccessItem = found else { return entry(withoutItem: change) }
+            guard let item: AccessItem = item(changedBy: change, among: resources) else {
+                return entry(withoutItem: change)
+            }
             guard !view.judged(item, at: now).standing.hasEnded else { return nil }
             return PlanEntry(item, note: ", added or changed at \(RFC3339.text(change.changedAt))")
+        }
+    }
+
+    /// How a change record refers to a resource.
+    private struct ResourceKey: Hashable {
+        let kind: String
+        /// The name of a role, or the ID of any other resource.
+        let id: String
+    }
+
+    private var resourcesByKey: [ResourceKey: AccessItem] {
+        var resources: [ResourceKey: AccessItem] = [:]
+        for item in items where item.kind != .token && !item.isDeleted {
+            let key = ResourceKey(kind: item.kind.rawValue, id: item.kind == .role ? item.name : item.id)
+            if resources[key] == nil { resources[key] = item }
+        }
+        return resources
+    }
+
+    /// Returns nil if the resource has been removed, or is not of a kind that `AccessItem` has.
+    private func item(changedBy change: TrustChangeRecord, among resources: [ResourceKey: AccessItem]) -> AccessItem? {
+        switch change.kind {
+        case .certificate:
+            // The entry may have been renewed since the change.
+            let fingerprint: String = Identifier(change.id).certificateEntry(in: view.state)?.fingerprint ?? change.id
+            return certificates.items([fingerprint]).first { !$0.isDeleted }
+        case .key:
+            return resources[ResourceKey(kind: AccessItem.Kind.importedKey.rawValue, id: change.id)]
+        default:
+            return resources[ResourceKey(kind: change.kind.rawValue, id: change.id)]
         }
     }
 
@@ -128,9 +152,10 @@ package struct TrustChangeReview {
 
     private func wereSecretsReplaced(after time: Int64) -> Bool {
         let state: TrustState = view.state
-        let keys: [Int64] =
-            state.signingKeys.values.filter { !$0.isRetired(at: now) }.map(\.createdAt)
-            + state.importedKeys.values.map(\.createdAt)
-        return (keys + [state.cluster?.dataKeySince ?? 0, state.cluster?.caSince ?? 0]).allSatisfy { $0 > time }
+        var creationTimes: [Int64] = state.signingKeys.values.filter { !$0.isRetired(at: now) }.map(\.createdAt)
+        creationTimes += state.importedKeys.values.map(\.createdAt)
+        creationTimes.append(state.cluster?.dataKeySince ?? 0)
+        creationTimes.append(state.cluster?.caSince ?? 0)
+        return creationTimes.allSatisfy { $0 > time }
     }
 }
