@@ -89,12 +89,12 @@ package struct DelimitedRows: Sendable {
     private mutating func cell(ofRowAt rowStart: Int) throws(Flaw) -> String {
         let limit: Int = rowStart + Self.rowBytesMax
         let start: Int = position
+        // A quote opens a quoted cell only if nothing but spaces precedes it.
+        var hasOnlySpaces = true
         while position < bytes.count, !isCellEnd(bytes[position]) {
             guard position < limit else { throw .rowTooLong }
-            // A quote opens a quoted cell only if nothing but spaces precedes it.
-            if bytes[position] == Self.quote, bytes[start..<position].allSatisfy({ $0 == Self.space }) {
-                return try quotedCell(limit: limit)
-            }
+            if bytes[position] == Self.quote, hasOnlySpaces { return try quotedCell(limit: limit) }
+            if bytes[position] != Self.space { hasOnlySpaces = false }
             position += 1
         }
         guard position <= limit else { throw .rowTooLong }
