@@ -1,12 +1,38 @@
 /// Packed records in numbered slots. A copy shares every page that has not changed since.
 struct PackedTokens: Sendable {
-    private struct Page: Sendable {
-        var bytes: [UInt8] = []
-        /// A free slot has no profile.
-        var slots: [(start: UInt32, profile: TokenProfile?)] = []
+    /// The first values of a packed record, by which indexes break ties.
+    struct SortKey {
+        let createdAt: Int64
+        let id: ArraySlice<UInt8>
     }
 
-    /// A change copies one page, one volume and the list of volumes.
+    private struct Slot: Sendable {
+        /// The position of the record in its page's bytes.
+        var start: UInt32
+        /// Nil if the slot is free.
+        var profile: TokenProfile?
+    }
+
+    private struct Page: Sendable {
+        var bytes: [UInt8] = []
+        var slots: [Slot] = []
+    }
+
+    /// Where a slot is: in which volume, on which of its pages, and at which place on that page.
+    private struct Address {
+        let volume: Int
+        let page: Int
+        let place: Int
+
+        init(_ slot: UInt32) {
+            let pageNumber: Int = Int(slot) / pageLength
+            volume = pageNumber / volumeLength
+            page = pageNumber % volumeLength
+            place = Int(slot) % pageLength
+        }
+    }
+
+    /// Pages are grouped in volumes, so that a change copies only one page, one volume and the list of volumes.
     private static let pageLength: Int = 32
     private static let volumeLength: Int = 128
 
@@ -15,51 +41,54 @@ struct PackedTokens: Sendable {
     private(set) var slotCount: UInt32 = 0
 
     subscript(slot: UInt32) -> NamedTokenRecord? {
-        let (volume, page, place): (Int, Int, Int) = Self.address(slot)
-        var reader: PackedReader = reader(slot)
-        return volumes[volume][page].slots[place].profile?.unpack(&reader)
+        let address = Address(slot)
+        var reader: PackedReader = reader(at: address)
+        return volumes[address.volume][address.page].slots[address.place].profile?.unpack(&reader)
     }
 
     /// The slot must not be free.
-    func order(of slot: UInt32) -> (createdAt: Int64, id: ArraySlice<UInt8>) {
-        var reader: PackedReader = reader(slot)
-        return (reader.number(), reader.blob() ?? [])
+    func sortKey(of slot: UInt32) -> SortKey {
+        var reader: PackedReader = reader(at: Address(slot))
+        let createdAt: Int64 = reader.number()
+        return SortKey(createdAt: createdAt, id: reader.blob() ?? [])
     }
 
     mutating func append(_ bytes: [UInt8], _ profile: TokenProfile) {
-        let (volume, page, place): (Int, Int, Int) = Self.address(slotCount)
-        if volume == volumes.count { volumes.append([]) }
-        if place == 0 { volumes[volume].append(Page()) }
-        var last: Page = exchange(&volumes[volume][page], with: Page())
-        last.slots.reserveCapacity(Self.pageLength)
-        last.slots.append((UInt32(last.bytes.count), profile))
-        last.bytes += bytes
+        let address = Address(slotCount)
+        if address.volume == volumes.count { volumes.append([]) }
+        if address.place == 0 { volumes[address.volume].append(Page()) }
+        var page: Page = takePage(at: address)
+        page.slots.reserveCapacity(Self.pageLength)
+        page.slots.append(Slot(start: UInt32(page.bytes.count), profile: profile))
+        page.bytes += bytes
         // An array grows by doubling, so a full page is copied to its exact size.
-        if place == Self.pageLength - 1 { last.bytes = Self.joined([last.bytes[...]]) }
-        volumes[volume][page] = last
+        if address.place == Self.pageLength - 1 { page.bytes = Self.joined([page.bytes[...]]) }
+        volumes[address.volume][address.page] = page
         slotCount += 1
     }
 
+    /// - Parameter profile: nil frees the slot.
     mutating func replace(_ slot: UInt32, with bytes: [UInt8], _ profile: TokenProfile?) {
-        let (volume, page, place): (Int, Int, Int) = Self.address(slot)
-        var changed: Page = exchange(&volumes[volume][page], with: Page())
-        let start = Int(changed.slots[place].start)
-        let end: Int = place + 1 < changed.slots.count ? Int(changed.slots[place + 1].start) : changed.bytes.count
-        changed.bytes = Self.joined([changed.bytes[..<start], bytes[...], changed.bytes[end...]])
-        changed.slots[place].profile = profile
-        for later in place + 1..<changed.slots.count {
-            changed.slots[later].start = UInt32(Int(changed.slots[later].start) + bytes.count - (end - start))
-        }
-        volumes[volume][page] = changed
+        let address = Address(slot)
+        var page: Page = takePage(at: address)
+        let laterPlaces: Range<Int> = address.place + 1..<page.slots.count
+        let start = Int(page.slots[address.place].start)
+        let end: Int = laterPlaces.isEmpty ? page.bytes.count : Int(page.slots[laterPlaces.lowerBound].start)
+        page.bytes = Self.joined([page.bytes[..<start], bytes[...], page.bytes[end...]])
+        page.slots[address.place].profile = profile
+        let growth: Int = bytes.count - (end - start)
+        for place in laterPlaces { page.slots[place].start = UInt32(Int(page.slots[place].start) + growth) }
+        volumes[address.volume][address.page] = page
     }
 
-    private func reader(_ slot: UInt32) -> PackedReader {
-        let (volume, page, place): (Int, Int, Int) = Self.address(slot)
-        return PackedReader(bytes: volumes[volume][page].bytes, position: Int(volumes[volume][page].slots[place].start))
+    /// Leaves an empty page behind, so that changing the result does not copy its arrays.
+    private mutating func takePage(at address: Address) -> Page {
+        exchange(&volumes[address.volume][address.page], with: Page())
     }
 
-    private static func address(_ slot: UInt32) -> (Int, Int, Int) {
-        (Int(slot) / pageLength / volumeLength, Int(slot) / pageLength % volumeLength, Int(slot) % pageLength)
+    private func reader(at address: Address) -> PackedReader {
+        let start = Int(volumes[address.volume][address.page].slots[address.place].start)
+        return PackedReader(bytes: volumes[address.volume][address.page].bytes, position: start)
     }
 
     private static func joined(_ parts: [ArraySlice<UInt8>]) -> [UInt8] {

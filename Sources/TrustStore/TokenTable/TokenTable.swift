@@ -5,6 +5,12 @@ import HashTreeCollections
 /// Every verifier holds up to a million API keys, so records are packed, and indexes refer to them by slot number.
 /// Slot numbers differ between members, and must not affect a result.
 package struct TokenTable: Sendable {
+    /// The rank of a record in one index.
+    private struct Placement: Equatable {
+        let index: TokenIndex
+        let rank: Int64
+    }
+
     /// When there are more profiles, the table forgets them. Records keep theirs.
     static let profilesMax: Int = 8_192
 
@@ -40,25 +46,34 @@ package struct TokenTable: Sendable {
     /// Nil removes the record.
     mutating func set(_ record: NamedTokenRecord?, for id: String) {
         if trees.isEmpty { trees = TokenIndex.allCases.map { _ in SortedTree() } }
-        let known: UInt32? = slot(of: id)
-        guard known != nil || record != nil else { return }
-        let old: NamedTokenRecord? = known.flatMap { packed[$0] }
-        let slot: UInt32 = known ?? freeSlots.first { _ in true } ?? packed.slotCount
-        let before: [(TokenIndex, Int64)] = Self.ranks(old)
-        let after: [(TokenIndex, Int64)] = Self.ranks(record)
-        let moves: Bool = old?.createdAt != record?.createdAt
-        for (index, rank) in before where moves || !after.contains(where: { $0 == (index, rank) }) {
-            trees[index.rawValue].remove(.init(rank: rank, slot: slot)) { [packed] in packed.precedes($0, $1, in: index)
+        let usedSlot: UInt32? = slot(of: id)
+        guard usedSlot != nil || record != nil else { return }
+        let old: NamedTokenRecord? = usedSlot.flatMap { packed[$0] }
+        let slot: UInt32 = usedSlot ?? nextFreeSlot
+        let before: [Placement] = Self.placements(of: old)
+        let after: [Placement] = Self.placements(of: record)
+        // The creation time breaks ties, so a new one moves the record even where its rank stays.
+        let movesEverywhere: Bool = old?.createdAt != record?.createdAt
+
+        // An index compares the packed records, so entries are removed before the record changes, and added afterwards.
+        for placement in before where movesEverywhere || !after.contains(placement) {
+            trees[placement.index.rawValue].remove(.init(rank: placement.rank, slot: slot)) { [packed] in
+                packed.precedes($0, $1, in: placement.index)
             }
         }
         store(record, in: slot)
-        for (index, rank) in after where moves || !before.contains(where: { $0 == (index, rank) }) {
-            trees[index.rawValue].insert(.init(rank: rank, slot: slot)) { [packed] in packed.precedes($0, $1, in: index)
+        for placement in after where movesEverywhere || !before.contains(placement) {
+            trees[placement.index.rawValue].insert(.init(rank: placement.rank, slot: slot)) { [packed] in
+                packed.precedes($0, $1, in: placement.index)
             }
         }
-        count += (record == nil ? 0 : 1) - (old == nil ? 0 : 1)
-        apiKeyCount += (record?.apiKey == nil ? 0 : 1) - (old?.apiKey == nil ? 0 : 1)
+        if old != nil { count -= 1 }
+        if record != nil { count += 1 }
+        if old?.apiKey != nil { apiKeyCount -= 1 }
+        if record?.apiKey != nil { apiKeyCount += 1 }
     }
+
+    private var nextFreeSlot: UInt32 { freeSlots.first { _ in true } ?? packed.slotCount }
 
     /// The records whose rank is in the range. The sequence is lazy.
     ///
@@ -67,20 +82,24 @@ package struct TokenTable: Sendable {
         _ index: TokenIndex, in ranks: ClosedRange<Int64> = .min ... .max, after last: NamedTokenRecord? = nil,
         isDescending: Bool = false
     ) -> AnySequence<NamedTokenRecord> {
-        func isIncluded(_ entry: TokenIndex.Entry) -> Bool {
-            guard ranks.contains(entry.rank) else { return (entry.rank < ranks.lowerBound) == isDescending }
+        /// Whether the entry is at or after the start of the walk, in the direction of the walk.
+        func isReached(_ entry: TokenIndex.Entry) -> Bool {
+            if entry.rank < ranks.lowerBound { return isDescending }
+            if entry.rank > ranks.upperBound { return !isDescending }
             guard let last else { return true }
-            let (createdAt, id): (Int64, ArraySlice<UInt8>) = packed.order(of: entry.slot)
-            guard createdAt == last.createdAt else { return (createdAt < last.createdAt) == isDescending }
-            return isDescending
-                ? id.lexicographicallyPrecedes(last.id.utf8) : last.id.utf8.lexicographicallyPrecedes(id)
+            let key: PackedTokens.SortKey = packed.sortKey(of: entry.slot)
+            if key.createdAt < last.createdAt { return isDescending }
+            if key.createdAt > last.createdAt { return !isDescending }
+            if isDescending { return key.id.lexicographicallyPrecedes(last.id.utf8) }
+            return last.id.utf8.lexicographicallyPrecedes(key.id)
         }
-        let walk = isDescending ? tree(index).descending(from: isIncluded) : tree(index).ascending(from: isIncluded)
+        let walk = isDescending ? tree(index).descending(from: isReached) : tree(index).ascending(from: isReached)
         return AnySequence(walk.lazy.prefix { ranks.contains($0.rank) }.compactMap { packed[$0.slot] })
     }
 
     func has(_ index: TokenIndex, in ranks: ClosedRange<Int64>) -> Bool {
-        tree(index).first { $0.rank >= ranks.lowerBound }.map { ranks.contains($0.rank) } ?? false
+        guard let entry = tree(index).first(from: { $0.rank >= ranks.lowerBound }) else { return false }
+        return ranks.contains(entry.rank)
     }
 
     /// Counts without unpacking the records, and stops at `limit`.
@@ -101,10 +120,13 @@ package struct TokenTable: Sendable {
 
     private func slot(of id: String) -> UInt32? {
         let rank: Int64 = TokenIndex.rank(id)
-        let found: TokenIndex.Entry? = tree(.id).first {
-            $0.rank == rank ? !packed.order(of: $0.slot).id.lexicographicallyPrecedes(id.utf8) : $0.rank > rank
+        let found: TokenIndex.Entry? = tree(.id).first { entry in
+            guard entry.rank == rank else { return entry.rank > rank }
+            return !packed.sortKey(of: entry.slot).id.lexicographicallyPrecedes(id.utf8)
         }
-        guard let found, found.rank == rank, packed.order(of: found.slot).id.elementsEqual(id.utf8) else { return nil }
+        guard let found, found.rank == rank, packed.sortKey(of: found.slot).id.elementsEqual(id.utf8) else {
+            return nil
+        }
         return found.slot
     }
 
@@ -119,12 +141,12 @@ package struct TokenTable: Sendable {
         packed.replace(slot, with: TokenProfile.pack(record), profile)
     }
 
-    private static func ranks(_ record: NamedTokenRecord?) -> [(TokenIndex, Int64)] {
+    private static func placements(of record: NamedTokenRecord?) -> [Placement] {
         guard let record else { return [] }
-        var ranks: [(TokenIndex, Int64)] = []
-        ranks.reserveCapacity(TokenIndex.allCases.count)
-        TokenIndex.forEachRank(of: record) { ranks.append(($0, $1)) }
-        return ranks
+        var placements: [Placement] = []
+        placements.reserveCapacity(TokenIndex.allCases.count)
+        TokenIndex.forEachRank(of: record) { placements.append(Placement(index: $0, rank: $1)) }
+        return placements
     }
 }
 
@@ -137,6 +159,7 @@ extension TokenTable: Equatable {
 }
 
 extension TreeDictionary<[UInt8], TokenProfile> {
+    /// The profile with this identity. It is created from the record if there is none.
     mutating func shared(_ identity: [UInt8], for record: NamedTokenRecord) -> TokenProfile {
         if let known: TokenProfile = self[identity] { return known }
         if count >= TokenTable.profilesMax { self = .init() }
@@ -149,11 +172,9 @@ extension TreeDictionary<[UInt8], TokenProfile> {
 extension PackedTokens {
     fileprivate func precedes(_ one: TokenIndex.Entry, _ other: TokenIndex.Entry, in index: TokenIndex) -> Bool {
         guard one.rank == other.rank else { return one.rank < other.rank }
-        let first = order(of: one.slot)
-        let second = order(of: other.slot)
-        guard index.ignoresCreation || first.createdAt == second.createdAt else {
-            return first.createdAt < second.createdAt
-        }
+        let first = sortKey(of: one.slot)
+        let second = sortKey(of: other.slot)
+        if !index.ignoresCreation, first.createdAt != second.createdAt { return first.createdAt < second.createdAt }
         return first.id.lexicographicallyPrecedes(second.id)
     }
 }

@@ -16,6 +16,7 @@ struct TokenTableLoader {
         return true
     }
 
+    /// - Parameter row: the same record, if `APIKeyRow` could read it. Later rows can then reuse its profile.
     mutating func insert(_ record: NamedTokenRecord, from row: APIKeyRow?) {
         if let row { return append(record, rowProfiles.shared(row.shared, for: record)) }
         append(record, profiles.shared(TokenProfile.identity(of: record), for: record))
@@ -25,17 +26,20 @@ struct TokenTableLoader {
         let packed: PackedTokens = packed
         // Rows usually arrive in this order already.
         let byID: [UInt32] = (0..<packed.slotCount).sorted {
-            packed.order(of: $0).id.lexicographicallyPrecedes(packed.order(of: $1).id)
+            packed.sortKey(of: $0).id.lexicographicallyPrecedes(packed.sortKey(of: $1).id)
         }
-        for (slot, next) in zip(byID, byID.dropFirst()) where packed.order(of: slot).id == packed.order(of: next).id {
+        for (slot, next) in zip(byID, byID.dropFirst()) where packed.sortKey(of: slot).id == packed.sortKey(of: next).id
+        {
             throw .misplaced(collection: .namedTokens, key: packed[slot]?.id ?? "")
         }
+        // Every token that is not an API key has a status index.
         let apiKeyCount: Int = byID.count - entries[TokenIndex.statusIndex.rawValue].count
         let byCreation: [TokenIndex.Entry] = sorted(.creation, ties: byID)
-        let slots: [UInt32] = byCreation.map(\.slot)
+        let slotsByCreation: [UInt32] = byCreation.map(\.slot)
         let trees: [SortedTree<TokenIndex.Entry>] = TokenIndex.allCases.map { index in
-            SortedTree(
-                sorted: index == .creation ? byCreation : sorted(index, ties: index.ignoresCreation ? byID : slots))
+            if index == .creation { return SortedTree(sorted: byCreation) }
+            let ties: [UInt32] = index.ignoresCreation ? byID : slotsByCreation
+            return SortedTree(sorted: sorted(index, ties: ties))
         }
         return TokenTable(packed, trees: trees, apiKeyCount: apiKeyCount)
     }
@@ -47,6 +51,8 @@ struct TokenTableLoader {
     }
 
     /// Sorts without reading the records, by replacing each slot with its position in `ties` meanwhile.
+    ///
+    /// - Parameter ties: all slots, in the order that entries of equal rank must have.
     private mutating func sorted(_ index: TokenIndex, ties: [UInt32]) -> [TokenIndex.Entry] {
         var list: [TokenIndex.Entry] = exchange(&entries[index.rawValue], with: [])
         guard list.count > 1 else { return list }
