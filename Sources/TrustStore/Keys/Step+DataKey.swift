@@ -5,6 +5,6 @@ extension Step {
     /// still valid.
     func canStore(sealedSecret: [UInt8]?) -> Bool {
         guard let sealedSecret else { return true }
-        return sealedSecret.starts(with: state.cluster?.dataKeyID ?? [])
+        return (try? checkSealing(sealedSecret)) != nil
     }
 }
