@@ -45,7 +45,7 @@ extension CredenceClient {
         public let expiresAt: Date
         /// True if the token was revoked and has not expired yet.
         public let isRevoked: Bool
-        /// True if only the suspension of its subject keeps the token from working.
+        /// True if the token is rejected for a reason that can pass, such as a suspended subject or a narrowed role.
         public var isSuspended: Bool = false
         /// The role through which the token was issued, as long as that role exists.
         public let role: String?
