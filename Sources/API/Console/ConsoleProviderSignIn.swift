@@ -28,7 +28,7 @@ enum ConsoleProviderSignIn {
             return try await ProviderSignInFlow(exchange: exchange).sendAway(body)
         },
         .post(answer, answerDocument, reading: ProviderAnswerRequestFields.self) {
-            (exchange, body) async throws(Problem) in
+            (exchange, body) async throws in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
             return try await ProviderSignInFlow(exchange: exchange).takeBack(body.answer)
@@ -61,7 +61,7 @@ private struct ProviderSignInFlow {
 
     /// Signs in with the provider's authorization response. Without a response, renews the session with the refresh
     /// token.
-    func takeBack(_ text: String?) async throws(Problem) -> Answer {
+    func takeBack(_ text: String?) async throws -> Answer {
         let provider: String
         let tokens: ProviderTokens
         var page = ""
@@ -69,7 +69,7 @@ private struct ProviderSignInFlow {
         switch (ConsoleCookies(exchange: exchange).providerCookie, text) {
         case (.away(let name, let grant, let wanted)?, let text?):
             guard let answer = try? QueryItems(form: Array(text.utf8)) else {
-                throw .badRequest("answer must be the query string of the provider's redirect")
+                throw Problem.badRequest("answer must be the query string of the provider's redirect")
             }
             provider = name
             page = wanted
@@ -89,7 +89,7 @@ private struct ProviderSignInFlow {
                 try IDToken.check(try tokens.requireIDToken(), from: client.provider)
                 return tokens
             }
-        default: throw .badRequest("this sign-in timed out or was started in another browser; sign in again")
+        default: throw Problem.badRequest("this sign-in timed out or was started in another browser; sign in again")
         }
         let refreshToken = tokens.refreshToken ?? previous?.refreshToken
         let (answer, session) = try await signedIn(
@@ -107,7 +107,7 @@ private struct ProviderSignInFlow {
     }
 
     private func signedIn(by idToken: String, continuing history: SignInHistory?, _ more: Body<ConsoleSessionFields>)
-        async throws(Problem) -> (answer: Answer, session: VerifiedToken)
+        async throws -> (answer: Answer, session: VerifiedToken)
     {
         var later = exchange
         // The state may have changed during the request to the provider.
@@ -133,7 +133,7 @@ private struct ProviderSignInFlow {
         }
         switch result {
         case .accepted(let token) where history?.isRevoked(renewedBy: token, in: later.view.tokens) == true:
-            throw .badRequest("the sign-in was revoked; sign in again")
+            throw Problem.badRequest("the sign-in was revoked; sign in again")
         case .accepted(let token): later.caller = .token(token)
         case .rejected(let reason, _) where reason.isOfMember: throw Problem(ofMember: reason)
         case .rejected(let reason, _):

@@ -28,7 +28,7 @@ enum ConsoleSignIn {
                 summary: "Get an access token for the current console session (used by the console)",
                 statuses: [200, 403, 404, 429])
         ) {
-            (exchange) async throws(Problem) in
+            (exchange) async throws in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             try exchange.limitStrangers()
             return try ConsoleSessions(exchange: exchange).resumeSession()
@@ -42,7 +42,7 @@ enum ConsoleSignIn {
                 summary: "Sign in to the console with a token or a client certificate", body: []),
             reading: NoFields.self
         ) {
-            (exchange, _) async throws(Problem) in
+            (exchange, _) async throws in
             try ConsoleRequest(exchange: exchange).requireOwnPage()
             return ConsoleCookies(exchange: exchange).forgettingProvider(
                 in: try await ConsoleSessions(exchange: exchange).beginSession().answer)
@@ -101,7 +101,7 @@ struct ConsoleSessions {
 
     /// - Parameter more: Additional fields for the response.
     func beginSession(_ more: Body<ConsoleSessionFields> = Body(), continuing history: SignInHistory? = nil)
-        async throws(Problem) -> (
+        async throws -> (
             answer: Answer, session: VerifiedToken
         )
     {
@@ -112,9 +112,7 @@ struct ConsoleSessions {
         if exchange.member.freshness(of: exchange.view).isFresh, exchange.member.time.seconds != nil {
             // Admin sessions are named so that they appear in the token list, which is checked when a user leaves.
             if mint.scopes == [StandardScope.admin.rawValue] { mint.name = ConsoleSession.client }
-            do throws(MintFailure) { text = try await exchange.member.mint(mint, by: exchange.actor).token } catch {
-                throw Problem(error)
-            }
+            text = try await exchange.member.mint(mint, by: exchange.actor).token
         } else {
             // Without a quorum, a standard scope is reduced to read: no change can be committed, and an admin token could
             // not be stored.
@@ -122,12 +120,13 @@ struct ConsoleSessions {
             text = try mintAsLastKnown(mint).token
         }
         guard text.utf8.count <= ConsoleSession.cookieBytesMax else {
-            throw .badRequest(
+            throw Problem.badRequest(
                 "the session for this credential is too large for a browser cookie; create a separate token for the console"
             )
         }
         guard case .accepted(let session) = judge(session: text, in: exchange.member.view) else {
-            throw .unavailable(withoutCode: "the session became invalid as soon as it was created; sign in again")
+            throw Problem.unavailable(
+                withoutCode: "the session became invalid as soon as it was created; sign in again")
         }
         let answer = try page(of: session, in: exchange.member.view, more)
             .with(
@@ -180,21 +179,17 @@ struct ConsoleSessions {
 
     /// Issues a token from the last known state. This is safe only for a derived token, which is valid only as long as
     /// its parent. Each member checks the parent against its own state.
-    private func mintAsLastKnown(_ mint: MintRequest) throws(Problem) -> MintedToken {
-        do throws(MintError) {
-            let token = try TokenMinter.mint(
-                mint, in: exchange.member.view.tokens, now: exchange.member.time.roughSeconds)
-            exchange.member.issuanceLog.note(
-                token, by: Actor(id: mint.subject, method: "console", address: exchange.actor.address))
-            return token
-        } catch {
-            throw Problem(error)
-        }
+    private func mintAsLastKnown(_ mint: MintRequest) throws -> MintedToken {
+        let token = try TokenMinter.mint(
+            mint, in: exchange.member.view.tokens, now: exchange.member.time.roughSeconds)
+        exchange.member.issuanceLog.note(
+            token, by: Actor(id: mint.subject, method: "console", address: exchange.actor.address))
+        return token
     }
 
     // MARK: Resuming a session
 
-    fileprivate func resumeSession() throws(Problem) -> Answer {
+    fileprivate func resumeSession() throws -> Answer {
         guard let text = sessionCookie else { return signedOut(refused: nil) }
         switch judge(session: text, in: exchange.view) {
         case .accepted(let session):
@@ -222,13 +217,13 @@ struct ConsoleSessions {
 
     /// Returns the short-lived access token and the session details that the page uses.
     private func page(of session: VerifiedToken, in view: MemberView, _ more: Body<ConsoleSessionFields>)
-        throws(Problem) -> Answer
+        throws -> Answer
     {
         var mint = MintRequest(subject: session.subject, scopes: session.scopes.names)
         mint.client = MintRequest.Client(
             id: ConsoleSession.client, narrowing: session, at: exchange.member.time.roughSeconds)
         guard mint.client != nil else {
-            throw .badRequest("this token has been exchanged too many times; sign in with another token")
+            throw Problem.badRequest("this token has been exchanged too many times; sign in with another token")
         }
         mint.audiences = [view.state.cluster?.issuer].compactMap(\.self)
         mint.claims = session.claimsKept

@@ -10,9 +10,7 @@ import TrustStore
 /// `GET /1.0/events`: as server-sent events, or on a WebSocket for clients of Incus.
 enum EventEndpoint {
     static let all: [Endpoint] = [
-        Endpoint(
-            method: .get, path: PathPattern("/1.0/events"), document: document,
-            work: .streaming { (exchange, later) async throws(Problem) in try await open(exchange, later.eventAccess) })
+        .getStreaming("/1.0/events", document) { (exchange, later) async throws in try await open(exchange, later.eventAccess) }
     ]
 
     private static let document = EndpointDocument(
@@ -21,7 +19,7 @@ enum EventEndpoint {
             + "the client requests an upgrade. A client that reads too slowly receives a lagged event with the number of events it missed",
         query: EndpointDocument.Parameter.events, statuses: [101, 200, 409, 426], streamType: EventText.mediaType)
 
-    private static func open(_ exchange: Exchange, _ currentAccess: @escaping @Sendable () -> EventAccess) async throws(Problem) -> Answer {
+    private static func open(_ exchange: Exchange, _ currentAccess: @escaping @Sendable () -> EventAccess) async throws -> Answer {
         let query = try EventQuery(exchange.query, exchange.request.head)
         let access = EventAccess(caller: exchange.caller, view: exchange.view.tokens)
         let types = query.types ?? access.permittedTypes.subtracting([.usage])
@@ -52,27 +50,19 @@ enum EventEndpoint {
 
     /// A reader who has seen more than there is would be told nothing, and in silence, until the log has come as far: he saw
     /// what a backup that was put back does not have, or it was another cluster.
-    private static func requireReached(_ after: LogIndex, by exchange: Exchange) async throws(Problem) {
-        do throws(ProposeError) {
-            _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
-        } catch {
-            throw Problem(error)
-        }
+    private static func requireReached(_ after: LogIndex, by exchange: Exchange) async throws {
+        _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let last = exchange.member.view.index
         guard after > last else { return }
-        throw .conflict(
+        throw Problem.conflict(
             "index \(after) is beyond the last index of this cluster's log (\(last)): the cluster was restored from an older backup, or it is a different cluster; "
                 + "reconnect without after and Last-Event-ID (run credence events without --after)")
     }
 
     /// Nil for a request that does not ask for a WebSocket.
-    static func handshake(_ head: HTTPHead) throws(Problem) -> String? {
+    static func handshake(_ head: HTTPHead) throws -> String? {
         guard WebSocketHandshake.isMeant(by: head), head.method == .get else { return nil }
-        do throws(WebSocketHandshake.Failure) {
-            return try WebSocketHandshake.accept(head)
-        } catch {
-            throw Problem(error)
-        }
+        return try WebSocketHandshake.accept(head)
     }
 }
 

@@ -36,99 +36,122 @@ struct Endpoint: Sendable {
     }
 }
 
+/// A handler may throw any error. `plain`, `waiting` and `getStreaming` convert it to a `Problem`, and the other factories use them.
 extension Endpoint {
+    private static func plain(
+        _ method: HTTPRequest.Method, _ path: String, _ document: EndpointDocument,
+        _ answer: @escaping @Sendable (Exchange) throws -> Answer
+    ) -> Endpoint {
+        let work: @Sendable (Exchange) throws(Problem) -> Answer = { (exchange) throws(Problem) in
+            do { return try answer(exchange) } catch { throw Problem(converting: error) }
+        }
+        return Endpoint(method: method, path: PathPattern(path), document: document, work: .plain(work))
+    }
+
+    /// For a handler that reads the body itself, or needs none.
+    static func waiting(
+        _ method: HTTPRequest.Method, _ path: String, _ document: EndpointDocument,
+        _ answer: @escaping @Sendable (Exchange) async throws -> Answer
+    ) -> Endpoint {
+        let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
+            do { return try await answer(exchange) } catch { throw Problem(converting: error) }
+        }
+        return Endpoint(method: method, path: PathPattern(path), document: document, work: .waiting(work))
+    }
+
+    static func getStreaming(
+        _ path: String, _ document: EndpointDocument,
+        _ answer: @escaping @Sendable (Exchange, Later) async throws -> Answer
+    ) -> Endpoint {
+        let work: @Sendable (Exchange, Later) async throws(Problem) -> Answer = { (exchange, later) async throws(Problem) in
+            do { return try await answer(exchange, later) } catch { throw Problem(converting: error) }
+        }
+        return Endpoint(method: .get, path: PathPattern(path), document: document, work: .streaming(work))
+    }
+
     static func get(
         _ path: String, _ document: EndpointDocument,
-        _ answer: @escaping @Sendable (Exchange) throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange) throws -> Answer
     ) -> Endpoint {
-        Endpoint(method: .get, path: PathPattern(path), document: document, work: .plain(answer))
+        plain(.get, path, document, answer)
     }
 
     static func getWaiting(
         _ path: String, _ document: EndpointDocument,
-        _ answer: @escaping @Sendable (Exchange) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange) async throws -> Answer
     ) -> Endpoint {
-        Endpoint(method: .get, path: PathPattern(path), document: document, work: .waiting(answer))
+        waiting(.get, path, document, answer)
     }
 
     /// The body is read whole, and unknown members are refused, before anything is done with it.
     static func post<Request>(
         _ path: String, _ document: EndpointDocument, reading request: Request.Type,
-        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws -> Answer
     ) -> Endpoint {
         reading(.post, path, document, answer)
     }
 
     static func put<Request>(
         _ path: String, _ document: EndpointDocument, reading request: Request.Type,
-        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws -> Answer
     ) -> Endpoint {
         reading(.put, path, document, answer)
     }
 
     static func patch<Request>(
         _ path: String, _ document: EndpointDocument, reading request: Request.Type,
-        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws -> Answer
     ) -> Endpoint {
         reading(.patch, path, document, answer)
     }
 
     private static func reading<Request>(
         _ method: HTTPRequest.Method, _ path: String, _ document: EndpointDocument,
-        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) async throws -> Answer
     ) -> Endpoint {
-        let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
+        waiting(method, path, document.reading(Request.self)) { exchange in
             try await answer(exchange, try exchange.body(Request.self, document.unknownMembers))
         }
-        return Endpoint(method: method, path: PathPattern(path), document: document.reading(Request.self), work: .waiting(work))
     }
 
     /// For bodies that a type of a lower layer reads, unknown members and all.
     static func postJSON<Message>(
         _ path: String, _ document: EndpointDocument,
         parsing parse: @escaping @Sendable (JSON) throws(JSONFieldError) -> Message,
-        _ answer: @escaping @Sendable (Exchange, Message) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Message) async throws -> Answer
     ) -> Endpoint {
-        let work: @Sendable (Exchange) async throws(Problem) -> Answer = { (exchange) async throws(Problem) in
-            try await answer(exchange, try exchange.decodeBody(parse))
-        }
-        return Endpoint(method: .post, path: PathPattern(path), document: document, work: .waiting(work))
+        waiting(.post, path, document) { exchange in try await answer(exchange, try exchange.decodeBody(parse)) }
     }
 
     static func postPlain<Request>(
         _ path: String, _ document: EndpointDocument, reading request: Request.Type,
-        _ answer: @escaping @Sendable (Exchange, Body<Request>) throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, Body<Request>) throws -> Answer
     ) -> Endpoint {
-        let work: @Sendable (Exchange) throws(Problem) -> Answer = { (exchange) throws(Problem) in
+        plain(.post, path, document.reading(Request.self)) { exchange in
             try answer(exchange, try exchange.body(Request.self, document.unknownMembers))
         }
-        return Endpoint(method: .post, path: PathPattern(path), document: document.reading(Request.self), work: .plain(work))
     }
 
     /// OAuth 2 has parameters that a server does not know ignored (RFC 6749 §3.2).
     static func postForm(
         _ path: String, _ document: EndpointDocument,
-        _ answer: @escaping @Sendable (Exchange, FormBody) throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, FormBody) throws -> Answer
     ) -> Endpoint {
-        Endpoint(
-            method: .post, path: PathPattern(path), document: document,
-            work: .plain { (exchange) throws(Problem) in try answer(exchange, try FormBody(exchange.request)) })
+        plain(.post, path, document) { exchange in try answer(exchange, try FormBody(exchange.request)) }
     }
 
     static func postFormWaiting(
         _ path: String, _ document: EndpointDocument,
-        _ answer: @escaping @Sendable (Exchange, FormBody) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange, FormBody) async throws -> Answer
     ) -> Endpoint {
-        Endpoint(
-            method: .post, path: PathPattern(path), document: document,
-            work: .waiting { (exchange) async throws(Problem) in try await answer(exchange, try FormBody(exchange.request)) })
+        waiting(.post, path, document) { exchange in try await answer(exchange, try FormBody(exchange.request)) }
     }
 
     static func delete(
         _ path: String, _ document: EndpointDocument,
-        _ answer: @escaping @Sendable (Exchange) async throws(Problem) -> Answer
+        _ answer: @escaping @Sendable (Exchange) async throws -> Answer
     ) -> Endpoint {
-        Endpoint(method: .delete, path: PathPattern(path), document: document, work: .waiting(answer))
+        waiting(.delete, path, document, answer)
     }
 
     var isUnderAPI: Bool { path.segments.first == .literal("1.0") }

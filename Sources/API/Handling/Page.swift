@@ -64,13 +64,18 @@ extension Exchange {
     /// As `offLoop`, for whoever has something to do on the loop afterwards, whatever comes of it.
     func outcomeOffLoop<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async -> Result<Value, Problem> {
         let loop = workspace.loop
-        return await Self.outcome { try await loop.runBlocking(work) }
+        return await Self.outcome { try await loop.runBlocking { try Self.convertingErrors(of: work) } }
     }
 
     /// Sorts and writes out a list that may have a million elements: off this loop, and so that nothing short waits for it.
     func list(_ make: @escaping @Sendable () throws -> JSON) async throws(Problem) -> Answer {
         let loop = workspace.loop
-        return try await Self.outcome { try await loop.runLong { try Answer.json(Envelope.sync(make())) } }.get()
+        return try await Self.outcome { try await loop.runLong { try Answer.json(Envelope.sync(Self.convertingErrors(of: make))) } }.get()
+    }
+
+    /// Converts on the worker thread, so that `outcome` can tell an error of the work from a full worker pool.
+    private static func convertingErrors<Value>(of work: () throws -> Value) throws(Problem) -> Value {
+        do { return try work() } catch { throw Problem(converting: error) }
     }
 
     private static func outcome<Value: Sendable>(_ work: () async throws -> Value) async -> Result<Value, Problem> {

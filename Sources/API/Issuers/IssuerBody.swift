@@ -71,12 +71,9 @@ extension IssuerRule {
     }
 
     /// The complete list of rules in an update, or nil if it keeps the current ones.
-    static func all(in body: Body<IssuerChangeFields>) throws(Problem) -> [IssuerRule]? {
-        try body.rules?.enumerated().map { (position, json) throws(Problem) in
-            let listed: Body<ListedIssuerRuleFields>
-            do throws(JSONFieldError) { listed = try Body(request: json, path: "rules[\(position)]") } catch {
-                throw Problem(error)
-            }
+    static func all(in body: Body<IssuerChangeFields>) throws -> [IssuerRule]? {
+        try body.rules?.enumerated().map { (position, json) throws in
+            let listed: Body<ListedIssuerRuleFields> = try Body(request: json, path: "rules[\(position)]")
             var rule = try IssuerRule(listed.rule)
             rule.version = listed.version
             return rule

@@ -65,7 +65,7 @@ enum IssuerEndpoints {
             _ = try await exchange.propose(new)
             return .created(now(exchange, name), location: "\(path)/\(name)")
         },
-        .patch(path + "/{name}", change, reading: IssuerChangeFields.self) { (exchange, body) async throws(Problem) in
+        .patch(path + "/{name}", change, reading: IssuerChangeFields.self) { (exchange, body) async throws in
             let settings = try IssuerSettingsBody(body.settings, audiences: body.audiences)
             let rules = try IssuerRule.all(in: body)
             let issuer = try named(exchange)
@@ -103,7 +103,7 @@ enum IssuerEndpoints {
             .noting(Notice.administratorRule, if: new.scopes.grantsAdministration && new.projects.isEmpty)
         },
         .postPlain(path + "/{name}/test", IssuerRuleTest.document, reading: IssuerTestRequestFields.self) {
-            (exchange, body) throws(Problem) in
+            (exchange, body) throws in
             .sync(try IssuerRuleTest(body).result(for: try named(exchange), in: exchange.state).json)
         },
         .delete(path + "/{name}/rules/{rule}", ruleRemoval) { (exchange) async throws(Problem) in

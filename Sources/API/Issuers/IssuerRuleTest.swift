@@ -25,12 +25,10 @@ struct IssuerRuleTest {
         draft = try body.rule.map { (rule) throws(Problem) in try IssuerRule(rule) }
     }
 
-    func result(for stored: IssuerRecord, in state: TrustState) throws(Problem) -> Body<IssuerTestResultFields> {
+    func result(for stored: IssuerRecord, in state: TrustState) throws -> Body<IssuerTestResultFields> {
         var issuer: IssuerRecord = stored
         if var rule: IssuerRule = draft?.asNew(in: state) {
-            do throws(CommandRefusal) { try AddIssuerRule(rule, to: issuer.name).check() } catch {
-                throw Problem(error)
-            }
+            try AddIssuerRule(rule, to: issuer.name).check()
             rule.name = Self.draftName
             issuer.rules.append(rule)
         }

@@ -12,7 +12,7 @@ import TrustStore
 enum SecretRotationEndpoint {
     static let all: [Endpoint] = [
         .post("/1.0/cluster/rotate-secrets", document, reading: SecretRotationRequestFields.self) {
-            (exchange, request) async throws(Problem) in
+            (exchange, request) async throws in
             .sync(try await respond(to: request, exchange).json)
         }
     ]
@@ -27,13 +27,13 @@ enum SecretRotationEndpoint {
         "A member's disk can also decrypt the new keys while that member is in the cluster. If one was copied, run `credence cluster remove NAME` and then rotate the secrets."
 
     private static func respond(to request: Body<SecretRotationRequestFields>, _ exchange: Exchange)
-        async throws(Problem) -> Body<SecretRotationResultFields>
+        async throws -> Body<SecretRotationResultFields>
     {
         let member: Member = exchange.member
         guard request.since <= member.time.roughSeconds else {
-            throw .field("since", "is in the future, so nothing was changed")
+            throw Problem.field("since", "is in the future, so nothing was changed")
         }
-        do throws(ProposeError) { try await member.readBarrier() } catch { throw Problem(error) }
+        try await member.readBarrier()
         try await requireReachableKeyHolders(member)
         let before: TrustState = member.view.state
         let replaced: [EncryptedSecret] = before.encryptedSecrets.filter { SecretRotation.canReplace($0, in: before) }
@@ -44,9 +44,7 @@ enum SecretRotationEndpoint {
         (response.stops, response.stopsCount) = PlanReport.list(
             replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) })
         if !request.dryRun {
-            do throws(ProposeError) { try await SecretRotation(on: member, by: exchange.actor).perform() } catch {
-                throw Problem(error)
-            }
+            try await SecretRotation(on: member, by: exchange.actor).perform()
             response.token = try await adminToken(exchange)
             response.effectiveEverywhere = await RevocationEffect.report(
                 id: "", index: member.view.index, waitsEverywhere: true, at: member

@@ -10,20 +10,20 @@ import Synchronization
 /// by staying idle.
 enum RPCSocket {
     static func endpoint(_ version: RPCVersion) -> Endpoint {
-        Endpoint(
-            method: .get, path: PathPattern(version.path),
-            document: EndpointDocument(
+        .getStreaming(
+            version.path,
+            EndpointDocument(
                 id: "openRPCWebSocket" + version.rawValue.uppercased(), tag: .rpc, access: .read, result: .noJSON,
                 summary:
                     "Call the same JSON-RPC methods over a WebSocket. Each message is one call or a batch. Requires a token",
                 query: [
                     EndpointDocument.Parameter(
                         name: "token", summary: "The token, for clients that cannot send headers.")
-                ], statuses: [101, 426]),
-            work: .streaming { (exchange, later) async throws(Problem) in try open(exchange, version, later) })
+                ], statuses: [101, 426])
+        ) { (exchange, later) async throws in try open(exchange, version, later) }
     }
 
-    private static func open(_ exchange: Exchange, _ version: RPCVersion, _ later: Endpoint.Later) throws(Problem)
+    private static func open(_ exchange: Exchange, _ version: RPCVersion, _ later: Endpoint.Later) throws
         -> Answer
     {
         guard let accept = try EventEndpoint.handshake(exchange.request.head) else {

@@ -37,13 +37,7 @@ enum StatusListEndpoint {
         let newest = exchange.member.view
         let view = exchange.member.freshness(of: newest).isFresh ? newest : exchange.view
         let made = await exchange.outcomeOffLoop {
-            let token: String?
-            do throws(MintError) {
-                token = try StatusList.token(name, in: view.tokens, now: now)
-            } catch {
-                throw Problem(error)
-            }
-            guard let token else { throw Problem.notFound() }
+            guard let token = try StatusList.token(name, in: view.tokens, now: now) else { throw Problem.notFound() }
             return token
         }
         exchange.workspace.value.statusLists.end(key, at: view.index, now: now, token: try? made.get())

@@ -24,7 +24,7 @@ struct AuditBackwards {
         end = min(before ?? .max, exchange.view.index.next)
     }
 
-    consuming func read() async throws(Problem) -> Body<AuditPageFields> {
+    consuming func read() async throws -> Body<AuditPageFields> {
         var search = AuditTimeSearch(query, in: exchange.state)
         while items.count < query.limit, !isAtBeginning, scanned < AuditQuery.scannedMax {
             if end > LogIndex(1) {
@@ -41,7 +41,7 @@ struct AuditBackwards {
         return page
     }
 
-    private mutating func readWindow() async throws(Problem) {
+    private mutating func readWindow() async throws {
         let size = UInt64(query.isFilter ? AuditQuery.limitMax : query.limit)
         guard end.rawValue > 1 else {
             isAtBeginning = true
@@ -52,13 +52,8 @@ struct AuditBackwards {
         var after = start
         var records: [AuditRecord] = []
         while after < last {
-            let run: AuditRun?
-            do throws(AuditError) {
-                run = try await exchange.member.auditRun(
-                    after: after, through: last, countMax: Int(size), bytesMax: AuditQuery.bytesMax)
-            } catch {
-                throw Problem(error)
-            }
+            let run: AuditRun? = try await exchange.member.auditRun(
+                after: after, through: last, countMax: Int(size), bytesMax: AuditQuery.bytesMax)
             guard let run, let newest = run.records.last?.entry.index else { break }
             records += run.records
             after = newest

@@ -10,10 +10,10 @@ import TrustStore
 
 enum AuditEndpoints {
     static let all: [Endpoint] = [
-        .getWaiting("/1.0/audit", listing) { (exchange) async throws(Problem) in
+        .getWaiting("/1.0/audit", listing) { (exchange) async throws in
             var query = try AuditQuery(exchange.query, now: exchange.member.time.roughSeconds)
             if let actor = query.actor { query.deletedActors = try await exchange.offLoop { actor.deletedActors(in: exchange.state) } }
-            let gaps: AuditGaps = try await head(of: exchange.member).gaps
+            let gaps: AuditGaps = try await exchange.member.auditHead().gaps
             var page: Body<AuditPageFields>
             if let before = query.before {
                 page = try await AuditBackwards(query, before: before, gaps: gaps, exchange).read()
@@ -26,8 +26,8 @@ enum AuditEndpoints {
         .getWaiting("/1.0/audit/head", EndpointDocument(
             id: "getAuditHead", tag: .audit, access: .admin, role: .audit, availability: .onVerifierSocket, result: AuditHeadFields.schema,
             summary: "Get the first and last positions of this member's audit log")) {
-            (exchange) async throws(Problem) in
-            let head: AuditHead = try await head(of: exchange.member)
+            (exchange) async throws in
+            let head: AuditHead = try await exchange.member.auditHead()
             var body = Body<AuditHeadFields>()
             body.index = Int64(clamping: head.end.position.index.rawValue)
             body.term = Int64(clamping: head.end.position.term.rawValue)
@@ -46,10 +46,6 @@ enum AuditEndpoints {
         summary: "List audit log entries, oldest first (newest first with before). The response has entries and next_after, the cursor for the next page (null on the last page). "
             + "through is the last entry scanned, and base is the position that precedes the first entry scanned",
         query: EndpointDocument.Parameter.audit)
-
-    private static func head(of member: Member) async throws(Problem) -> AuditHead {
-        do throws(AuditError) { return try await member.auditHead() } catch { throw Problem(error) }
-    }
 
     private static func describe(_ gaps: AuditGaps) -> [Body<AuditGapFields>]? {
         guard !gaps.isEmpty else { return nil }
@@ -78,7 +74,7 @@ struct AuditPage {
         after = query.after
     }
 
-    consuming func read() async throws(Problem) -> Body<AuditPageFields> {
+    consuming func read() async throws -> Body<AuditPageFields> {
         try await waitForMore()
         // What this member has applied by now; behind it there may be entries that are not committed.
         let view = exchange.member.view
@@ -106,15 +102,10 @@ struct AuditPage {
     }
 
     /// One stretch without a gap: a page must not hide one.
-    private mutating func read(through last: LogIndex, _ state: TrustState) async throws(Problem) {
-        let run: AuditRun?
-        do throws(AuditError) {
-            run = try await exchange.member.auditRun(
-                after: after, through: last, countMax: query.isFilter ? AuditQuery.limitMax : query.limit,
-                bytesMax: AuditQuery.bytesMax)
-        } catch {
-            throw Problem(error)
-        }
+    private mutating func read(through last: LogIndex, _ state: TrustState) async throws {
+        let run: AuditRun? = try await exchange.member.auditRun(
+            after: after, through: last, countMax: query.isFilter ? AuditQuery.limitMax : query.limit,
+            bytesMax: AuditQuery.bytesMax)
         guard let run, let end = run.records.last?.entry.index else { return isAtEnd = true }
         if base == nil {
             base = Body {

@@ -10,15 +10,10 @@ extension AuditTimeSearch {
         self.init(since: query.since, until: query.until, orderedAfter: revocation?.index ?? .zero)
     }
 
-    mutating func skip(from first: LogIndex, to last: LogIndex, on member: Member) async throws(Problem) -> LogIndex {
-        try await skip(from: first, to: last) { (index) async throws(Problem) -> Probe? in
-            let run: AuditRun?
-            do throws(AuditError) {
-                run = try await member.auditRun(
-                    after: index.previous, through: index, countMax: 1, bytesMax: AuditQuery.bytesMax)
-            } catch {
-                throw Problem(error)
-            }
+    mutating func skip(from first: LogIndex, to last: LogIndex, on member: Member) async throws -> LogIndex {
+        try await skip(from: first, to: last) { (index) async throws -> Probe? in
+            let run: AuditRun? = try await member.auditRun(
+                after: index.previous, through: index, countMax: 1, bytesMax: AuditQuery.bytesMax)
             guard let record: AuditRecord = run?.records.first, record.entry.index == index else { return nil }
             return Probe(term: record.entry.term, seconds: AuditItem(record).seconds)
         }

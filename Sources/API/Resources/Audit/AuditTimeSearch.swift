@@ -34,8 +34,8 @@ struct AuditTimeSearch {
     /// - Parameter read: returns nil for an entry that the audit log does not have.
     /// - Returns: `last` at the farthest.
     mutating func skip(
-        from first: LogIndex, to last: LogIndex, read: (LogIndex) async throws(Problem) -> Probe?
-    ) async throws(Problem) -> LogIndex {
+        from first: LogIndex, to last: LogIndex, read: (LogIndex) async throws -> Probe?
+    ) async throws -> LogIndex {
         guard since != nil || until != nil, first > orderedAfter else { return first }
         let end: LogIndex = max(last, orderedAfter.next)
         let distance: UInt64 = max(first, end).rawValue - min(first, end).rawValue

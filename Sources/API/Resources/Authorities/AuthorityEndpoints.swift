@@ -41,23 +41,19 @@ enum AuthorityEndpoints {
             let setsAccess: Bool = body.restricted != nil || body.projects != nil
             return setsAccess ? answer.notingAccess(ofAuthority: authority.fingerprint, exchange) : answer
         },
-        .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws(Problem) in
+        .delete("/1.0/authorities/{fingerprint}", removal) { (exchange) async throws in
             try await AuthorityRemover(exchange: exchange).removeAuthority(isForced: try exchange.query.value("force") == "true")
         },
-        Endpoint(
-            method: .put, path: PathPattern("/1.0/authorities/{fingerprint}/crl"), document: listImport,
-            work: .waiting { (exchange) async throws(Problem) in try await RevocationListUpload(exchange: exchange).importRevocationList() }),
+        .waiting(.put, "/1.0/authorities/{fingerprint}/crl", listImport) { (exchange) async throws in
+            try await RevocationListUpload(exchange: exchange).importRevocationList()
+        },
         .post("/1.0/authorities/{fingerprint}/crl/fetch", listFetch, reading: NoFields.self) {
-            (exchange, _) async throws(Problem) in
+            (exchange, _) async throws in
             let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
-            do throws(RevocationListFetchError) {
-                let fetched = try await exchange.member.fetchRevocationList(of: authority.fingerprint, by: exchange.actor)
-                var list = fetched.list?.body
-                list?.new = fetched.isNew
-                return .sync(list?.json ?? .null)
-            } catch {
-                throw Problem(error)
-            }
+            let fetched = try await exchange.member.fetchRevocationList(of: authority.fingerprint, by: exchange.actor)
+            var list = fetched.list?.body
+            list?.new = fetched.isNew
+            return .sync(list?.json ?? .null)
         },
         .get("/1.0/crls", EndpointDocument(
             id: "listCRLs", tag: .authorities, access: .read, availability: .onVerifierSocket, result: .array(CRLFields.schema),
@@ -112,15 +108,11 @@ enum AuthorityEndpoints {
 private struct RevocationListUpload {
     let exchange: Exchange
 
-    func importRevocationList() async throws(Problem) -> Answer {
+    func importRevocationList() async throws -> Answer {
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         try requireListContentType()
         let list = try await parsedList(of: authority)
-        do throws(ProposeError) {
-            _ = try await exchange.member.importRevocationList(list, of: authority.fingerprint, by: exchange.actor)
-        } catch {
-            throw Problem(error)
-        }
+        _ = try await exchange.member.importRevocationList(list, of: authority.fingerprint, by: exchange.actor)
         return .sync(exchange.member.view.state.revocationList(ofAuthority: authority.fingerprint)?.body.json ?? .null)
     }
 

@@ -14,12 +14,8 @@ struct AuthorityRemover {
     /// Judged by what the leader knows now.
     ///
     /// - Parameter isForced: takes the authority away whoever gains, but for those who are revoked.
-    func removeAuthority(isForced: Bool) async throws(Problem) -> Answer {
-        do throws(ProposeError) {
-            _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
-        } catch {
-            throw Problem(error)
-        }
+    func removeAuthority(isForced: Bool) async throws -> Answer {
+        _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let authority = try AuthorityLookup(exchange: exchange).authorityOfPath()
         let condition = try VersionCondition(exchange, version: authority.version)
         let newest = exchange.newestView
@@ -27,7 +23,7 @@ struct AuthorityRemover {
         let removal = try await exchange.offLoop { newest.tokens.removal(ofAuthority: authority.fingerprint, at: now) }
         if !isForced { try requireNobodyGains(by: removal, of: authority, in: newest.state) }
         guard removal.revokedEntries.count <= Self.carriedRevocationsMax else {
-            throw .conflict(
+            throw Problem.conflict(
                 "cannot remove this CA: its CRL lists \(removal.revokedEntries.count) certificates that have their own trust store entries, and one removal can revoke at most "
                     + "\(Self.carriedRevocationsMax); remove those entries first (credence trust remove)")
         }

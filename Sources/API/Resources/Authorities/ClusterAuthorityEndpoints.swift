@@ -15,22 +15,14 @@ enum ClusterAuthorityEndpoints {
             summary: "Get the cluster CA and, during a rotation, the previous CA")) { (exchange) throws(Problem) in
             .sync(try describe(exchange.state))
         },
-        .post(path, rotation, reading: AuthorityRotationRequestFields.self) { (exchange, request) async throws(Problem) in
+        .post(path, rotation, reading: AuthorityRotationRequestFields.self) { (exchange, request) async throws in
             let requestID = try exchange.requestID
-            do throws(ProposeError) {
-                try await exchange.member.rotateAuthority(overlapSeconds: request.overlapSeconds, by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.rotateAuthority(overlapSeconds: request.overlapSeconds, by: exchange.actor, requestID: requestID)
             return .sync(try describe(exchange.member.view.state))
         },
-        .delete(path + "/former", end) { (exchange) async throws(Problem) in
+        .delete(path + "/former", end) { (exchange) async throws in
             let requestID = try exchange.requestID
-            do throws(ProposeError) {
-                try await exchange.member.endAuthorityOverlap(by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.endAuthorityOverlap(by: exchange.actor, requestID: requestID)
             return .sync(try describe(exchange.member.view.state))
         },
     ]

@@ -58,7 +58,7 @@ struct CertificateAddition {
         return exchange.request.connection.peerAddress?.hostText ?? String(certificate.fingerprint.prefix(12))
     }
 
-    func createAddToken(_ body: CertificateBody) async throws(Problem) -> Answer {
+    func createAddToken(_ body: CertificateBody) async throws -> Answer {
         let exchange: Exchange = try await RoleAccess(exchange: exchange).acting(.certificates) {
             (role, _) throws(CommandRefusal) in
             try role.checkCertificate(
@@ -67,22 +67,17 @@ struct CertificateAddition {
                 throw role.refusal("the certificate must be of type client")
             }
         }
-        guard body.certificate == nil else { throw .badRequest("Can't use certificate if token is requested") }
+        guard body.certificate == nil else { throw Problem.badRequest("Can't use certificate if token is requested") }
         guard body.type == TrustedCertificateType.client.rawValue else {
-            throw .badRequest("Tokens can only be issued for client certificates")
+            throw Problem.badRequest("Tokens can only be issued for client certificates")
         }
         guard let name = body.name else {
-            throw .field("name", "is required: the certificate that redeems the token is stored under this name")
+            throw Problem.field("name", "is required: the certificate that redeems the token is stored under this name")
         }
         let requestID = try exchange.requestID
-        let grant: AddTokenGrant
-        do throws(ProposeError) {
-            grant = try await exchange.member.createAddToken(
-                name: name, isRestricted: body.isRestricted ?? false, projects: body.projects ?? [], by: exchange.actor,
-                requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
+        let grant: AddTokenGrant = try await exchange.member.createAddToken(
+            name: name, isRestricted: body.isRestricted ?? false, projects: body.projects ?? [], by: exchange.actor,
+            requestID: requestID)
         let operation = TokenOperation(
             grant, addresses: JoinToken.fitting(exchange.state.joinAddresses), in: exchange.state,
             location: exchange.member.name)

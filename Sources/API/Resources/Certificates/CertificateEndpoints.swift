@@ -29,7 +29,7 @@ enum CertificateEndpoints {
             guard CertificateLookup(exchange: exchange).visibleRoles.includes(certificate.roleID) else { throw .notFound("Certificate", nil) }
             return Answer.sync(certificate.json).with(.eTag, certificate.entityTag)
         },
-        .post("/1.0/certificates", creation, reading: NewCertificateFields.self) { (exchange, request) async throws(Problem) in
+        .post("/1.0/certificates", creation, reading: NewCertificateFields.self) { (exchange, request) async throws in
             let body = CertificateBody(request.entry)
             if let token = request.trustToken?.unlessEmpty ?? request.password?.unlessEmpty { return try await CertificateAddition(exchange: exchange).redeemAddToken(token, body) }
             try exchange.caller.require(.admin, orRole: .certificates, in: exchange.view.tokens)

@@ -118,6 +118,7 @@ struct RenewalEndpoint {
         throw .unavailable(.busy, "the certificate's entry changed during the renewal; try again")
     }
 
+    /// This converts its errors itself, because `renewWithRetry` decides by the status.
     private func renew(_ presented: Certificate) async throws(Problem) -> TrustedCertificateRecord {
         try await catchUp()
         // A malformed body is reported only to a client that may renew.

@@ -48,17 +48,13 @@ enum ClientEndpoints {
             return Answer.sync(json(client, in: exchange.state, at: exchange.member.time.roughSeconds)).with(
                 .eTag, VersionCondition.tag(client.version))
         },
-        .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws(Problem) in
+        .post(path, creation, reading: NewOAuthClientFields.self) { (exchange, body) async throws in
             let requestID = try exchange.requestID
             var client = NewOAuthClient(name: body.name, scopes: body.scopes)
             client.audiences = body.limits.audiences?.unlessEmpty
             client.exchangeFrom = body.limits.exchangeFrom?.unlessEmpty
-            let grant: ClientGrant
-            do throws(ProposeError) {
-                grant = try await exchange.member.createClient(client, by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            let grant: ClientGrant = try await exchange.member.createClient(
+                client, by: exchange.actor, requestID: requestID)
             return Answer.created(describe(grant).json, location: "\(path)/\(grant.id)")
                 .noting(Notice.administratorClient, if: body.scopes.grantsAdministration)
         },
@@ -82,22 +78,17 @@ enum ClientEndpoints {
                 .noting(Notice.administratorClient, if: body.scopes?.grantsAdministration == true)
         },
         .post(path + "/{id}/secret", rotation, reading: ClientSecretRotationFields.self) {
-            (exchange, body) async throws(Problem) in
+            (exchange, body) async throws in
             let client = try named(exchange)
             let requestID: RequestID? = try exchange.requestID
             let now: Int64 = exchange.member.time.roughSeconds
             try APIKeyEndpoints.requireRoom(
                 forOverlap: body.overlapSeconds, besides: previousSecrets(of: client, at: now).count, in: exchange.state
             )
-            var result: Body<OAuthClientSecretFields>
-            do throws(ProposeError) {
-                result = describe(
-                    try await exchange.member.rotateSecret(
-                        ofClient: client.id, overlapSeconds: body.overlapSeconds, by: exchange.actor,
-                        requestID: requestID))
-            } catch {
-                throw Problem(error)
-            }
+            var result: Body<OAuthClientSecretFields> = describe(
+                try await exchange.member.rotateSecret(
+                    ofClient: client.id, overlapSeconds: body.overlapSeconds, by: exchange.actor,
+                    requestID: requestID))
             result.rotation.previousSecrets = exchange.member.view.state.oauthClients[client.id].map {
                 previousSecrets(of: $0, at: now)
             }

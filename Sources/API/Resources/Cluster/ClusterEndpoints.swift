@@ -16,7 +16,7 @@ enum ClusterEndpoints {
             return Answer.sync(cluster.json).with(.eTag, EntityTag.of(JSON.array([])))
         },
         .post("/1.0/cluster/members", joinTokenDocument, reading: JoinTokenRequestFields.self) {
-            (exchange, request) async throws(Problem) in
+            (exchange, request) async throws in
             let admission = Admission(isForVerifiers: request.verifier ?? false, replicas: request.replicas, isEphemeral: request.ephemeral ?? false)
             let grant = try await MemberAdmission(exchange: exchange).createJoinToken(for: request.serverName, admission)
             let operation = TokenOperation(grant, location: exchange.member.name)
@@ -31,26 +31,18 @@ enum ClusterEndpoints {
             return exchange.markingAge(.sync(.object(status)))
         },
         .post("/1.0/cluster/leader", leaderDocument, reading: LeaderRequestFields.self) {
-            (exchange, request) async throws(Problem) in
-            do throws(TransferError) {
-                let leader = try await exchange.member.transferLeadership(to: request.member)
-                return .sync(Body<LeaderFields> { $0.leader = leader }.json)
-            } catch {
-                throw Problem(error)
-            }
+            (exchange, request) async throws in
+            let leader = try await exchange.member.transferLeadership(to: request.member)
+            return .sync(Body<LeaderFields> { $0.leader = leader }.json)
         },
         .post("/1.0/cluster/heal", healDocument, reading: NoFields.self) {
-            (exchange, _) async throws(Problem) in
-            do throws(HealError) {
-                try await exchange.member.heal()
-            } catch {
-                throw Problem(error)
-            }
+            (exchange, _) async throws in
+            try await exchange.member.heal()
             return .sync(.object([:]))
         },
         MembershipEndpoint.endpoint,
         .postJSON("/1.0/cluster/join", joinDocument, parsing: JoinRequest.init(json:)) {
-            (exchange, request) async throws(Problem) in
+            (exchange, request) async throws in
             try exchange.limitStrangers()
             return .sync(try await MemberAdmission(exchange: exchange).redeem(request))
         },
@@ -85,30 +77,22 @@ extension EndpointDocument.Parameter {
 private struct MemberAdmission {
     let exchange: Exchange
 
-    func createJoinToken(for name: String, _ admission: Admission) async throws(Problem) -> JoinTokenGrant {
+    func createJoinToken(for name: String, _ admission: Admission) async throws -> JoinTokenGrant {
         // Apply checks these again; here they answer at once, and on a member without a leader too.
         guard MemberName.isValid(name) else {
-            throw .badRequest(
+            throw Problem.badRequest(
                 "Invalid cluster member name: it must be 1 to \(MemberName.lengthMax) visible ASCII characters, start "
                     + "and end with a letter or digit, and contain none of $ ? & + \" ' ` * /")
         }
         if exchange.state.member(named: name) != nil {
-            throw .conflict("The cluster already has a member with name: \(name)")
+            throw Problem.conflict("The cluster already has a member with name: \(name)")
         }
         let requestID = try exchange.requestID
-        do throws(ProposeError) {
-            return try await exchange.member.createJoinToken(for: name, admitting: admission, by: exchange.actor, requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
+        return try await exchange.member.createJoinToken(for: name, admitting: admission, by: exchange.actor, requestID: requestID)
     }
 
-    func redeem(_ request: JoinRequest) async throws(Problem) -> JSON {
-        do throws(ProposeError) {
-            let address = exchange.request.connection.peerText
-            return try await exchange.member.redeemJoinToken(request, from: address).json
-        } catch {
-            throw Problem(error)
-        }
+    func redeem(_ request: JoinRequest) async throws -> JSON {
+        let address = exchange.request.connection.peerText
+        return try await exchange.member.redeemJoinToken(request, from: address).json
     }
 }

@@ -18,13 +18,9 @@ enum ClusterTimeEndpoint {
             }
             return .sync(body.json)
         },
-        .post("/1.0/cluster/time", document, reading: NoFields.self) { (exchange, _) async throws(Problem) in
+        .post("/1.0/cluster/time", document, reading: NoFields.self) { (exchange, _) async throws in
             let requestID = try exchange.requestID
-            do throws(ProposeError) {
-                try await exchange.member.setTime(by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.setTime(by: exchange.actor, requestID: requestID)
             return .sync(.object([:]))
         },
     ]

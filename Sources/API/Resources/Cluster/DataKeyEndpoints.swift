@@ -6,13 +6,9 @@ import TrustStore
 /// The key under which all secrets of the cluster are sealed. It is never shown.
 enum DataKeyEndpoints {
     static let all: [Endpoint] = [
-        .post("/1.0/cluster/data-key", rotation, reading: NoFields.self) { (exchange, _) async throws(Problem) in
+        .post("/1.0/cluster/data-key", rotation, reading: NoFields.self) { (exchange, _) async throws in
             let requestID = try exchange.requestID
-            do throws(ProposeError) {
-                try await exchange.member.rotateDataKey(by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.rotateDataKey(by: exchange.actor, requestID: requestID)
             return .sync(.object([:]))
         }
     ]

@@ -13,7 +13,7 @@ enum RehearsalEndpoint {
     private static let endpoint: Endpoint = Endpoint.post(
         "/1.0/rehearsals", document, reading: RehearsalRequestFields.self
     ) {
-        (exchange, request) async throws(Problem) in
+        (exchange, request) async throws in
         .sync(try await rehearse(request, exchange).json)
     }.acceptingLongBodies(RehearsalRequestFields.bytesMax)
 
@@ -23,24 +23,18 @@ enum RehearsalEndpoint {
             "Check a sequence of configuration changes without making them. The member fetches the keys of issuers, as it does for the real requests"
     )
 
-    private static func steps(of request: Body<RehearsalRequestFields>) throws(Problem) -> [Body<RehearsalStepFields>] {
-        try request.steps.enumerated().map { (position, json) throws(Problem) in
-            do throws(JSONFieldError) { return try Body(request: json, path: "steps[\(position)]") } catch {
-                throw Problem(error)
-            }
+    private static func steps(of request: Body<RehearsalRequestFields>) throws -> [Body<RehearsalStepFields>] {
+        try request.steps.enumerated().map { (position, json) throws in
+            try Body(request: json, path: "steps[\(position)]")
         }
     }
 
-    private static func rehearse(_ request: Body<RehearsalRequestFields>, _ exchange: Exchange) async throws(Problem)
+    private static func rehearse(_ request: Body<RehearsalRequestFields>, _ exchange: Exchange) async throws
         -> Body<RehearsalFields>
     {
         let steps: [Body<RehearsalStepFields>] = try steps(of: request)
         let routes: [EndpointTable.Route] = try steps.map(route)
-        do throws(ProposeError) {
-            try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
-        } catch {
-            throw Problem(error)
-        }
+        try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         let rehearsal = Rehearsal(startingFrom: exchange.member.view)
         let before: TokenView = rehearsal.view.tokens
         var result = Body<RehearsalFields>()
@@ -68,9 +62,7 @@ enum RehearsalEndpoint {
         let now: Int64 = exchange.member.time.roughSeconds
         if request.revokeEverything {
             let revocation = Revoke(.everything(before: request.before), reason: nil, keepsAPIKeys: request.keepAPIKeys)
-            do throws(ProposeError) { _ = try rehearsal.apply(revocation, by: exchange.actor, at: now) } catch {
-                throw Problem(error)
-            }
+            _ = try rehearsal.apply(revocation, by: exchange.actor, at: now)
         }
         // Counting reads every stored token, and a creation ends none.
         if request.revokeEverything || steps.contains(where: { $0.method != "POST" }) {

@@ -29,7 +29,7 @@ enum KeyEndpoints {
             return .sync(withPublicHalf(key))
         },
         .post("/1.0/keys", creation, reading: NewKeyFields.self) {
-            (exchange, request) async throws(Problem) in
+            (exchange, request) async throws in
             let key = try await SigningKeyCreation(exchange: exchange).createSigningKey(request)
             return .created(json(key), location: "/1.0/keys/\(key.kid)")
         },
@@ -151,15 +151,11 @@ struct SigningKeyCreation {
         return isReplacement ? Member.keyAnnouncementSeconds : nil
     }
 
-    fileprivate func createSigningKey(_ request: Body<NewKeyFields>) async throws(Problem) -> SigningKeyRecord {
+    fileprivate func createSigningKey(_ request: Body<NewKeyFields>) async throws -> SigningKeyRecord {
         guard let algorithm = SigningKeyAlgorithm(rawValue: request.algorithm) else { throw request.problem(\.algorithm, "is not a supported signing algorithm") }
         let requestID = try exchange.requestID
-        do throws(ProposeError) {
-            return try await exchange.member.createSigningKey(
-                algorithm, activateIn: request.activateIn ?? announcement(of: algorithm), by: exchange.actor,
-                requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
+        return try await exchange.member.createSigningKey(
+            algorithm, activateIn: request.activateIn ?? announcement(of: algorithm), by: exchange.actor,
+            requestID: requestID)
     }
 }

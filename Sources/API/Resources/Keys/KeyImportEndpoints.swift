@@ -11,7 +11,7 @@ import TrustStore
 enum KeyImportEndpoints {
     static let all: [Endpoint] = [
         .post("/1.0/keys/import", document, reading: KeyImportFields.self) {
-            (exchange, body) async throws(Problem) in
+            (exchange, body) async throws in
             let request = try KeyImportRequest(body)
             // The numbers of an RSA key are checked for longer than a request loop may stand still.
             let key = try await exchange.offLoop { try request.key() }
@@ -32,28 +32,19 @@ enum KeyImportEndpoints {
 private struct KeyImporter {
     let exchange: Exchange
 
-    func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?) async throws(Problem) -> Answer {
+    func importSecret(_ secret: SecretBytes, from origin: ImportedKeyOrigin, name: String?) async throws -> Answer {
         let requestID = try exchange.requestID
         let known = Set(exchange.state.importedKeys.keys)
-        let record: ImportedKeyRecord
-        do throws(ProposeError) {
-            record = try await exchange.member.importKey(
-                secret, from: origin, name: name, by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
-        } catch {
-            throw Problem(error)
-        }
+        let record: ImportedKeyRecord = try await exchange.member.importKey(
+            secret, from: origin, name: name, by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
         let answer = KeyEndpoints.json(record)
         return known.contains(record.id) ? .sync(answer) : .created(answer, location: "/1.0/keys/\(record.id)")
     }
 
-    func importSigningKey(_ key: JWSSigningKey, activateIn: Int64?) async throws(Problem) -> Answer {
+    func importSigningKey(_ key: JWSSigningKey, activateIn: Int64?) async throws -> Answer {
         let requestID = try exchange.requestID
-        do throws(ProposeError) {
-            let record = try await exchange.member.importSigningKey(
-                key, activateIn: activateIn ?? SigningKeyCreation(exchange: exchange).announcement(of: key.algorithm), by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
-            return .created(KeyEndpoints.json(record), location: "/1.0/keys/\(record.kid)")
-        } catch {
-            throw Problem(error)
-        }
+        let record = try await exchange.member.importSigningKey(
+            key, activateIn: activateIn ?? SigningKeyCreation(exchange: exchange).announcement(of: key.algorithm), by: exchange.actor, requestID: requestID, timeout: exchange.conditions.timeout)
+        return .created(KeyEndpoints.json(record), location: "/1.0/keys/\(record.kid)")
     }
 }

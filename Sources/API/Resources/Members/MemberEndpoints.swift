@@ -44,17 +44,13 @@ enum MemberEndpoints {
                 ChangeMember(record.id, expectedVersion: try await MemberResource(exchange: exchange).expectedVersion(of: record), name: body.serverName))
             return .created(.null, location: "\(path)/\(body.serverName)")
         },
-        .delete("\(path)/{name}", removal) { (exchange) async throws(Problem) in
+        .delete("\(path)/{name}", removal) { (exchange) async throws in
             let record = try MemberResource(exchange: exchange).memberOfPath()
             let version = try await MemberResource(exchange: exchange).expectedVersion(of: record)
             let requestID = try exchange.requestID
             var result = Body<MemberRemovalFields>()
             result.warning = await RemovalWarning.text(for: record, on: exchange.member)
-            do throws(RemovalError) {
-                try await exchange.member.removeMember(record.id, expectedVersion: version, by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.removeMember(record.id, expectedVersion: version, by: exchange.actor, requestID: requestID)
             return .sync(result.json)
         },
     ]

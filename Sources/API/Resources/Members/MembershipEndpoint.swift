@@ -16,16 +16,18 @@ enum MembershipEndpoint {
             query: [EndpointDocument.Parameter(name: "member", schema: .string, summary: "A member ID.")],
             statuses: [200, 429]), respond)
 
-    private static func respond(_ exchange: Exchange) async throws(Problem) -> Answer {
+    private static func respond(_ exchange: Exchange) async throws -> Answer {
         var body = Body<MembershipFields> {
             $0.endorsements = exchange.state.cluster?.endorsements.map(Base64.encode) ?? []
         }
         guard let text: String = try exchange.query.value("member") else { return .sync(body.json) }
-        guard let id = MemberID(text) else { throw .badRequest("query parameter member must be 32 hexadecimal digits") }
+        guard let id = MemberID(text) else {
+            throw Problem.badRequest("query parameter member must be 32 hexadecimal digits")
+        }
         if exchange.state.members[id] == nil {
             try exchange.limitStrangers()
             // It may have joined through another member a moment ago.
-            do throws(ProposeError) { try await exchange.member.readBarrier() } catch { throw Problem(error) }
+            try await exchange.member.readBarrier()
         }
         body.isMember = exchange.member.view.state.members[id] != nil
         return .sync(body.json)

@@ -24,22 +24,22 @@ enum RoleEndpoints {
             let role: RoleRecord = try named(exchange)
             return Answer.sync(describe(role).json).with(.eTag, VersionCondition.tag(role.version))
         },
-        .post(path, creation, reading: NewRoleFields.self) { (exchange, body) async throws(Problem) in
+        .post(path, creation, reading: NewRoleFields.self) { (exchange, body) async throws in
             var change: PutRole = Self.change(body.name, allow: body.allow, body.limits)
             change.newID = Hex.encode(SecureRandom.bytes(RoleRecord.idByteCount))
             let stored: (json: JSON, tag: String) = try await put(change, exchange)
             return Answer.created(stored.json, location: "\(path)/\(change.name)").with(.eTag, stored.tag)
         },
-        .patch(path + "/{name}", update, reading: RoleChangeFields.self) { (exchange, body) async throws(Problem) in
+        .patch(path + "/{name}", update, reading: RoleChangeFields.self) { (exchange, body) async throws in
             let role: RoleRecord = try named(exchange)
             var change: PutRole = Self.change(role.name, allow: body.allow, body.limits)
             change.expectedVersion = try exchange.expectedVersion(of: role.version)
             let stored: (json: JSON, tag: String) = try await put(change, exchange)
             return Answer.sync(stored.json).with(.eTag, stored.tag)
         },
-        .delete(path + "/{name}", deletion) { (exchange) async throws(Problem) in try await remove(exchange) },
+        .delete(path + "/{name}", deletion) { (exchange) async throws in try await remove(exchange) },
         .post(path + "/{name}/preview", previewing, reading: RolePreviewRequestFields.self) {
-            (exchange, body) async throws(Problem) in try await preview(body, exchange)
+            (exchange, body) async throws in try await preview(body, exchange)
         },
     ]
 
@@ -57,15 +57,14 @@ enum RoleEndpoints {
         return role
     }
 
-    private static func put(_ change: PutRole, _ exchange: Exchange) async throws(Problem) -> (json: JSON, tag: String)
-    {
-        do throws(CommandRefusal) { try change.check() } catch { throw Problem(error) }
+    private static func put(_ change: PutRole, _ exchange: Exchange) async throws -> (json: JSON, tag: String) {
+        try change.check()
         let before: TokenView? = change.newID == nil ? try await currentView(exchange) : nil
         _ = try await exchange.propose(change)
         let view: TokenView = exchange.newestView.tokens
         let now: Int64 = exchange.member.time.roughSeconds
         guard let role: RoleRecord = view.state.role(named: change.name) else {
-            throw .conflict("the role was stored, but it has since been removed")
+            throw Problem.conflict("the role was stored, but it has since been removed")
         }
         var stored = Body<StoredRoleFields>()
         stored.role = describe(role)
@@ -104,7 +103,7 @@ enum RoleEndpoints {
         }
     }
 
-    private static func remove(_ exchange: Exchange) async throws(Problem) -> Answer {
+    private static func remove(_ exchange: Exchange) async throws -> Answer {
         let role: RoleRecord = try named(exchange)
         let removal = RemoveRole(
             name: role.name, expectedVersion: try exchange.expectedVersion(of: role.version))
@@ -122,7 +121,7 @@ enum RoleEndpoints {
     }
 
     /// This is a route of its own, because an older member would ignore an unknown query parameter and make the change.
-    private static func preview(_ request: Body<RolePreviewRequestFields>, _ exchange: Exchange) async throws(Problem)
+    private static func preview(_ request: Body<RolePreviewRequestFields>, _ exchange: Exchange) async throws
         -> Answer
     {
         guard !request.remove || request.object.members.count == 1 else {
@@ -131,12 +130,8 @@ enum RoleEndpoints {
         let view: TokenView = try await currentView(exchange)
         guard var role: RoleRecord = view.state.role(named: exchange.parameter("name")) else { throw unknownRole }
         let change: PutRole = Self.change(role.name, allow: request.change.allow, request.change.limits)
-        do throws(CommandRefusal) {
-            try change.check()
-            role.limits = try change.limits(replacing: role.limits)
-        } catch {
-            throw Problem(error)
-        }
+        try change.check()
+        role.limits = try change.limits(replacing: role.limits)
         let id: String = role.id
         let changed: RoleRecord? = request.remove ? nil : role
         let now: Int64 = exchange.member.time.roughSeconds
@@ -151,12 +146,8 @@ enum RoleEndpoints {
     }
 
     /// The counts must include credentials that another member has just stored.
-    private static func currentView(_ exchange: Exchange) async throws(Problem) -> TokenView {
-        do throws(ProposeError) {
-            _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
-        } catch {
-            throw Problem(error)
-        }
+    private static func currentView(_ exchange: Exchange) async throws -> TokenView {
+        _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
         return exchange.member.view.tokens
     }
 

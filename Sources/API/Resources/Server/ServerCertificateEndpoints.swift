@@ -11,23 +11,15 @@ enum ServerCertificateEndpoints {
     private static let path = "/1.0/cluster/certificate"
 
     static let all: [Endpoint] = [
-        .put(path, replacement, reading: ServerCertificateRequestFields.self) { (exchange, body) async throws(Problem) in
+        .put(path, replacement, reading: ServerCertificateRequestFields.self) { (exchange, body) async throws in
             let (chain, key) = try body.parsed(at: exchange.member.time.roughSeconds)
             let requestID = try exchange.requestID
-            do throws(ProposeError) {
-                try await exchange.member.setServerCertificate(chain, key: key, by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.setServerCertificate(chain, key: key, by: exchange.actor, requestID: requestID)
             return .sync(.object([:]))
         },
-        .delete(path, reset) { (exchange) async throws(Problem) in
+        .delete(path, reset) { (exchange) async throws in
             let requestID = try exchange.requestID
-            do throws(ProposeError) {
-                try await exchange.member.resetServerCertificate(by: exchange.actor, requestID: requestID)
-            } catch {
-                throw Problem(error)
-            }
+            try await exchange.member.resetServerCertificate(by: exchange.actor, requestID: requestID)
             return .sync(.object([:]))
         },
     ]

@@ -28,10 +28,10 @@ enum ServerEndpoints {
             return Answer.sync(try await describe(exchange, config).json)
                 .with(.eTag, EntityTag.of(config))
         },
-        .put("/1.0", configuration(id: "replaceServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws(Problem) in
+        .put("/1.0", configuration(id: "replaceServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: true)
         },
-        .patch("/1.0", configuration(id: "updateServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws(Problem) in
+        .patch("/1.0", configuration(id: "updateServerConfig"), reading: ServerConfigRequestFields.self) { (exchange, body) async throws in
             try await ServerConfigUpdate(exchange: exchange).changeServerConfig(body.config, isWhole: false)
         },
     ]
@@ -134,16 +134,11 @@ private struct ServerConfigUpdate {
     let exchange: Exchange
 
     /// Compared with what this member knows after it has asked the leader. The log looks once more.
-    func changeServerConfig(_ config: JSONObject, isWhole: Bool) async throws(Problem) -> Answer {
-        let change: SettingsChange
-        do throws(JSONFieldError) {
-            change = try ServerConfig.change(config, isWhole: isWhole)
-        } catch {
-            throw Problem(error)
-        }
+    func changeServerConfig(_ config: JSONObject, isWhole: Bool) async throws -> Answer {
+        let change: SettingsChange = try ServerConfig.change(config, isWhole: isWhole)
         var expected: ExpectedSettings?
         if let given = exchange.request.head.value(of: .ifMatch) {
-            do throws(ProposeError) { _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout) } catch { throw Problem(error) }
+            _ = try await exchange.member.readBarrier(timeout: exchange.conditions.timeout)
             let state = exchange.member.view.state
             let now = EntityTag.of(ServerConfig.json(state.settings))
             func bare(_ tag: String) -> String { tag.filter { $0 != "\"" } }

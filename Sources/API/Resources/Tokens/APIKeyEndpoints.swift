@@ -26,20 +26,16 @@ enum APIKeyEndpoints {
     /// The part of `POST /1.0/tokens` that creates a key.
     ///
     /// - Parameter exchange: acts through the role that allows the request, if the caller is not an administrator.
-    static func create(_ body: Body<NewTokenFields>, _ exchange: Exchange) async throws(Problem) -> Body<
+    static func create(_ body: Body<NewTokenFields>, _ exchange: Exchange) async throws -> Body<
         IssuedTokenFields
     > {
-        let secret: APIKeySecret = try secret(prefix: body.prefix)
+        let secret = try APIKeySecret(prefix: body.prefix)
         let requestID: RequestID? = try exchange.requestID
-        do throws(MintFailure) {
-            let record: RecordToken = try await exchange.member.createAPIKey(
-                MintRequest(body), secret: secret, metadata: body.metadata, by: exchange.actor, requestID: requestID)
-            // Unlike a JWT, a key is unknown to a member that lacks the entry.
-            _ = await exchange.effect()
-            return issued(secret, id: record.id, expiresAt: record.expiresAt)
-        } catch {
-            throw Problem(error)
-        }
+        let record: RecordToken = try await exchange.member.createAPIKey(
+            MintRequest(body), secret: secret, metadata: body.metadata, by: exchange.actor, requestID: requestID)
+        // Unlike a JWT, a key is unknown to a member that lacks the entry.
+        _ = await exchange.effect()
+        return issued(secret, id: record.id, expiresAt: record.expiresAt)
     }
 
     static func describe(_ key: StoredAPIKey, of record: NamedTokenRecord, at now: Int64) -> Body<StoredAPIKeyFields> {
@@ -86,7 +82,7 @@ enum APIKeyEndpoints {
         return record
     }
 
-    private static func edit(_ exchange: Exchange, _ body: Body<APIKeyChangeFields>) async throws(Problem) -> Answer {
+    private static func edit(_ exchange: Exchange, _ body: Body<APIKeyChangeFields>) async throws -> Answer {
         let view: TokenView = try await exchange.latestView()
         let record: NamedTokenRecord = try key(exchange, in: view)
         let now: Int64 = exchange.member.time.roughSeconds
@@ -105,16 +101,12 @@ enum APIKeyEndpoints {
             try exchange.caller.require(.admin)
             edit.roleID = name.isEmpty ? "" : try role(named: name, in: view.state).id
         }
-        do throws(JSONFieldError) {
-            var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
-            grant.name = edit.name
-            grant.audiences = edit.audiences ?? record.audiences ?? []
-            try grant.checkForAPIKey(secondsMax: 0)
-            if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
-        } catch {
-            throw Problem(error)
-        }
-        guard edit != APIKeyEdit(of: record) else { throw .badRequest("the request has no field to change") }
+        var grant = MintRequest(subject: record.subject, scopes: edit.scopes ?? record.scopes)
+        grant.name = edit.name
+        grant.audiences = edit.audiences ?? record.audiences ?? []
+        try grant.checkForAPIKey(secondsMax: 0)
+        if let metadata: JSONObject = body.metadata { edit.metadata = try APIKeyMinter.encoded(metadata) ?? [] }
+        guard edit != APIKeyEdit(of: record) else { throw Problem.badRequest("the request has no field to change") }
         let change = EditAPIKeys([edit], reason: body.reason)
         _ = try await RoleAccess(exchange: exchange).acting(.tokens, making: [change]).propose(change)
         let after: TokenView = exchange.member.view.tokens
@@ -124,33 +116,24 @@ enum APIKeyEndpoints {
         return .sync(result.json)
     }
 
-    private static func rotate(_ received: Exchange, _ body: Body<APIKeyRotationFields>) async throws(Problem) -> Answer
-    {
+    private static func rotate(_ received: Exchange, _ body: Body<APIKeyRotationFields>) async throws -> Answer {
         // A key that another member has just revoked must not get a secret that never works.
         let view: TokenView = try await received.latestView()
         let record: NamedTokenRecord = try key(received, in: view)
         let now: Int64 = received.member.time.roughSeconds
         guard view.standing(of: record, at: now).isCurrent else { throw Problem(CommandRefusal(.apiKeyEnded)) }
         try requireRoom(forOverlap: body.overlapSeconds, besides: record.previousSecrets(at: now).count, in: view.state)
-        let secret: APIKeySecret = try secret(prefix: body.prefix ?? record.apiKey?.prefix)
+        let secret = try APIKeySecret(prefix: body.prefix ?? record.apiKey?.prefix)
         let change: RotateAPIKey = secret.rotation(of: record.id, overlapSeconds: body.overlapSeconds)
         let exchange: Exchange = try await RoleAccess(exchange: received).acting(.tokens, making: [change])
         let requestID: RequestID? = try exchange.requestID
-        do throws(ProposeError) {
-            try await exchange.member.store(
-                secret, of: record.id, with: change, by: exchange.actor, requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
+        try await exchange.member.store(
+            secret, of: record.id, with: change, by: exchange.actor, requestID: requestID)
         let rotated: NamedTokenRecord = exchange.member.view.state.namedTokens[record.id] ?? record
         var result: Body<IssuedTokenFields> = issued(secret, id: record.id, expiresAt: rotated.expiresAt)
         result.rotation.previousSecrets = previousSecrets(of: rotated, at: now)
         result.rotation.effect = await exchange.effect()
         return .sync(result.json)
-    }
-
-    private static func secret(prefix: String?) throws(Problem) -> APIKeySecret {
-        do throws(JSONFieldError) { return try APIKeySecret(prefix: prefix) } catch { throw Problem(error) }
     }
 
     private static func issued(_ secret: APIKeySecret, id: String, expiresAt: Int64) -> Body<IssuedTokenFields> {

@@ -9,8 +9,8 @@ import TrustStore
 enum TokenEndpoints {
     static let all: [Endpoint] = [
         .post("/1.0/tokens", creation, reading: NewTokenFields.self) {
-            (exchange, request) async throws(Problem) in
-            if exchange.caller.isConsole, request.name == nil { throw .field("name", "is required for tokens created in the console, so that they appear in the token list") }
+            (exchange, request) async throws in
+            if exchange.caller.isConsole, request.name == nil { throw Problem.field("name", "is required for tokens created in the console, so that they appear in the token list") }
             let token = try await TokenIssuance(exchange: exchange).issue(request)
             return Answer.created(token.json, location: "/1.0/tokens/\(token.id)")
                 .noting(Notice.administratorToken, if: request.scopes.grantsAdministration)
@@ -155,10 +155,10 @@ extension MintRequest {
 private struct TokenIssuance {
     let exchange: Exchange
 
-    func issue(_ body: Body<NewTokenFields>) async throws(Problem) -> Body<IssuedTokenFields> {
+    func issue(_ body: Body<NewTokenFields>) async throws -> Body<IssuedTokenFields> {
         let (request, isAPIKey): (MintRequest, Bool) = (MintRequest(body), body.apiKey == true)
         if !isAPIKey, body.prefix != nil || body.metadata != nil {
-            throw .field(body.prefix == nil ? "metadata" : "prefix", "applies only to an API key; set api_key")
+            throw Problem.field(body.prefix == nil ? "metadata" : "prefix", "applies only to an API key; set api_key")
         }
         let exchange = try await RoleAccess(exchange: exchange).acting(.tokens) { (role, state) throws(CommandRefusal) in
             try request.check(against: role)
@@ -167,16 +167,11 @@ private struct TokenIssuance {
         if isAPIKey { return try await APIKeyEndpoints.create(body, exchange) }
         await RoleAccess(exchange: exchange).learnRoles(namedIn: request.scopes)
         let requestID = try exchange.requestID
-        let token: MintedToken
-        do throws(MintFailure) {
-            token = try await exchange.member.mint(request, by: exchange.actor, requestID: requestID)
-        } catch {
-            throw Problem(error)
-        }
+        let token: MintedToken = try await exchange.member.mint(request, by: exchange.actor, requestID: requestID)
         // The log remembers that this key was used, and not the token's text. Another token must not
         // leave here: it would be in nobody's list.
         if request.name != nil, exchange.member.view.tokens.state.namedTokens[token.id] == nil {
-            throw .conflict(
+            throw Problem.conflict(
                 "a token was already issued for this Idempotency-Key and cannot be shown again; find it at "
                     + "/1.0/tokens, delete it, and retry with a new Idempotency-Key")
         }
