@@ -18,8 +18,8 @@ enum AccessEndpoints {
     private static func revoke(_ request: Body<AccessRevocationRequestFields>, _ exchange: Exchange)
         async throws(Problem) -> Body<AccessRevocationResultFields>
     {
-        let extent: AccessRevocation.Extent =
-            request.onlyDescendants ? .descendants : request.withDescendants ? .ownAndDescendants : .own
+        let extent = extent(of: request)
+        let since = request.since ?? 0
         guard request.since == nil || extent != .own else {
             throw request.problem(\.since, "requires with_descendants")
         }
@@ -29,15 +29,11 @@ enum AccessEndpoints {
             extent == .descendants ? [] : Resolver(in: view, at: now).warnings(forSubject: request.of)
         }
         let run = try await RevocationRun(
-            AccessRevocation(
-                of: .holder(request.of), extent: extent, since: request.since ?? 0, reason: request.reason), exchange)
-        let before: [AccessItem] = run.before.graph.items
+            AccessRevocation(of: .holder(request.of), extent: extent, since: since, reason: request.reason), exchange)
+
         let after: MemberView = exchange.member.view
         let remaining: [AccessItem] = run.after.graph.items.filter { !$0.standing.hasEnded }
-        // Tokens that were revoked by subject or by trace had no change of their own.
-        let listed = Set((remaining + run.revoked).map(\.id))
-        let revoked: [AccessItem] =
-            run.revoked + before.filter { !$0.standing.hasEnded && $0.kind == .token && !listed.contains($0.id) }
+        let revoked = revokedItems(of: run, remaining: remaining)
 
         var result = Body<AccessRevocationResultFields>()
         result.effect = await RevocationEffect.report(
@@ -45,18 +41,38 @@ enum AccessEndpoints {
             waitsEverywhere: request.wait == "everywhere", at: exchange.member)
         result.of = request.of
         result.complete = !remaining.contains(where: run.revocation.includes)
-        (result.revoked, result.revokedCount) = (
-            AccessReport.list(revoked.map(\.afterRevocation), in: after.state), revoked.total
-        )
-        (result.remaining, result.remainingCount) = (AccessReport.list(remaining, in: after.state), remaining.total)
-        let warnings: [String?] = [
-            extent != .descendants && before.allSatisfy(\.isMade) ? AccessReport.unknownHolderWarning(request.of) : nil,
-            extent == .own ? nil : AccessReport.untracedWarning(since: request.since ?? 0, in: after.tokens, at: now),
-            extent != .own && remaining.contains(where: \.kind.isShared) ? AccessReport.sharedItemsWarning : nil,
-        ]
-        result.warnings = warnings.compactMap(\.self) + advice + run.after.warnings
+        result.revoked = AccessReport.list(revoked.map(\.afterRevocation), in: after.state)
+        result.revokedCount = revoked.total
+        result.remaining = AccessReport.list(remaining, in: after.state)
+        result.remainingCount = remaining.total
+
+        var warnings: [String] = []
+        if extent != .descendants, run.before.graph.items.allSatisfy(\.isMade) {
+            warnings.append(AccessReport.unknownHolderWarning(request.of))
+        }
+        if extent != .own {
+            if let untraced = AccessReport.untracedWarning(since: since, in: after.tokens, at: now) {
+                warnings.append(untraced)
+            }
+            if remaining.contains(where: \.kind.isShared) { warnings.append(AccessReport.sharedItemsWarning) }
+        }
+        result.warnings = warnings + advice + run.after.warnings
         result.remainder = PlanReport.remainder(run.after.stillWorks)
         return result
+    }
+
+    private static func extent(of request: Body<AccessRevocationRequestFields>) -> AccessRevocation.Extent {
+        if request.onlyDescendants { return .descendants }
+        return request.withDescendants ? .ownAndDescendants : .own
+    }
+
+    /// Includes the tokens that were revoked by subject or by trace, which had no change of their own.
+    private static func revokedItems(of run: RevocationRun, remaining: [AccessItem]) -> [AccessItem] {
+        let listedIDs = Set((remaining + run.revoked).map(\.id))
+        let revokedIndirectly = run.before.graph.items.filter { item in
+            !item.standing.hasEnded && item.kind == .token && !listedIDs.contains(item.id)
+        }
+        return run.revoked + revokedIndirectly
     }
 
     private static func list(_ exchange: Exchange) async throws(Problem) -> Answer {
@@ -69,10 +85,7 @@ enum AccessEndpoints {
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
         return try await exchange.list {
-            var items = AccessGraph(of: .holder(holder), since: since, in: view, at: now).items
-            if items.isEmpty, case let matches = Resolver(in: view, at: now).resolve(holder), matches.count == 1 {
-                items = AccessGraph(of: matches[0], since: since, in: view, at: now).items
-            }
+            var items = items(of: holder, since: since, in: view, at: now)
             items.removeAll(where: \.isDeleted)
             let warning = AccessReport.untracedWarning(since: since, in: view, at: now)
             var access = Body<OwnerAccessFields>()
@@ -82,6 +95,15 @@ enum AccessEndpoints {
             access.warnings = [warning].compactMap(\.self)
             return access.json
         }
+    }
+
+    /// If no item belongs to exactly this owner, the text may still identify a single credential or owner.
+    private static func items(of holder: String, since: Int64, in view: TokenView, at now: Int64) -> [AccessItem] {
+        let items = AccessGraph(of: .holder(holder), since: since, in: view, at: now).items
+        guard items.isEmpty else { return items }
+        let matches = Resolver(in: view, at: now).resolve(holder)
+        guard matches.count == 1 else { return [] }
+        return AccessGraph(of: matches[0], since: since, in: view, at: now).items
     }
 
     private static let listing = EndpointDocument(

@@ -8,7 +8,13 @@ struct RevocationRun {
     static let itemChangesMax: Int = 500
     private static let roundsMax: Int = 10
 
-    private typealias Round = (plan: RevocationPlan, actions: [AccessRevocation.Action], next: AccessRevocation)
+    /// One planning step. A change can uncover more to revoke, so a run plans again after each round of actions.
+    private struct Round: Sendable {
+        let plan: RevocationPlan
+        let actions: [AccessRevocation.Action]
+        /// The revocation with which to plan the next round.
+        let next: AccessRevocation
+    }
 
     private let exchange: Exchange
     let revocation: AccessRevocation
@@ -35,15 +41,19 @@ struct RevocationRun {
         self.exchange = exchange
         before = round.plan
         after = round.plan
-        for _ in 0..<Self.roundsMax where !isDryRun {
-            for action in round.actions where action.items.isEmpty || itemChangesCount < Self.itemChangesMax {
+        guard !isDryRun else { return }
+        for _ in 0..<Self.roundsMax {
+            // The limit applies only to the changes of stored items.
+            for action in round.actions where action.items.isEmpty || hasRoomForItemChange {
                 try await apply(action)
             }
             round = try await Self.round(of: round.next, isApplied: true, exchange)
             after = round.plan
-            if round.actions.isEmpty || itemChangesCount >= Self.itemChangesMax { break }
+            if round.actions.isEmpty || !hasRoomForItemChange { break }
         }
     }
+
+    private var hasRoomForItemChange: Bool { itemChangesCount < Self.itemChangesMax }
 
     /// Plans with the member's newest view, off the request loop.
     private static func round(of revocation: AccessRevocation, isApplied: Bool, _ exchange: Exchange)
@@ -55,7 +65,7 @@ struct RevocationRun {
             let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: isApplied)
             var next: AccessRevocation = revocation
             let actions: [AccessRevocation.Action] = next.nextRound(in: view, at: now, plan: plan)
-            return (plan, actions, next)
+            return Round(plan: plan, actions: actions, next: next)
         }
     }
 
@@ -70,7 +80,8 @@ struct RevocationRun {
         } catch .refused(let refusal)
             where [.clientUnknown, .addTokenUnknown, .joinTokenUnknown].contains(refusal.code)
         {
-            // It was removed or redeemed meanwhile. The next round finds a certificate that it brought.
+            // The client or token was removed or redeemed meanwhile. If an enrollment token added a certificate, the next
+            // round finds that.
         } catch {
             throw Problem(error)
         }

@@ -13,8 +13,6 @@ enum RevokeEndpoint {
         }
     ]
 
-    private static let matchesMax: Int = 20
-
     private static let document = EndpointDocument(
         id: "revokeCredential", tag: .revocations, access: .admin, role: .revoke, result: RevokeResultFields.schema,
         summary:
@@ -33,87 +31,59 @@ enum RevokeEndpoint {
             throw request.problem(\.since, "requires with_descendants")
         }
         if request.withDescendants { try exchange.caller.require(.admin) }
-        guard (request.text == nil) != (request.secrets == nil) else {
+        let hasOneInput = (request.text == nil) != (request.secrets == nil)
+        guard hasOneInput else {
             throw request.problem(\.text, "is required, unless secrets is given instead")
         }
         let view: TokenView = try await exchange.latestView()
         let roles: [RoleRecord]? = roles(of: exchange)
-        var (matches, response): ([Match], Body<RevokeResultFields>) = try await exchange.offLoop {
-            try resolve(request, in: view, at: exchange.member.time.roughSeconds, roles: roles)
+        let resolution = try await exchange.offLoop {
+            try RevokeResolution(of: request, in: view, at: exchange.member.time.roughSeconds, roles: roles)
         }
-        guard !matches.isEmpty else { return response }
+        guard !resolution.targets.isEmpty else { return resolution.response }
 
+        let extent: AccessRevocation.Extent = request.withDescendants ? .ownAndDescendants : .own
         var runs: [RevocationRun] = []
-        for match in matches {
+        for match in resolution.targets {
             let revocation = AccessRevocation(
-                of: match, extent: request.withDescendants ? .ownAndDescendants : .own, since: request.since ?? 0,
-                reason: request.reason, roles: roles)
+                of: match, extent: extent, since: request.since ?? 0, reason: request.reason, roles: roles)
             runs.append(try await RevocationRun(revocation, isDryRun: request.dryRun, exchange))
         }
+        return await report(runs, of: request, continuing: resolution, exchange)
+    }
+
+    /// Adds what stops working, the outcome, and what still works.
+    private static func report(
+        _ runs: [RevocationRun], of request: Body<RevokeRequestFields>, continuing resolution: RevokeResolution,
+        _ exchange: Exchange
+    ) async -> Body<RevokeResultFields> {
         let stops: [PlanEntry] = runs.flatMap(\.before.stops).distinct
-        let isEnforced: Bool = runs.allSatisfy(\.after.isEnforced)
-        // One match can end what the plan of another one leaves alone.
-        let ended = Set<[String]>(
-            runs.count > 1 && (isEnforced || request.dryRun) ? stops.map { [$0.kind, $0.id] } : [])
-        response.warnings =
-            runs.flatMap(\.before.warnings).reduce(into: []) { if !$0.contains($1) { $0.append($1) } } as [String]
-        (response.stops, response.stopsCount) = PlanReport.list(stops)
+        let isEnforced = runs.allSatisfy(\.after.isEnforced)
+        var response = resolution.response
+        response.warnings = distinctWarnings(of: runs)
+        response.stops = PlanReport.list(stops)
+        response.stopsCount = PlanReport.count(stops)
         if !request.dryRun {
             response.index = Int64(clamping: exchange.member.view.index.rawValue)
             response.effect = await exchange.effect(wait: request.wait)
             response.outcome = isEnforced ? .revoked : .incomplete
             response.undoIDs = runs.flatMap(\.undoIDs).unlessEmpty
         }
-        response.remainder = PlanReport.remainder(
-            runs.flatMap(\.after.stillWorks).distinct.filter { !ended.contains([$0.kind, $0.id]) })
+        var stillWorks: [PlanEntry] = runs.flatMap(\.after.stillWorks).distinct
+        // One match can revoke what the plan of another one leaves alone.
+        if runs.count > 1, isEnforced || request.dryRun {
+            let stopped = Set<[String]>(stops.map { [$0.kind, $0.id] })
+            stillWorks.removeAll { stopped.contains([$0.kind, $0.id]) }
+        }
+        response.remainder = PlanReport.remainder(stillWorks)
         return response
     }
 
-    /// Returns what to revoke, and the beginning of the response.
-    private static func resolve(
-        _ request: Body<RevokeRequestFields>, in view: TokenView, at now: Int64, roles: [RoleRecord]?
-    ) throws(Problem) -> ([Match], Body<RevokeResultFields>) {
-        let resolver = Resolver(in: view, at: now, roles: roles)
-        let kind: Match.Kind? = request.kind.flatMap(Match.Kind.init)
-        func secrets(_ resolver: Resolver) -> [Match] {
-            resolver.secrets(among: request.secrets ?? Resolver.candidates(in: request.text ?? "")).filter {
-                $0.kind == kind ?? $0.kind
-            }
+    private static func distinctWarnings(of runs: [RevocationRun]) -> [String] {
+        var warnings: [String] = []
+        for warning in runs.flatMap(\.before.warnings) where !warnings.contains(warning) {
+            warnings.append(warning)
         }
-        func usableSecretsCount(_ resolver: Resolver) -> Int { secrets(resolver).count { !$0.standing.hasEnded } }
-        let matches: [Match] =
-            request.text.map {
-                resolver.resolve(
-                    $0, kind: kind, acceptsUnseen: request.unseen, withDescendants: request.withDescendants)
-            } ?? secrets(resolver)
-        if roles != nil, !matches.isEmpty,
-            usableSecretsCount(Resolver(in: view, at: now)) > usableSecretsCount(resolver)
-        {
-            throw Problem(
-                roleRefusal:
-                    "the text also contains a secret that your role cannot revoke, so nothing was revoked; ask an administrator, or pass one secret at a time"
-            )
-        }
-        var response = Body<RevokeResultFields>()
-        response.outcome = .planned
-        response.matches = matches.prefix(matches.isAmbiguous ? matchesMax : PlanEntryFields.listedMax).map(
-            PlanReport.describe)
-        if !matches.isEmpty, !matches.isAmbiguous { return (matches, response) }
-        let message: String
-        if matches.isEmpty {
-            message =
-                "No credential matches, so nothing was revoked. "
-                + (request.text.map(resolver.advice) ?? "The input has no current secret of this cluster.")
-            guard request.dryRun else { throw .notFound(message) }
-            response.nearMatches = request.text.map(resolver.nearMatches)
-        } else {
-            message = "The text has \(matches.count) possible meanings, so nothing was revoked."
-            let choices: String = matches.prefix(matchesMax).map { "\($0.kind.rawValue) \($0.id)" }.joined(
-                separator: ", ")
-            guard request.dryRun else { throw .conflict("\(message) Give one kind and ID: \(choices)") }
-        }
-        response.outcome = matches.isEmpty ? .noMatch : .ambiguous
-        response.message = message
-        return ([], response)
+        return warnings
     }
 }

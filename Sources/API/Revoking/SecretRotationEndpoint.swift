@@ -8,7 +8,7 @@ import Raft
 import Tokens
 import TrustStore
 
-/// The response to a stolen backup or disk.
+/// Replaces the cluster's secrets after a backup or a member's disk was stolen.
 enum SecretRotationEndpoint {
     static let all: [Endpoint] = [
         .post("/1.0/cluster/rotate-secrets", document, reading: SecretRotationRequestFields.self) {
@@ -41,21 +41,18 @@ enum SecretRotationEndpoint {
             $0.outcome = .planned
             $0.warnings = [diskWarning]
         }
-        (response.stops, response.stopsCount) = PlanReport.list(
-            replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) })
+        let stops = replaced.map { PlanEntry(kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0)) }
+        response.stops = PlanReport.list(stops)
+        response.stopsCount = PlanReport.count(stops)
         if !request.dryRun {
             try await SecretRotation(on: member, by: exchange.actor).perform()
             response.token = try await adminToken(exchange)
-            response.effectiveEverywhere = await RevocationEffect.report(
-                id: "", index: member.view.index, waitsEverywhere: true, at: member
-            ).effectiveEverywhere
+            let effect = await RevocationEffect.report(
+                id: "", index: member.view.index, waitsEverywhere: true, at: member)
+            response.effectiveEverywhere = effect.effectiveEverywhere
             let after: TrustState = member.view.state
             response.caCertificate = after.cluster.map { PEM.encode(label: "CERTIFICATE", $0.caCertificate) }
-            let wasCopied: Bool = after.trustChanges.contains {
-                $0.index > before.lastCommandIndex && ($0.kind == .backup || $0.kind == .member)
-            }
-            response.outcome =
-                !wasCopied && Set(replaced).isDisjoint(with: after.encryptedSecrets) ? .rotated : .incomplete
+            response.outcome = isComplete(replacing: replaced, from: before, to: after) ? .rotated : .incomplete
         }
         let recent: [PlanEntry] = try await exchange.offLoop {
             TrustChangeReview(in: member.view.tokens, at: member.time.roughSeconds, since: request.since).everything
@@ -64,13 +61,21 @@ enum SecretRotationEndpoint {
         return response
     }
 
+    /// A rotation is incomplete if an old secret remains, or if a backup or a member may have copied secrets while it ran.
+    private static func isComplete(replacing secrets: [EncryptedSecret], from before: TrustState, to after: TrustState)
+        -> Bool
+    {
+        let wasCopied = after.trustChanges.contains { change in
+            change.index > before.lastCommandIndex && (change.kind == .backup || change.kind == .member)
+        }
+        return !wasCopied && Set(secrets).isDisjoint(with: after.encryptedSecrets)
+    }
+
     /// The new encryption key is encrypted to every member, and an unreachable member may be the stolen one.
     private static func requireReachableKeyHolders(_ member: Member) async throws(Problem) {
         let holders = Set(member.view.state.keyHolders.map(\.name))
-        guard
-            let absent = await member.status().members.first(where: { $0.state != .online && holders.contains($0.name) }
-            )
-        else { return }
+        let members = await member.status().members
+        guard let absent = members.first(where: { $0.state != .online && holders.contains($0.name) }) else { return }
         throw .conflict(
             "member \(absent.name) is not online, and its disk could decrypt the new keys, so nothing was changed; start it, or run `credence cluster remove \(absent.name)`"
         )
@@ -94,11 +99,13 @@ enum SecretRotationEndpoint {
 
     private static func irreplaceable(_ exchange: Exchange) -> [PlanEntry] {
         let state: TrustState = exchange.member.view.state
-        var entries: [PlanEntry] = state.encryptedSecrets.filter { !SecretRotation.canReplace($0, in: state) }.map {
-            PlanEntry(
-                kind: $0.kind.rawValue, id: $0.id, summary: summary(of: $0) + ", which the cluster cannot replace",
-                remedy: $0.kind == .importedKey
-                    ? .revoke($0.id, kind: .key) : .uploadServerCertificate)
+        let secrets = state.encryptedSecrets.filter { !SecretRotation.canReplace($0, in: state) }
+        var entries: [PlanEntry] = secrets.map { secret in
+            let remedy: Remedy = secret.kind == .importedKey ? .revoke(secret.id, kind: .key) : .uploadServerCertificate
+            return PlanEntry(
+                kind: secret.kind.rawValue, id: secret.id,
+                summary: summary(of: secret) + ", which the cluster cannot replace",
+                remedy: remedy)
         }
         if exchange.settings.bootstrap != nil {
             entries.append(

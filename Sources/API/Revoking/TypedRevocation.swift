@@ -11,28 +11,30 @@ import Raft
 import Tokens
 import TrustStore
 
-/// `POST /1.0/revocations`, whose fields name the kind of the target. It ends only that target, and uses the plan of
-/// `POST /1.0/revoke` to report what still works.
+/// Serves `POST /1.0/revocations`, whose fields name the kind of the target. It revokes only that target, and uses the
+/// plan of `POST /1.0/revoke` to report what still works.
 struct TypedRevocation: Sendable {
     /// The plan can scan all stored credentials. Programs call this route often, so larger clusters get a warning instead.
     static let credentialsMax: Int = 10_000
     /// A shorter body is read faster than it can be passed to another thread.
     private static let inlineBytesMax: Int = 64 << 10
 
+    private typealias Response = Body<RevocationResultFields>
+
     private let exchange: Exchange
     private let request: RevocationRequest
+    /// The roles that limit the caller. Nil for an administrator.
     private let roles: [RoleRecord]?
-    /// The last one is the subject of the response.
-    private var changes: [any Change] = []
-    private var match: Match?
-    /// Set if the request revokes single tokens.
-    private var tokens: (ids: [String], ambiguous: [Int])?
-    private var warnings: [String] = []
+    private let pending: TypedRevocationChanges
 
     static func respond(_ exchange: Exchange) async throws(Problem) -> Answer {
-        let isLong: Bool = exchange.request.body.count > inlineBytesMax
-        return try await (isLong ? exchange.offLoop { try TypedRevocation(exchange) } : TypedRevocation(exchange))
-            .commit()
+        let revocation: TypedRevocation
+        if exchange.request.body.count > inlineBytesMax {
+            revocation = try await exchange.offLoop { try TypedRevocation(exchange) }
+        } else {
+            revocation = try TypedRevocation(exchange)
+        }
+        return try await revocation.perform()
     }
 
     private init(_ exchange: Exchange) throws(Problem) {
@@ -40,169 +42,163 @@ struct TypedRevocation: Sendable {
         roles = RevokeEndpoint.roles(of: exchange)
         request = try RevocationRequest(exchange.body(RevocationRequestFields.self))
         try request.requireNoAPIKey(in: exchange.view.tokens)
-        if let end: Int64 = request.expiresAt, end <= exchange.member.time.roughSeconds {
+        if let expiresAt = request.expiresAt, expiresAt <= exchange.member.time.roughSeconds {
             throw .field(
                 "expires_at",
-                "is in the past (\(RFC3339.text(end))), so nothing was revoked; give the tokens' expiry time, or omit the field"
+                "is in the past (\(RFC3339.text(expiresAt))), so nothing was revoked; give the tokens' expiry time, or omit the field"
             )
         }
-        switch request.subject {
-        case .token(let bytes): try add(token: bytes)
-        case .tokenID(let text): add(tokens: [text], isList: false)
-        case .many(let texts): add(tokens: texts, isList: true)
-        case .keyID(let id):
-            // The ID of an imported key can look like a fingerprint.
-            if exchange.state.signingKeys[id] == nil, let fingerprint = FingerprintText.whole(id) {
-                add(certificate: fingerprint)
-            } else {
-                add(.key(kid: id), .known(.key, id: id))
-            }
-        case .broad(.certificate(let fingerprint)): add(certificate: fingerprint)
-        case .broad(.subject(let name, let before)): add(.subject(name, before: before), .holder(name))
-        case .broad(.issuer(let name, let before)): add(.issuer(name, before: before), .known(.issuer, id: name))
-        case .broad(let target):
-            add(target, nil)
-            guard exchange.state.importedKeys.values.contains(where: { $0.origin != .cluster }) else { return }
-            warnings.append(
-                "Forest and Lotus tokens have no issue time, so all tokens of the imported secrets stay rejected. Give each node a new secret, and import it."
-            )
+        pending = try TypedRevocationChanges.Builder(exchange: exchange, request: request, roles: roles).build()
+    }
+
+    // MARK: Committing
+
+    private func perform() async throws(Problem) -> Answer {
+        let acting = try await RoleAccess(exchange: exchange).acting(.revoke, making: pending.changes)
+        switch pending.target {
+        case .tokenList(let tokens):
+            return await answer(forList: try await commitBatches(tokenCount: tokens.ids.count, as: acting))
+        case .token(let match, _), .credential(let match):
+            return await answer(for: try await commitInOrder(as: acting), match: match)
+        case .everything:
+            return await answer(for: try await commitInOrder(as: acting), match: nil)
         }
     }
 
-    private mutating func add(_ target: Revoke.Target, _ match: Match?) {
-        changes.append(Revoke(target, reason: request.reason, keepsAPIKeys: request.keepsAPIKeys))
-        self.match = self.match ?? match
-    }
-
-    /// Only a valid signature shows that the ID in a token is its own.
-    private mutating func add(token bytes: [UInt8]) throws(Problem) {
-        switch exchange.member.verify(bytes.span, in: exchange.view, expecting: Expectation(), cache: nil, isUse: false)
-        {
-        case .accepted(let token), .rejected(_, let token?):
-            changes = [RoleAccess(exchange: exchange).revocation(of: token, reason: request.reason)]
-            match = .known(.token, id: token.tokenID, token: token)
-            tokens = ([token.tokenID], [])
-        case .rejected(let reason, nil):
-            throw .field(
-                "token", "is not a valid token of this cluster (\(reason.rawValue)); use token_id to revoke by ID")
-        }
-    }
-
-    private mutating func add(tokens texts: [String], isList: Bool) {
-        let view: TokenView = exchange.view.tokens
-        let now: Int64 = exchange.member.time.roughSeconds
-        let list = TokenList(texts, in: view, at: now, roles: roles)
-        let end: Int64? = view.state.correctsTokenEnds ? request.expiresAt : nil
-        let reason: String? = request.reason
-        tokens = (Array(list.ids.prefix(texts.count)), list.ambiguous)
-        warnings = list.ambiguous.prefix(Resolver.suggestionsMax).map {
-            "\(QuotedText.quoted(texts[$0])) is the name or the subject of tokens that still work. Revoke them with `credence revoke`."
-        }
-        if isList {
-            changes = stride(from: 0, to: list.ids.count, by: RevokeTokens.countMax).map { start in
-                RevokeTokens(
-                    list.ids[start...].prefix(RevokeTokens.countMax).map { .init(id: $0, expiresAt: end) },
-                    reason: reason)
-            }
-            return
-        }
-        changes = list.ids.reversed().map { RevokeToken(tokenID: $0, expiresAt: end, reason: reason) }
-        match = .known(.token, id: list.ids[0])
-        guard roles == nil, warnings.isEmpty, view.state.mayHaveTokens(withNameOrSubject: texts[0]),
-            let other = view.state.tokens(withNameOrID: texts[0]).first(where: {
-                !list.ids.contains($0.id) && !view.standing(of: $0, at: now).hasEnded
-            })
-        else { return }
-        warnings = [
-            "A token that has this ID as its name was not revoked. To revoke it, run `\(Remedy.revoke(other.id, kind: .token).command)`."
-        ]
-    }
-
-    private mutating func add(certificate given: String) {
-        let state: TrustState = exchange.state
-        var fingerprints: [String] = [given]
-        if let entry = request.certificate.flatMap({ RenewalPermit.entry(ofLostRenewal: $0, in: state) }) {
-            // A role cannot revoke a fingerprint that the cluster does not know.
-            fingerprints = [entry.fingerprint] + (roles == nil ? [given] : [])
-        } else if state.certificateEntry(everNamed: given) == nil {
-            // Verification does not know the oldest fingerprints of a renewed certificate.
-            if let entry = Identifier(given).certificateEntry(in: state), entry.renewal?.former.contains(given) != true
-            {
-                fingerprints = [entry.fingerprint]
-            } else if state.issuedCertificates[given] == nil {
-                warnings.append(
-                    "No trust store entry has this fingerprint. That is normal if a trusted CA issued the certificate. Otherwise, revoke it by its name."
-                )
-            }
-        }
-        for id in fingerprints { add(.certificate(fingerprint: id), .known(.certificate, id: id)) }
-    }
-
-    private func commit() async throws(Problem) -> Answer {
-        let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: changes)
-        let isList: Bool = tokens != nil && match == nil
+    /// A list needs no idempotency key. If it has several batches, they give way to heartbeats and to other changes.
+    private func commitBatches(tokenCount: Int, as acting: Exchange) async throws(Problem) -> [Committed] {
         var results: [Committed] = []
-        for change in changes {
+        for batch in pending.changes {
             do throws(Problem) {
-                // The parts of a list give way to heartbeats and to other changes, and need no idempotency key.
-                let isPart: Bool = changes.count > (isList ? 1 : results.count + 1)
-                results.append(
-                    try await isPart
-                        ? acting.propose(part: change) : isList ? acting.proposeNext(change) : acting.propose(change))
+                if pending.changes.count > 1 {
+                    results.append(try await acting.propose(part: batch))
+                } else {
+                    results.append(try await acting.proposeNext(batch))
+                }
             } catch {
-                let count: Int = isList ? tokens?.ids.count ?? 0 : 0
-                throw error.afterPart(min(count, results.count * RevokeTokens.countMax), of: count)
+                let revokedCount = min(tokenCount, results.count * RevokeTokens.countMax)
+                throw error.afterPart(revokedCount, of: tokenCount)
             }
         }
-        let id: String = results.last?.result.id ?? ""
-        let index: LogIndex = results.map(\.index).max() ?? .zero
-        var response = Body<RevocationResultFields>()
+        return results
+    }
+
+    /// The idempotency key goes with the last change, so a retry repeats an unfinished request.
+    private func commitInOrder(as acting: Exchange) async throws(Problem) -> [Committed] {
+        var results: [Committed] = []
+        for change in pending.changes.dropLast() {
+            results.append(try await acting.propose(part: change))
+        }
+        if let last = pending.changes.last {
+            results.append(try await acting.propose(last))
+        }
+        return results
+    }
+
+    // MARK: Responding
+
+    private func answer(forList results: [Committed]) async -> Answer {
+        let index = Self.lastIndex(of: results)
+        var response = await responseWithEffect(id: String(index.rawValue), index: index)
+        // The result of a batch has a count in place of an ID.
+        response.count = results.reduce(0) { $0 + (Int64($1.result.id) ?? 0) }
+        return .created(await checkedOffLoop(response).json, location: "/1.0/revocations")
+    }
+
+    private func answer(for results: [Committed], match: Match?) async -> Answer {
+        let id = results.last?.result.id ?? ""
+        var response = await responseWithEffect(id: id, index: Self.lastIndex(of: results))
+        if let match, exchange.member.view.tokens.mayHaveDescendants(match) {
+            response = await checkedOffLoop(response)
+        } else {
+            response = checked(response, mayScan: false)
+        }
+        return .created(response.json, location: "/1.0/revocations/\(id)")
+    }
+
+    private static func lastIndex(of results: [Committed]) -> LogIndex { results.map(\.index).max() ?? .zero }
+
+    private func responseWithEffect(id: String, index: LogIndex) async -> Response {
         // Version 0.1.0 ignored other values of the parameter, and an error would leave the token valid.
-        let waits: Bool = request.waitsEverywhere || exchange.query.isGiven("wait", as: "everywhere")
+        let waitsEverywhere = request.waitsEverywhere || exchange.query.isGiven("wait", as: "everywhere")
+        var response = Response()
         response.effect = await RevocationEffect.report(
-            id: isList ? String(index.rawValue) : id, index: index, waitsEverywhere: waits, at: exchange.member)
-        if isList { response.count = results.reduce(0) { $0 + (Int64($1.result.id) ?? 0) } }
-        let needsPlan: Bool = match.map(exchange.member.view.tokens.mayHaveDescendants) == true
-        // The revocation is committed, so a busy member must not turn the response into an error.
-        let full: Body<RevocationResultFields>? =
-            isList || needsPlan ? try? await exchange.offLoop { [response] in checked(response, mayScan: true) } : nil
-        return .created(
-            (full ?? checked(response, mayScan: false)).json, location: "/1.0/revocations" + (isList ? "" : "/\(id)"))
+            id: id, index: index, waitsEverywhere: waitsEverywhere, at: exchange.member)
+        return response
+    }
+
+    /// The revocation is committed, so a busy member must not turn the response into an error.
+    private func checkedOffLoop(_ response: Response) async -> Response {
+        let scanned = try? await exchange.offLoop { checked(response, mayScan: true) }
+        return scanned ?? checked(response, mayScan: false)
     }
 
     /// Adds what the member's state shows after the revocation.
-    private func checked(_ committed: Body<RevocationResultFields>, mayScan: Bool) -> Body<RevocationResultFields> {
-        var response: Body<RevocationResultFields> = committed
-        var notes: [String] = warnings
-        var entries: [PlanEntry]? = []
-        let view: TokenView = exchange.member.view.tokens
-        let now: Int64 = exchange.member.time.roughSeconds
-        if let tokens {
-            response.confirmed = Int64(
-                tokens.ids.count(where: view.state.revokedTokens.contains) - tokens.ambiguous.count)
-            if match?.token == nil { response.stored = Int64(tokens.ids.count(where: view.state.namedTokens.contains)) }
+    private func checked(_ committed: Response, mayScan: Bool) -> Response {
+        let view = exchange.member.view.tokens
+        let now = exchange.member.time.roughSeconds
+        var response = committed
+        let remainder: Remainder
+        switch pending.target {
+        case .tokenList(let tokens):
+            response.confirmed = tokens.confirmedCount(in: view.state)
+            response.stored = tokens.storedCount(in: view.state)
+            remainder = Remainder(stillWorks: nil)
+        case .token(let match, let tokens):
+            response.confirmed = tokens.confirmedCount(in: view.state)
+            let isGivenByID = match.token == nil
+            if isGivenByID { response.stored = tokens.storedCount(in: view.state) }
+            remainder = self.remainder(of: match, in: view, at: now, mayScan: mayScan)
+        case .credential(let match):
+            remainder = self.remainder(of: match, in: view, at: now, mayScan: mayScan)
+        case .everything:
+            remainder = Remainder(stillWorks: [])
         }
-        if let match, view.mayHaveDescendants(match) {
-            if mayScan, view.state.namedTokens.count + view.state.certificates.count <= Self.credentialsMax {
-                let plan = RevocationPlan(
-                    of: AccessRevocation(of: match, extent: .own, roles: roles), in: view, at: now, isApplied: true)
-                entries = plan.stillWorks
-                notes = notes + plan.warnings
-                if match.kind == .owner {
-                    notes += Resolver(in: view, at: now, roles: roles).warnings(forSubject: match.id)
-                }
-            } else {
-                entries = nil
-                if view.state.issuedCertificates[match.id] != nil {
-                    notes += [ClusterListDelay.warning(in: view.state, at: now)].compactMap(\.self)
-                }
-                notes.append(
-                    "This cluster \(mayScan ? "stores too many credentials" : "is too busy") to check here what still works. Use `credence revoke --dry-run`."
-                )
-            }
-        }
-        if let entries, response.count == nil { response.remainder = PlanReport.remainder(entries) }
-        response.warnings = notes
+        if let stillWorks = remainder.stillWorks { response.remainder = PlanReport.remainder(stillWorks) }
+        response.warnings = pending.warnings + remainder.warnings
         return response
+    }
+
+    /// What still works after the revocation.
+    private struct Remainder {
+        /// Nil if that was not checked.
+        let stillWorks: [PlanEntry]?
+        var warnings: [String] = []
+    }
+
+    private func remainder(of match: Match, in view: TokenView, at now: Int64, mayScan: Bool) -> Remainder {
+        guard view.mayHaveDescendants(match) else { return Remainder(stillWorks: []) }
+        guard mayScan else { return uncheckedRemainder(of: match, because: "is too busy", in: view, at: now) }
+        guard view.state.namedTokens.count + view.state.certificates.count <= Self.credentialsMax else {
+            return uncheckedRemainder(of: match, because: "stores too many credentials", in: view, at: now)
+        }
+        let revocation = AccessRevocation(of: match, extent: .own, roles: roles)
+        let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
+        var warnings = plan.warnings
+        if match.kind == .owner {
+            warnings += Resolver(in: view, at: now, roles: roles).warnings(forSubject: match.id)
+        }
+        return Remainder(stillWorks: plan.stillWorks, warnings: warnings)
+    }
+
+    private func uncheckedRemainder(of match: Match, because cause: String, in view: TokenView, at now: Int64)
+        -> Remainder
+    {
+        var warnings: [String] = []
+        let isFromClusterCA = view.state.issuedCertificates[match.id] != nil
+        if isFromClusterCA, let delay = ClusterListDelay.warning(in: view.state, at: now) { warnings.append(delay) }
+        warnings.append("This cluster \(cause) to check here what still works. Use `credence revoke --dry-run`.")
+        return Remainder(stillWorks: nil, warnings: warnings)
+    }
+}
+
+extension TypedRevocationChanges.Tokens {
+    /// How many are revoked in this state. An ambiguous text does not count, because it may have meant other tokens.
+    fileprivate func confirmedCount(in state: TrustState) -> Int64 {
+        Int64(ids.count(where: state.revokedTokens.contains) - ambiguousCount)
+    }
+
+    fileprivate func storedCount(in state: TrustState) -> Int64 {
+        Int64(ids.count(where: state.namedTokens.contains))
     }
 }

@@ -1,0 +1,86 @@
+import Bodies
+import Cluster
+import JOSE
+import Raft
+import Tokens
+import TrustStore
+
+/// What the text or the secrets of a request to `POST /1.0/revoke` identify.
+struct RevokeResolution: Sendable {
+    /// The most meanings of an ambiguous text that a response lists.
+    private static let choicesMax: Int = 20
+
+    /// What to revoke. It is empty in a dry run whose input matches nothing or is ambiguous.
+    private(set) var targets: [Match] = []
+    /// The beginning of the response. It is complete if there are no targets.
+    private(set) var response = Body<RevokeResultFields>()
+
+    /// Throws if the input matches nothing or is ambiguous, unless the request is a dry run.
+    ///
+    /// - Parameter roles: The roles that limit the caller. Nil for an administrator.
+    init(of request: Body<RevokeRequestFields>, in view: TokenView, at now: Int64, roles: [RoleRecord]?) throws(Problem)
+    {
+        let resolver = Resolver(in: view, at: now, roles: roles)
+        let matches = request.matches(by: resolver)
+        if roles != nil, !matches.isEmpty {
+            let unlimitedResolver = Resolver(in: view, at: now)
+            guard request.usableSecretsCount(by: unlimitedResolver) <= request.usableSecretsCount(by: resolver) else {
+                throw Problem(
+                    roleRefusal:
+                        "the text also contains a secret that your role cannot revoke, so nothing was revoked; ask an administrator, or pass one secret at a time"
+                )
+            }
+        }
+        response.outcome = .planned
+        let listedMax = matches.isAmbiguous ? Self.choicesMax : PlanEntryFields.listedMax
+        response.matches = matches.prefix(listedMax).map(PlanReport.describe)
+        if matches.isEmpty {
+            try reportNoMatch(for: request, by: resolver)
+        } else if matches.isAmbiguous {
+            try reportAmbiguity(of: matches, isDryRun: request.dryRun)
+        } else {
+            targets = matches
+        }
+    }
+
+    private mutating func reportNoMatch(for request: Body<RevokeRequestFields>, by resolver: Resolver) throws(Problem) {
+        let advice = request.text.map(resolver.advice) ?? "The input has no current secret of this cluster."
+        let message = "No credential matches, so nothing was revoked. " + advice
+        guard request.dryRun else { throw .notFound(message) }
+        response.nearMatches = request.text.map(resolver.nearMatches)
+        response.outcome = .noMatch
+        response.message = message
+    }
+
+    private mutating func reportAmbiguity(of matches: [Match], isDryRun: Bool) throws(Problem) {
+        let message = "The text has \(matches.count) possible meanings, so nothing was revoked."
+        guard isDryRun else {
+            let choices = matches.prefix(Self.choicesMax).map { "\($0.kind.rawValue) \($0.id)" }
+            throw .conflict("\(message) Give one kind and ID: \(choices.joined(separator: ", "))")
+        }
+        response.outcome = .ambiguous
+        response.message = message
+    }
+}
+
+extension Body<RevokeRequestFields> {
+    private var wantedKind: Match.Kind? { self.kind.flatMap(Match.Kind.init) }
+
+    fileprivate func matches(by resolver: Resolver) -> [Match] {
+        guard let text = self.text else { return matchingSecrets(by: resolver) }
+        return resolver.resolve(
+            text, kind: wantedKind, acceptsUnseen: self.unseen, withDescendants: self.withDescendants)
+    }
+
+    fileprivate func usableSecretsCount(by resolver: Resolver) -> Int {
+        matchingSecrets(by: resolver).count { !$0.standing.hasEnded }
+    }
+
+    /// The cluster's secrets that the request lists, or that its text contains.
+    private func matchingSecrets(by resolver: Resolver) -> [Match] {
+        let candidates = self.secrets ?? Resolver.candidates(in: self.text ?? "")
+        let matches = resolver.secrets(among: candidates)
+        guard let wantedKind else { return matches }
+        return matches.filter { $0.kind == wantedKind }
+    }
+}
