@@ -109,6 +109,15 @@ package struct Match: Sendable {
     }
 }
 
+extension Match {
+    /// Nil for a source of trust that is not a credential.
+    init?(_ item: AccessItem, way: Way) {
+        guard let kind = Kind(item.kind) else { return nil }
+        self.init(
+            kind: kind, id: item.id, name: item.name, way: way, standing: item.standing, subject: item.subject)
+    }
+}
+
 extension Match.Kind {
     /// Nil for a source of trust that is not a credential.
     init?(_ kind: AccessItem.Kind) {

@@ -1,0 +1,245 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import JOSE
+internal import Notation
+internal import TrustStore
+
+/// The state of a certificate's explanation while it is being built.
+struct CertificateWalk {
+    let certificate: Certificate
+    let sent: [Certificate]
+    let view: TokenView
+    let now: Int64
+    let looksForNamesakes: Bool
+    var explanation = CertificateExplanation()
+
+    var hasFailed: Bool { explanation.steps.contains { $0.outcome == .fail } }
+
+    mutating func add(
+        _ check: CertificateExplanation.Check, _ outcome: Explanation.Outcome, _ detail: String, hint: String? = nil
+    ) {
+        explanation.steps.append(
+            CertificateExplanation.Step(check: check, outcome: outcome, detail: detail, hint: hint))
+    }
+
+    mutating func run() {
+        if let record = view.state.certificateEntry(presented: certificate.fingerprint) {
+            add(.list, .pass, "in the trust store as \(QuotedText.quoted(record.name))")
+            add(.authority, .skipped, "not needed, because the certificate has its own trust store entry")
+            if let end = record.trustedUntil, certificate.isValid(at: now) {
+                checkOverlap(endingAt: end)
+            } else {
+                checkValidity()
+            }
+            checkRevocation()
+            checkLists(of: record)
+        } else if view.keys.authorities.isEmpty {
+            add(
+                .list, .fail,
+                "certificate \(certificate.fingerprint.prefix(12)) is not in the trust store, and no CAs are trusted",
+                hint: namesake ?? "to trust it, run: credence trust add-certificate FILE")
+            skip([.authority, .validity, .revocation, .crl])
+        } else {
+            add(.list, .skipped, "not in the trust store, so the trusted CAs are checked", hint: namesake)
+            checkAuthority()
+        }
+    }
+
+    private mutating func skip(_ checks: [CertificateExplanation.Check]) {
+        for check in checks { add(check, .skipped, "an earlier check failed") }
+    }
+
+    private mutating func checkValidity() {
+        let span = "valid from \(RFC3339.text(certificate.notBeforeAt)) until \(RFC3339.text(certificate.notAfterAt))"
+        if certificate.isValid(at: now) { return add(.validity, .pass, span) }
+        let isEarly = now < certificate.notBeforeAt
+        add(
+            .validity, .fail, "\(span); the current time is \(RFC3339.text(now))",
+            hint: isEarly
+                ? "the issuer's clock was ahead, or the cluster's clock is behind"
+                : "issue a new certificate and replace the old one: credence trust edit \(certificate.fingerprint.prefix(12)) --certificate FILE"
+        )
+    }
+
+    private mutating func checkOverlap(endingAt end: Int64) {
+        guard now > end else {
+            return add(.validity, .pass, "replaced by a renewal, and still trusted until \(RFC3339.text(end))")
+        }
+        add(
+            .validity, .fail, "replaced by a renewal, and trusted only until \(RFC3339.text(end))",
+            hint: "restart or reload the client so that it uses the renewed certificate")
+    }
+
+    private mutating func checkRevocation() {
+        guard let revocation = view.revocation(ofCertificate: certificate.fingerprint) else {
+            return add(.revocation, .pass, "not revoked")
+        }
+        let reason = revocation.reason.map { ": \(QuotedText.quoted($0))" } ?? ""
+        add(
+            .revocation, .fail,
+            "revoked at \(RFC3339.text(revocation.createdAt)) by \(QuotedText.quoted(revocation.createdBy))\(reason)",
+            hint: "to undo the revocation, run: credence revoke undo \(revocation.id)")
+    }
+
+    private mutating func checkLists(of record: TrustedCertificateRecord) {
+        switch view.listRefusal(ofEntry: record, at: now) {
+        case nil: add(.crl, .pass, "not listed in any of the cluster's CRLs")
+        case .crlOverdue?:
+            add(
+                .crl, .fail, "the CRL of its issuer is past its nextUpdate time",
+                hint: "import a newer CRL with `credence authority import-crl`")
+        default: add(.crl, .fail, "listed in the CRL of its issuer, \(issuer)")
+        }
+    }
+
+    private var issuer: String { certificate.issuerCommonName.map(QuotedText.quoted) ?? "an unnamed CA" }
+
+    /// A hint if another trusted certificate has the same name. The usual cause is a renewal that was not registered
+    /// with the cluster.
+    private var namesake: String? {
+        guard looksForNamesakes, let name = certificate.subjectCommonName,
+            let record = view.state.certificates(named: name).first
+        else { return nil }
+        // Replacing the certificate by hand would end the entry's automatic renewal.
+        if record.isRenewable,
+            RenewalSerial(certificate.serial).flatMap(view.state.certificateEntry(renewedWith:)) != nil
+        {
+            return
+                "this certificate is an earlier or a lost renewal of \(QuotedText.quoted(name)); after a restore, run `credence trust renew` on the client"
+        }
+        return
+            "a different certificate is trusted as \(QuotedText.quoted(name)); if this is its renewal, run: credence trust edit \(record.fingerprint.prefix(12)) --certificate FILE"
+    }
+
+    private mutating func checkAuthority() {
+        switch view.keys.authorities.flaw(of: certificate, sent: sent, at: now) {
+        case .expired(let depth)?:
+            add(.authority, .pass, "the chain leads to a trusted CA")
+            guard depth > 0 else {
+                checkValidity()
+                return skip([.revocation, .crl])
+            }
+            add(
+                .validity, .fail,
+                "the CA certificate at depth \(depth) of the chain is not valid at \(RFC3339.text(now))",
+                hint: "renew that CA certificate and add it with `credence authority add`")
+            skip([.revocation, .crl])
+        case .isAuthority?:
+            // `openssl req -x509` creates a self-signed CA certificate by default.
+            let own =
+                certificate.isSelfSigned
+                ? "to trust this certificate directly, run `credence trust add-certificate FILE`; " : ""
+            add(
+                .authority, .fail, "this is a CA certificate, not a client certificate",
+                hint: own + "to trust the certificates that it issues, run `credence authority add FILE`")
+            skip([.validity, .revocation, .crl])
+        case .anybodysKey(let depth)?:
+            let key = depth == 0 ? "the certificate's key" : "the key of the CA at depth \(depth)"
+            add(
+                .authority, .fail, "\(key) is insecure: anyone can forge its signatures",
+                hint: "generate a new key to replace it, and revoke its certificate")
+            skip([.validity, .revocation, .crl])
+        case .refused(let reason, let depth)?:
+            let whose = depth == 0 ? "" : " for the CA at depth \(depth)"
+            add(.authority, .fail, "OpenSSL reports\(whose): \(reason)", hint: hint(for: reason, depth: depth))
+            skip([.validity, .revocation, .crl])
+        case nil:
+            acceptChain()
+            checkValidity()
+            checkPath()
+        }
+    }
+
+    /// Most proxies forward only the client's own certificate, so the routes for proxies read no intermediates.
+    private mutating func acceptChain() {
+        let detail: String = "issued by \(issuer), and the chain leads to a trusted CA"
+        guard !sent.isEmpty, view.keys.authorities.flaw(of: certificate, sent: [], at: now) != nil else {
+            return add(.authority, .pass, detail)
+        }
+        add(
+            .authority, .pass, detail + ", but only on a direct connection: behind a proxy, the client gets 401",
+            hint:
+                "the routes for proxies read no intermediate certificates; add each intermediate CA with `credence authority add FILE`, and give it the same restrictions as its root"
+        )
+    }
+
+    /// Runs the verifier on the whole certification path and reports its result.
+    private mutating func checkPath() {
+        do throws(RejectionReason) {
+            _ = try CertificateVerifier.vouched(certificate, sent: sent, in: view, now: now, paths: nil)
+            add(.revocation, .pass, "neither the certificate nor any CA in its chain is revoked")
+            add(.crl, .pass, "not listed in any of the cluster's CRLs")
+        } catch .crlOverdue {
+            add(.revocation, .pass, "not revoked")
+            add(
+                .crl, .fail, "the CRL of a CA in the chain is missing or past its nextUpdate time",
+                hint:
+                    "find the CA with `credence authority list`, then import its CRL with `credence authority import-crl`"
+            )
+        } catch .certificateRevoked {
+            add(
+                .revocation, .fail,
+                "the certificate, a CA in its chain, or the certificate that it renews is revoked, either directly or by a CRL",
+                hint: "check `credence revoke list` and the CRL of \(issuer)")
+            skip([.crl])
+        } catch {
+            if !hasFailed { add(.revocation, .fail, "rejected: \(error.rawValue)") }
+            skip([.crl])
+        }
+    }
+
+    mutating func checkRights(_ record: TrustedCertificateRecord) {
+        let rights =
+            record.type == .metrics
+            ? "can only read metrics"
+            : record.isRestricted
+                ? "restricted: has no administrative access and can use \(record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", "))"
+                : "cluster administrator"
+        add(.rights, .pass, rights)
+    }
+
+    /// Translates an OpenSSL error message into advice for the person who issues the certificates.
+    private func hint(for reason: String, depth: Int) -> String? {
+        let known: [(String, String)] = [
+            (
+                "issuer certificate",
+                "\(issuer) is not a trusted CA; add it with `credence authority add FILE`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
+            ),
+            ("first certificate", "\(issuer) is not a trusted CA; add it with `credence authority add FILE`"),
+            (
+                "self-signed",
+                "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE"
+            ),
+            (
+                "self signed",
+                "the certificate is self-signed; to trust it directly, run: credence trust add-certificate FILE"
+            ),
+            (
+                "purpose",
+                "this is a server certificate: its extendedKeyUsage does not include clientAuth. Issue a client certificate"
+            ),
+            (
+                "key usage",
+                "the CA certificate has no keyUsage with keyCertSign (RFC 5280 §4.2.1.3); reissue it with that usage and add it again"
+            ),
+            (
+                "asic constraints",
+                "basicConstraints must be marked critical in the CA certificate (RFC 5280 §4.2.1.9); reissue it and add it again"
+            ),
+            (
+                "ey identifier",
+                "the chain cannot be built without subject and authority key identifiers (RFC 5280 §4.2.1); configure the CA to include them"
+            ),
+            (
+                "weak",
+                "RSA keys need at least 2048 bits, elliptic curve keys 256 bits, and signatures SHA-256 or stronger; issue a new certificate"
+            ),
+            ("subtree", "the CA is not allowed to issue certificates for this name; check its nameConstraints"),
+            (
+                "path length",
+                "the chain has more intermediate CAs than the CA allows; check pathlen in its basicConstraints"
+            ),
+        ]
+        return known.first { reason.contains($0.0) }?.1
+    }
+}

@@ -1,0 +1,88 @@
+internal import HashTreeCollections
+internal import JOSE
+internal import Notation
+internal import TrustStore
+
+/// The `binding`, `audience` and `scope` steps: whether the token meets the caller's requirements.
+extension RuleWords {
+    mutating func tellBinding(_ fault: TokenFault?) {
+        switch token.binding {
+        case .none: walk.pass(.binding, "not bound to a certificate")
+        case .certificate(let thumbprint):
+            guard let fault else { return walk.pass(.binding, "bound to the client certificate that was presented") }
+            let presented = walk.expectation.clientCertificateThumbprint
+            fail(
+                .binding, fault,
+                "bound to certificate \(thumbprint), but the presented certificate is \(presented ?? "none")",
+                hint: presented == nil ? "present the token over TLS with that client certificate" : nil)
+        case .unsatisfiable:
+            walk.fail(
+                .binding, .certificateBindingMismatch, "the cnf claim requires an unsupported proof of possession")
+        }
+    }
+
+    mutating func tellAudience(_ fault: TokenFault?) {
+        let names = ExplainerWalk.list(token.audiences)
+        if let foreign = token.foreign, !foreign.isMeant {
+            let wanted = ExplainerWalk.list(view.state.issuers[foreign.issuer]?.audiences)
+            return walk.fail(
+                .audience, .audienceMismatch,
+                "tokens of the issuer \(foreign.issuer) must have the audience \(wanted), but this token has \(names)",
+                hint: token.audiences?.isEmpty ?? true
+                    ? "request a token with that audience from the issuer; if it uses another claim than aud, set --audience-claim"
+                    : "request a token with that audience from the issuer")
+        }
+        switch walk.expectation.audience {
+        case .unasked: walk.skip(.audience, "no audience is required; the token has \(names)")
+        case .named(let wanted), .namedIfAny(let wanted):
+            let detail = "required audience \(QuotedText.quoted(wanted)); the token has \(names)"
+            if let fault { fail(.audience, fault, detail) } else { walk.pass(.audience, detail) }
+        }
+    }
+
+    mutating func tellScope(_ fault: TokenFault?) {
+        if let foreign = token.foreign, foreign.grant == nil { return tellNoRule(foreign) }
+        let names = ExplainerWalk.list(token.scopes.names)
+        if case .makerRestricted(let maker)? = fault {
+            return walk.fail(
+                .scope, .insufficientScope,
+                "the token has \(names), but was created with the certificate \(maker), which is restricted and grants no scopes",
+                hint: "request a new token with a different credential")
+        }
+        guard let asked = walk.expectation.scope else {
+            return walk.skip(.scope, "no scope is required; the token has \(names)")
+        }
+        let detail = "required scope \(QuotedText.quoted(asked)); the token has \(names)"
+        guard let fault else { return walk.pass(.scope, detail) }
+        let isCustom = !ScopeSet.ladder.contains(asked)
+        fail(
+            .scope, fault, detail,
+            hint: isCustom && token.scopes.permits("admin")
+                ? "the admin scope does not include custom scopes; the token must list them explicitly" : nil)
+    }
+
+    // MARK: - Rules of trusted issuers
+
+    private static let claimsShownMax = 32
+    /// Standard claims that rules do not normally match on. They are omitted from the explanation.
+    private static let claimsOfEveryToken: Set<String> = ["iss", "aud", "exp", "iat", "nbf", "jti"]
+
+    /// Reports that no rule matches. Lists the token's claims to help the operator write a rule.
+    private mutating func tellNoRule(_ foreign: ForeignOrigin) {
+        let rules = view.state.issuers[foreign.issuer]?.rules ?? []
+        let claims = ClaimPath.all(in: token.claims).filter { !Self.claimsOfEveryToken.contains($0.path.description) }
+        let shown = claims.prefix(Self.claimsShownMax).map {
+            QuotedText.quoted("\($0.path)=\(ExplainerWalk.brief($0.values))")
+        }
+        let more = claims.count > shown.count ? " and \(claims.count - shown.count) more" : ""
+        let outdated = rules.first { $0.asNew(in: view.state).matches(token.claims) }
+        walk.fail(
+            .scope, .noRuleMet,
+            "the issuer \(foreign.issuer) has \(rules.isEmpty ? "no rules" : "no matching rule"); the token has \(shown.joined(separator: ", "))\(more)",
+            hint: outdated.map {
+                "the rule \($0.name) is from an earlier version, and would match if you removed it and added it again"
+            }
+                ?? "to grant scopes to such tokens, run `credence issuer rule add \(ShellWord.quoted(foreign.issuer)) --match CLAIM=VALUE --scope SCOPE`"
+        )
+    }
+}

@@ -1,0 +1,98 @@
+internal import HashTreeCollections
+internal import Intake
+internal import JOSE
+package import TrustStore
+
+/// Finds everything that a text can identify, before the rules for ambiguity choose among the results.
+extension Resolver {
+    /// Everything that the text identifies, sorted by kind and ID.
+    func matches(of text: String, kind: Match.Kind? = nil) -> [Match] {
+        let identifier = Identifier(text)
+        var found: [Match] =
+            secrets(among: Self.candidates(in: text)) + credentials(identifier, kind: kind) + signers(identifier)
+        if found.allSatisfy({ !$0.way.isUnique }) { found += tracedClient(identifier) }
+        let subjects: [String] = [text] + view.state.issuers.keys.map { "\($0):\(text)" }
+        found += subjects.compactMap { owner($0, way: $0 == text ? .name : .subjectWithoutIssuer) }
+        return found.filter { kind == nil || $0.kind == kind }.sorted {
+            ($0.kind.rawValue, $0.id) < ($1.kind.rawValue, $1.id)
+        }
+    }
+
+    /// A million keys can have the same name, so the result is limited.
+    static func current(_ tokens: some Sequence<NamedTokenRecord>, _ view: TokenView, _ now: Int64)
+        -> [NamedTokenRecord]
+    {
+        Array(tokens.lazy.filter { view.standing(of: $0, at: now).isCurrent }.prefix(namesakesMax))
+    }
+
+    /// The stored tokens that a text identifies. This uses indexes, and needs no scan.
+    package static func storedTokens(
+        _ text: String, in view: TokenView, at now: Int64, where isVisible: (NamedTokenRecord) -> Bool
+    ) -> [NamedTokenRecord] {
+        if let record: NamedTokenRecord = Identifier.token(for: text, in: view.state) {
+            return [record].filter(isVisible)
+        }
+        return withoutActuallyEscaping(isVisible) { isVisible in
+            let named = view.state.tokens(withNameOrID: text).lazy.filter(isVisible)
+            let active: [NamedTokenRecord] = current(named, view, now)
+            return active.isEmpty ? Array(named.prefix(namesakesMax)) : active
+        }
+    }
+
+    private func credentials(_ identifier: Identifier, kind: Match.Kind?) -> [Match] {
+        let items: [AccessItem] = candidates(for: identifier)
+        // A renewed entry stands for its earlier certificates, even after it is deleted.
+        let certificates: [AccessItem] = items.filter {
+            $0.kind == .certificate && identifier.wayByID(to: $0, in: view.state) != nil
+        }
+        let hasEntry: Bool = certificates.contains { !$0.isDeleted }
+        let superseded: [String?] = certificates.filter { $0.firstFingerprint != $0.id }.map(\.firstFingerprint)
+        let tokenID: String? = Identifier.token(for: identifier.text, in: view.state)?.id
+        let tokens: [NamedTokenRecord] = Self.storedTokens(identifier.text, in: view, at: now) { isVisible($0.subject) }
+        // A revoked token can have descendants that still work.
+        let ended: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).prefix(Self.namesakesMax)
+            .filter { record in
+                isVisible(record.subject) && !tokens.contains { $0.id == record.id }
+            }
+        return (items + (tokens + ended).map(view.item)).compactMap { item in
+            if item.kind == .token, item.id == tokenID { return Match(view.judged(item, at: now), way: .id) }
+            if let way = identifier.wayByID(to: item, in: view.state) {
+                return item.isDeleted && (hasEntry || superseded.contains(item.id))
+                    ? nil : Match(view.judged(item, at: now), way: way)
+            }
+            // Other names identify their owner, unless the caller asks for one kind.
+            let isNamed: Bool =
+                item.kind == .token || item.kind == .joinToken
+                ? item.name == identifier.text
+                : kind != nil && !item.isDeleted && identifier.isOwner(of: item, in: view.state)
+            return isNamed ? Match(view.judged(item, at: now), way: .name) : nil
+        }
+    }
+
+    private func signers(_ identifier: Identifier) -> [Match] {
+        guard roles == nil else { return [] }
+        var found: [Match] = []
+        if let key = view.state.signingKeys[identifier.id] {
+            // Users choose the ID of a key that they import, so only a thumbprint wins over names.
+            let isThumbprint: Bool = key.kid.utf8.count == 43 && TokenIDText.isStandard(key.kid)
+            found.append(
+                Match(
+                    kind: .key, id: key.kid, name: key.algorithm.rawValue, way: isThumbprint ? .id : .name,
+                    standing: key.isRetired(at: now) ? .revoked : .works))
+        }
+        for key in view.state.importedKeys.values where key.id == identifier.id || key.name == identifier.text {
+            found.append(
+                Match(kind: .key, id: key.id, name: key.name ?? "", way: key.id == identifier.id ? .id : .name))
+        }
+        if let issuer = view.state.issuers[identifier.text] {
+            found.append(Match(kind: .issuer, id: issuer.name, name: issuer.name, way: .name))
+        }
+        return found
+    }
+
+    /// A client that was removed. A fingerprint is not matched in this way, because its entry may have been renewed since.
+    private func tracedClient(_ identifier: Identifier) -> [Match] {
+        guard OAuthClientID.isValid(identifier.id), isTraced(identifier.id) else { return [] }
+        return [Match(kind: .client, id: identifier.id, name: "", way: .id)]
+    }
+}

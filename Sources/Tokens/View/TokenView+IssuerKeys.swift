@@ -1,0 +1,90 @@
+internal import Crypto
+internal import HashTreeCollections
+internal import JOSE
+internal import Notation
+internal import TrustStore
+
+/// Chooses the key of a trusted issuer with which a token's signature is checked.
+extension TokenView {
+    /// The keys that may have signed a token, narrowed by what its header says.
+    func issuerKeyCandidates(of record: IssuerRecord, for header: JOSEHeader) -> [IssuerKey] {
+        guard let algorithm = header.algorithm else { return [] }
+        let found = record.keys(named: header.keyID, for: algorithm)
+        guard found.count > 1, IssuerFeatures.areEnabled(in: state) else { return found }
+        let identified = found.filter { key in
+            // AD FS uses the thumbprint as the kid. Kubernetes uses the hash of the key, which a PEM file does not
+            // state.
+            header.thumbprints.contains { key.thumbprints.contains($0) || key.keyID == $0 }
+                || key.keyID == nil && header.keyID == Base64URL.encode(SHA256.hash(key.publicKey))
+        }
+        return identified.isEmpty ? found : identified
+    }
+
+    /// The candidate that signed the token. If none did, the first one, so that the caller's own check of the signature
+    /// fails.
+    func issuerKey(
+        of record: IssuerRecord, for jws: JWSCompact, _ algorithm: JWSAlgorithm, _ token: Span<UInt8>,
+        cache: SharedSignatureCache?
+    ) throws(RejectionReason) -> (IssuerKeyName, JWSVerificationKey) {
+        let found = issuerKeyCandidates(of: record, for: jws.header)
+        guard let first = found.first else {
+            let isForAnother =
+                jws.header.keyID.map { keyID in record.keys.contains { $0.keyID?.hasSameBytes(as: keyID) ?? false } }
+                ?? false
+            throw isForAnother ? .algorithmMismatch : .unknownKey
+        }
+        guard let set = keys.issuerKeys(of: record) else { throw .unknownKey }
+        if found.count > 1 {
+            guard IssuerFeatures.areEnabled(in: state) else { throw .unknownKey }
+            let candidates: [(IssuerKey, JWSVerificationKey)] = found.prefix(StateLimits.issuerKeyCandidatesMax)
+                .compactMap { candidate in
+                    set[candidate].flatMap { try? JWSVerificationKey($0, algorithm: algorithm) }.map { (candidate, $0) }
+                }
+            for (candidate, verification) in candidates where cache?.contains(token, key: verification) == true {
+                return (IssuerKeyName(candidate, of: record), verification)
+            }
+            for (candidate, verification) in candidates
+            where verification.isValidSignature(jws.signature.span, for: token.extracting(0..<jws.signedByteCount)) {
+                return (IssuerKeyName(candidate, of: record), verification)
+            }
+            guard found.count <= StateLimits.issuerKeyCandidatesMax else { throw .unknownKey }
+        }
+        guard let key = set[first] else { throw .unknownKey }
+        guard let verification = try? JWSVerificationKey(key, algorithm: algorithm) else { throw .algorithmMismatch }
+        return (IssuerKeyName(first, of: record), verification)
+    }
+
+    /// A SPIFFE JWT-SVID may have the `typ` JOSE. No other signer may use it.
+    func checkType(of jws: JWSCompact) throws(RejectionReason) {
+        do { try TokenRules.checkType(jws.header) } catch {
+            guard ["jose", "application/jose"].contains(jws.header.type?.lowercased()),
+                IssuerFeatures.areEnabled(in: state),
+                let algorithm = jws.header.algorithm, case .issuer? = try? AskedSigner(jws, algorithm, in: self)
+            else { throw error }
+        }
+    }
+
+    /// Parses the claims. Scopes are not parsed for a token of a trusted issuer, which gets its scopes from rules.
+    func claims(_ payload: [UInt8]) throws(JWTClaimsError) -> JWTClaims {
+        try JWTClaims(parsing: payload) { issuer in state.issuers.isEmpty || issuer.flatMap(state.issuer(of:)) == nil }
+    }
+}
+
+extension RejectionReason {
+    /// Whether an issuer's token may be valid under a key that has not been fetched yet. Some issuers reuse a `kid` for
+    /// a new key.
+    package var suggestsNewIssuerKey: Bool {
+        self == .unknownKey || self == .badSignature || self == .algorithmMismatch
+    }
+}
+
+extension TokenVerifier {
+    /// The trusted issuer of a token whose rejection `suggestsNewIssuerKey`.
+    package static func issuerOfUnknownKey(_ token: Span<UInt8>, in view: TokenView) -> String? {
+        guard !view.state.issuers.isEmpty, let jws = try? JWSCompact(parsing: token),
+            let algorithm = jws.header.algorithm,
+            case .issuer(let record, _)? = try? AskedSigner(jws, algorithm, in: view)
+        else { return nil }
+        return record.name
+    }
+}
