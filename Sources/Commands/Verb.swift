@@ -1,19 +1,20 @@
 package import ArgumentParser
 
-/// A command that only groups others; alone it is half a sentence.
+/// A command that only groups subcommands, such as `credence token`.
 package protocol Noun: ParsableCommand {}
 
-/// A command that does something.
+/// A command that performs an action, such as `credence token list`.
 package protocol Verb: ParsableCommand {
     func perform() async throws(CommandFailure)
 }
 
 extension Verb {
-    /// As ArgumentParser makes it, `ListTokens` as `list-tokens`. It asks every verb at every start, and its own way through reflection
-    /// takes a quarter of a command's time.
+    /// Derives the same name as ArgumentParser, such as `list-tokens` for `ListTokens`. ArgumentParser reads the name of every
+    /// verb at startup, and its own implementation uses reflection, which takes a quarter of a command's run time.
     package static var _commandName: String {
-        configuration.commandName
-            ?? String(
-                "\(Self.self as any Any.Type)".flatMap { $0.isUppercase ? "-\($0.lowercased())" : "\($0)" }.dropFirst())
+        if let name = configuration.commandName { return name }
+        let typeName = "\(Self.self as any Any.Type)"
+        let hyphenated = typeName.flatMap { $0.isUppercase ? "-\($0.lowercased())" : "\($0)" }
+        return String(hyphenated.dropFirst())
     }
 }

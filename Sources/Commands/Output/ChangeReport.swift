@@ -6,8 +6,9 @@ extension Body<ChangeEffectFields> {
     func requireEverywhere(_ change: String) throws(CommandFailure) {
         guard self.effectiveEverywhere == false else { return }
         let names: [String] = (self.members ?? []).filter { $0.reason == "unknown" }.map(\.name)
+        let members = names.isEmpty ? "some members" : Table.cell(.strings(names))
         throw .refused(
-            "the \(change) is committed, but \(names.isEmpty ? "some members" : Table.cell(.strings(names))) may not enforce it yet; check `credence cluster status` and `credence doctor`"
+            "the \(change) is committed, but \(members) may not enforce it yet; check `credence cluster status` and `credence doctor`"
         )
     }
 }
@@ -24,7 +25,10 @@ extension Body<RotationResultFields> {
             let use: String = secret.lastUsedOn.map { " It was last used on \(Table.printable($0))." } ?? ""
             Terminal.error("\(name) expires at \(Table.cell(secret[\.expiresAt])).\(use)")
         }
-        do throws(CommandFailure) { try self.effect.requireEverywhere("rotation") } catch {
+        do throws(CommandFailure) {
+            try self.effect.requireEverywhere("rotation")
+        } catch {
+            // The command fails only if the previous secrets should stop working immediately.
             guard !secrets.isEmpty else { throw error }
             Terminal.error("WARNING: \(error.message)")
         }

@@ -11,7 +11,7 @@ package struct TableLayout {
 
     /// What may happen to a column if the table is too wide.
     struct Fit {
-        /// Nil if the column is always shown.
+        /// Columns with the lowest priority are omitted first. Nil if the column is always shown.
         var priority: Int?
         var shortForm: ShortForm?
     }
@@ -32,12 +32,12 @@ package struct TableLayout {
 
         /// A long word in text overflows its column, so that it does not widen all other rows.
         var widthMin: Int {
-            let heading: Int = words(cells[0]).map(\.count).max() ?? 0
-            return cells.dropFirst().reduce(heading) { widest, cell in
-                max(
-                    widest,
-                    fit.shortForm == .firstLine || words(cell).count > 1 ? min(cell.count, textWidthMin) : cell.count)
+            var widest = words(cells[0]).map(\.count).max() ?? 0
+            for cell in cells.dropFirst() {
+                let canShrink = fit.shortForm == .firstLine || words(cell).count > 1
+                widest = max(widest, canShrink ? min(cell.count, textWidthMin) : cell.count)
             }
+            return widest
         }
     }
 
@@ -54,34 +54,49 @@ package struct TableLayout {
         columns = fits.enumerated().map { position, fit in Column(lines.map { $0[position] }, fit) }
         self.width = width ?? .max
         guard !self.fits(columns.map(\.width)) else { return }
-        columns = columns.filter { !$0.isEmpty }.map { column in
-            guard column.fit.shortForm == .date else { return column }
-            return Column(
-                column.cells.map { RFC3339.seconds($0) == nil ? $0 : String($0.prefix(Self.dateLength)) }, column.fit)
-        }
-        var minimums: [Int] = columns.map(\.widthMin)
-        while !self.fits(minimums), let lowest: Int = columns.compactMap(\.fit.priority).min(),
-            let position: Int = columns.lastIndex(where: { $0.fit.priority == lowest })
-        {
-            omitted.append(columns.remove(at: position).cells[0])
-            minimums.remove(at: position)
-        }
-        while !self.fits(columns.map(\.width)),
-            let widest: Int = columns.indices.filter({ columns[$0].width > minimums[$0] }).max(by: {
-                columns[$0].width < columns[$1].width
-            })
-        {
-            columns[widest].width -= 1
-        }
+        columns.removeAll(where: \.isEmpty)
+        shortenTimesToDates()
+        var minimums = columns.map(\.widthMin)
+        omitOptionalColumns(minimums: &minimums)
+        narrowWidestColumns(downTo: minimums)
     }
 
     func text(_ style: TextStyle) -> String {
-        let rows: [String] = (0..<(columns.first?.cells.count ?? 0)).flatMap { row in
-            lines(ofRow: row).map { row == 0 ? style.paint($0, .bold) : $0 }
+        var output: [String] = []
+        for row in 0..<(columns.first?.cells.count ?? 0) {
+            let isHeading = row == 0
+            output += lines(ofRow: row).map { isHeading ? style.paint($0, .bold) : $0 }
         }
-        let note: [String] =
-            omitted.isEmpty ? [] : Self.wrapped("(--format csv also shows: \(omitted.joined(separator: ", ")))", width)
-        return (rows + note).joined(separator: "\n")
+        if !omitted.isEmpty {
+            output += Self.wrapped("(--format csv also shows: \(omitted.joined(separator: ", ")))", width)
+        }
+        return output.joined(separator: "\n")
+    }
+
+    private mutating func shortenTimesToDates() {
+        for (position, column) in columns.enumerated() where column.fit.shortForm == .date {
+            let dates = column.cells.map { RFC3339.seconds($0) == nil ? $0 : String($0.prefix(Self.dateLength)) }
+            columns[position] = Column(dates, column.fit)
+        }
+    }
+
+    /// Omits columns until the others fit at their smallest widths. Among equal priorities, the rightmost goes first.
+    private mutating func omitOptionalColumns(minimums: inout [Int]) {
+        while !fits(minimums) {
+            guard let lowest = columns.compactMap(\.fit.priority).min(),
+                let position = columns.lastIndex(where: { $0.fit.priority == lowest })
+            else { return }
+            omitted.append(columns.remove(at: position).cells[0])
+            minimums.remove(at: position)
+        }
+    }
+
+    private mutating func narrowWidestColumns(downTo minimums: [Int]) {
+        while !fits(columns.map(\.width)) {
+            let narrowable = columns.indices.filter { columns[$0].width > minimums[$0] }
+            guard let widest = narrowable.max(by: { columns[$0].width < columns[$1].width }) else { return }
+            columns[widest].width -= 1
+        }
     }
 
     private func fits(_ widths: [Int]) -> Bool { widths.reduce(0, +) + Self.gap * (widths.count - 1) <= width }
@@ -94,6 +109,7 @@ package struct TableLayout {
         }
         return (0..<(cells.map(\.count).max() ?? 1)).map { number in
             var line: String = ""
+            // The distance to the start of the next column. It is negative after a word that overflowed.
             var padding: Int = 0
             for (cell, column) in zip(cells, columns) {
                 let text: String = number < cell.count ? cell[number] : ""
@@ -110,7 +126,10 @@ package struct TableLayout {
 
     /// Keeps the words that fit.
     private static func abridged(_ text: String, _ width: Int) -> String {
-        let kept: String = words(text).reduce("") { $0.count + $1.count <= width ? $0 + $1 : $0 }
+        var kept = ""
+        for word in words(text) where kept.count + word.count <= width {
+            kept += word
+        }
         return kept.isEmpty ? String(text.prefix(width)) : kept
     }
 
@@ -129,13 +148,17 @@ package struct TableLayout {
 
     /// Each word includes the comma and the blanks that follow it.
     private static func words(_ text: String) -> [String] {
-        text.reduce(into: []) { words, character in
-            if let last: Character = words.last?.last, character == " " || last != " " && last != "," {
-                words[words.count - 1].append(character)
-            } else {
+        var words: [String] = []
+        for character in text {
+            let previous = words.last?.last
+            let followsSeparator = previous == " " || previous == ","
+            if words.isEmpty || (followsSeparator && character != " ") {
                 words.append(String(character))
+            } else {
+                words[words.count - 1].append(character)
             }
         }
+        return words
     }
 
     private static func trimmed(_ text: String) -> String {

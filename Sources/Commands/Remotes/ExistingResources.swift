@@ -18,7 +18,7 @@ struct ExistingResources {
         try await remote.getAll(IssuerCommand.path, of: IssuerFields.self).first { $0.name == name }?.json
     }
 
-    /// A rule is identified by its name. Without a name, it is identified by its claims, scopes and projects.
+    /// A rule is identified by its name. Without a name, it is identified by its claims, scopes, projects and audiences.
     func rule(_ wanted: Body<NewIssuerRuleFields>, of issuer: String) async throws(CommandFailure) -> JSON? {
         try await remote.get(IssuerCommand.target(issuer), as: IssuerFields.self).rules.first { rule in
             if wanted[\.name] != nil { return rule.name == wanted.name }
@@ -29,7 +29,7 @@ struct ExistingResources {
 
     /// - Parameter collection: `certificates` or `authorities`.
     func entry(in collection: String, pem: String?) async throws(CommandFailure) -> JSON? {
-        guard let fingerprint = pem.flatMap({ try? Certificate(pem: $0) })?.fingerprint else { return nil }
+        guard let pem, let fingerprint = try? Certificate(pem: pem).fingerprint else { return nil }
         let filter = collection == "certificates" ? "&filter=fingerprint%20eq%20\(fingerprint)" : ""
         return try await remote.get("/1.0/\(collection)?recursion=1\(filter)").arrayValue?.first {
             $0["fingerprint"]?.stringValue == fingerprint
@@ -40,7 +40,8 @@ struct ExistingResources {
     func certificate(named name: String) async throws(CommandFailure) -> JSON? {
         try await TrustArgument.candidates(named: name, remote).first { entry in
             guard entry.name == name, entry.type != "server", entry.revoked != true else { return false }
-            return (try? Certificate(pem: entry.certificate)).map { $0.notAfterAt > WallClock.nowSeconds() } ?? true
+            guard let certificate = try? Certificate(pem: entry.certificate) else { return true }
+            return certificate.notAfterAt > WallClock.nowSeconds()
         }?.json
     }
 

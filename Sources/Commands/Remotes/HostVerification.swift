@@ -28,12 +28,13 @@ struct HostVerification: Sendable {
         let authorities = given.filter(\.isAuthority)
         if authorities.isEmpty { return given.contains(leaf) }
         guard let name = [host, Self.clusterName].first(where: { leaf.names(host: $0) }) else { return false }
-        if leaf.mayServe, leaf.isValid(at: now),
-            authorities.contains(where: { leaf.isIssued(by: $0) && $0.isValid(at: now) && !$0.hasAnybodysKey })
-        {
-            return true
-        }
+        if isIssuedDirectly(leaf, byOneOf: authorities) { return true }
         guard let anchors = try? TrustAnchors(anchors: authorities) else { return false }
         return anchors.flaw(ofServer: chain, named: name, at: now) == nil
+    }
+
+    private func isIssuedDirectly(_ leaf: Certificate, byOneOf authorities: [Certificate]) -> Bool {
+        guard leaf.mayServe, leaf.isValid(at: now) else { return false }
+        return authorities.contains { leaf.isIssued(by: $0) && $0.isValid(at: now) && !$0.hasAnybodysKey }
     }
 }

@@ -15,7 +15,8 @@ extension Remote {
             }
         }
         let plain = try endpoints(offering: ["http/1.1"])
-        let preferred = entry.authority == nil ? plain : try endpoints(offering: MemberContact.clusterCAProtocols)
+        var preferred = plain
+        if entry.authority != nil { preferred = try endpoints(offering: MemberContact.clusterCAProtocols) }
         guard let first = preferred.first else {
             throw .refused("the remote \(entry.name) has no address; add it again with `credence remote add`")
         }
@@ -31,12 +32,12 @@ extension Remote {
         do throws(HTTPClientError) {
             return try await request(endpoint)
         } catch {
-            guard case .tls(.peerNotTrusted) = error,
-                let second = serverCertificateEndpoints.first(where: {
-                    Self.target(of: $0) == Self.target(of: endpoint)
-                })
-            else { throw error }
-            return try await request(second)
+            guard case .tls(.peerNotTrusted) = error else { throw error }
+            let target = Self.target(of: endpoint)
+            guard let fallback = serverCertificateEndpoints.first(where: { Self.target(of: $0) == target }) else {
+                throw error
+            }
+            return try await request(fallback)
         }
     }
 

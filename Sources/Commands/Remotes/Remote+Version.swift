@@ -5,7 +5,8 @@ extension Remote {
     /// The member's version, if it is before `0.minor.0`.
     func olderVersion(than minor: Int) async throws(CommandFailure) -> String? {
         guard let version: String = try await server().environment?.serverVersion else { return nil }
-        return (1..<minor).contains { version.hasPrefix("0.\($0).") } ? version : nil
+        let isOlder = (1..<minor).contains { version.hasPrefix("0.\($0).") }
+        return isOlder ? version : nil
     }
 
     /// Throws if the member reports a version before `0.minor.0`. Call it before the first change of a command.
