@@ -10,7 +10,7 @@ extension Remote {
     /// The same remote with a different token, or with none.
     func speaking(as token: String?) -> Remote { Remote(name: name, endpoint: endpoint, others: others, token: token) }
 
-    private func post(_ target: String, form: [(name: String, value: String)]) async throws(CommandFailure)
+    func post(_ target: String, form: [(name: String, value: String)]) async throws(CommandFailure)
         -> ClientResponse
     {
         let fields: HTTPFields = [.userAgent: "credence", .contentType: "application/x-www-form-urlencoded"]

@@ -1,12 +1,13 @@
 import Crypto
-import Intake
 
 /// The file in `--ca`. It follows rotations of the cluster CA, and keeps all other content.
 struct AuthorityFile {
     private let path: String
     /// The cluster's CAs, the current one first.
     private let authorities: [Certificate]
+    /// The current CA, if the file lacks it.
     private let missing: [Certificate]
+    /// The cluster's previous CAs that are still in the file.
     private let retired: [Certificate]
 
     /// Nil if the file needs no change. A file without a CA of this cluster is never changed, because it may be the
@@ -19,10 +20,10 @@ struct AuthorityFile {
         self.path = path
         self.authorities = authorities
         missing = present.contains(current) ? [] : [current]
-        // A later CA stays, because the member that responded may not have seen its rotation yet.
         retired = present.filter { candidate in
-            !authorities.contains(candidate) && candidate.notAfterAt <= current.notAfterAt
-                && Self.cluster(of: candidate).map { $0 == Self.cluster(of: current) } == true
+            // A later CA stays, because the member that responded may not have seen its rotation yet.
+            let isLater = candidate.notAfterAt > current.notAfterAt
+            return !authorities.contains(candidate) && !isLater && Self.isOfSameCluster(candidate, current)
         }
         if missing.isEmpty, retired.isEmpty { return nil }
     }
@@ -44,9 +45,10 @@ struct AuthorityFile {
         defer { lock.release() }
         guard let latest = AuthorityFile(outdated: path, authorities: authorities) else { return }
         let file = try FileLocation(path)
+        // The missing CA goes after the first CA of this cluster that stays.
         var unwritten: String = latest.missing.map(\.pem).joined()
         let bytes: [UInt8] = PEMDocument.replacingBlocks(in: try file.read()) { block in
-            guard let found: Certificate = Self.certificate(in: block) else { return nil }
+            guard let found: Certificate = PEMDocument.certificate(in: block) else { return nil }
             if latest.retired.contains(found) { return "" }
             guard authorities.contains(found), !unwritten.isEmpty else { return nil }
             defer { unwritten = "" }
@@ -55,16 +57,16 @@ struct AuthorityFile {
         try StagedFile.commit([try StagedFile(bytes, for: file, like: file)])
     }
 
-    private static func certificate(in block: [UInt8]) -> Certificate? {
-        guard let found: [Certificate] = try? CertificateFile(block).certificates, found.count == 1 else { return nil }
-        return found[0]
+    private static func isOfSameCluster(_ first: Certificate, _ second: Certificate) -> Bool {
+        guard let id = clusterID(of: first) else { return false }
+        return id == clusterID(of: second)
     }
 
     /// Every CA of a cluster is named "Credence cluster ID CA", with a suffix after the first rotation.
-    private static func cluster(of certificate: Certificate) -> Substring? {
+    private static func clusterID(of certificate: Certificate) -> Substring? {
         let words: [Substring] = (certificate.subjectCommonName ?? "").split(separator: " ")
-        guard certificate.isAuthority, words.count >= 4, words[0] == "Credence", words[1] == "cluster", words[3] == "CA"
-        else { return nil }
+        guard certificate.isAuthority, words.count >= 4 else { return nil }
+        guard words.starts(with: ["Credence", "cluster"]), words[3] == "CA" else { return nil }
         return words[2]
     }
 }

@@ -5,7 +5,6 @@ import EventLoop
 import HTTP
 import HTTPTypes
 import JOSE
-import Notation
 import TrustStore
 
 /// `credence trust renew`.
@@ -39,6 +38,7 @@ struct CertificateRenewCommand: Verb {
         }
         let files = try RenewableFiles(
             certificatePath: certificatePath, keyPath: connection.clientKey ?? certificatePath)
+        // Most runs find that nothing is due, and need no lock.
         var schedule: RenewalSchedule?
         if !force, !PrivateFile.exists(files.nextKeyPath) {
             schedule = try await RenewalSchedule(of: files, connection)
@@ -60,6 +60,7 @@ struct CertificateRenewCommand: Verb {
         var nextKey: PrivateKey? = try files.nextKey()
         var isRenewed: Bool = false
         if let key = nextKey, Self.belongs(key, to: current) {
+            // An earlier run replaced the certificate, and may have stopped before the key or the hook.
             try files.install(current, key)
             nextKey = nil
             isRenewed = true
@@ -81,7 +82,9 @@ struct CertificateRenewCommand: Verb {
             isRenewed = isRenewed || result.isRenewed
         }
         if force {
+            // The application is told about a renewal above before the forced one starts.
             if isRenewed { try? hook.run() }
+            // The next request must present the new certificate.
             if result.isRenewed { schedule = try await RenewalSchedule(of: files, connection) }
             result = try await exchange(files, for: nil, at: schedule.remote, isForced: true)
         }
@@ -100,9 +103,13 @@ struct CertificateRenewCommand: Verb {
     {
         try files.checkReplaceable()
         let key: PrivateKey
-        if let nextKey { key = nextKey } else { key = try files.createNextKey() }
+        if let nextKey {
+            key = nextKey
+        } else {
+            key = try files.createNextKey()
+        }
         let response = try await remote.send(try Self.request(for: key, isForced: isForced))
-        if !isForced, response.status == .conflict, let wait = response.fields[.retryAfter].flatMap({ Int32($0) }) {
+        if !isForced, let wait = Self.secondsUntilDue(in: response) {
             return outcome(try files.certificate(), dueAt: WallClock.nowSeconds() + Int64(wait), isRenewed: false)
         }
         if let rejection: CommandFailure = RenewalSchedule.rejection(in: response) { throw rejection }
@@ -131,19 +138,19 @@ struct CertificateRenewCommand: Verb {
             dueAt: dueAt)
     }
 
+    /// Nil unless the member rejected the renewal as too early.
+    private static func secondsUntilDue(in response: ClientResponse) -> Int32? {
+        guard response.status == .conflict, let retryAfter = response.fields[.retryAfter] else { return nil }
+        return Int32(retryAfter)
+    }
+
     private static func belongs(_ key: PrivateKey, to certificate: Certificate) -> Bool {
         (try? certificate.publicKey) == key.publicKey
     }
 
     private static func request(for key: PrivateKey, isForced: Bool) throws(CommandFailure) -> ClientRequest {
-        let der: [UInt8]
-        do throws(CryptoError) {
-            der = try CertificateRequest.make(commonName: "renewal", uriNames: [], key: key)
-        } catch {
-            throw .refused("cannot create a certificate request: \(error)")
-        }
         var body = Body<CertificateRenewalRequestFields>()
-        body.request.certificateRequest = PEM.encode(label: "CERTIFICATE REQUEST", der)
+        body.request.certificateRequest = try ClientKey.signingRequest(for: key, commonName: "renewal")
         if isForced { body.force = true }
         return ClientRequest(
             method: .post, target: "/1.0/certificates/renew",

@@ -22,29 +22,31 @@ enum FileAccess {
             throw .system("read", model.path)
         }
         // The owner comes first. Otherwise the mode and the ACL would briefly apply to the wrong group.
-        guard
-            (actual.st_uid, actual.st_gid) == (wanted.st_uid, wanted.st_gid)
-                || fchown(file, wanted.st_uid, wanted.st_gid) == 0
-        else {
+        let hasSameOwner = actual.st_uid == wanted.st_uid && actual.st_gid == wanted.st_gid
+        guard hasSameOwner || fchown(file, wanted.st_uid, wanted.st_gid) == 0 else {
             throw .system(
                 "keep the owner and group of", model.path,
                 advice: "run the command as root, or make the file yours with chown")
         }
-        // The file may have inherited the directory's default ACL.
-        if value(of: aclName, in: file) != nil, unsafe fremovexattr(file, aclName) != 0 {
-            throw .system("keep the ACL of", model.path)
-        }
-        guard let names = attributeNames(of: original) else { throw .system("read the attributes of", model.path) }
-        // An ACL can take away the write permission that setting other attributes needs, so it comes last.
-        for name in names.filter({ $0 != aclName }) + names.filter({ $0 == aclName }) where !contentNames.contains(name)
-        {
-            guard let bytes = value(of: name, in: original), set(name, to: bytes, in: file) else {
-                throw .system(name == aclName ? "keep the ACL of" : "keep the attribute \(name) of", model.path)
-            }
-        }
+        try copyAttributes(from: original, at: model.path, to: file)
         // Some file systems have one mode for all files, and reject every change.
         guard fchmod(file, wanted.st_mode & 0o7777) == 0 || actual.st_mode == wanted.st_mode else {
             throw .system("keep the mode of", model.path)
+        }
+    }
+
+    private static func copyAttributes(from original: Int32, at path: String, to file: Int32) throws(CommandFailure) {
+        // The file may have inherited the directory's default ACL.
+        if value(of: aclName, in: file) != nil, unsafe fremovexattr(file, aclName) != 0 {
+            throw .system("keep the ACL of", path)
+        }
+        guard let names = attributeNames(of: original) else { throw .system("read the attributes of", path) }
+        // An ACL can take away the write permission that setting other attributes needs, so it comes last.
+        let ordered = names.filter { $0 != aclName } + names.filter { $0 == aclName }
+        for name in ordered where !contentNames.contains(name) {
+            guard let bytes = value(of: name, in: original), set(name, to: bytes, in: file) else {
+                throw .system(name == aclName ? "keep the ACL of" : "keep the attribute \(name) of", path)
+            }
         }
     }
 

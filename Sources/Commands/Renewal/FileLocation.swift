@@ -10,6 +10,19 @@ struct FileLocation: Equatable {
     /// The kernel has the same limit.
     static let linksMax: Int = 40
 
+    private struct Link {
+        let target: String
+        let owner: uid_t
+    }
+
+    /// A path, split after its last slash.
+    private struct PathParts {
+        /// It is empty or ends with a slash.
+        let directory: String
+        let name: String
+    }
+
+    /// An open directory, and its metadata at the time when it was opened.
     private final class Directory {
         let descriptor: Int32
         let status: stat
@@ -47,27 +60,30 @@ struct FileLocation: Equatable {
 
     /// A link that belongs to another user must lead to a file of that user. Otherwise the user could make this process
     /// overwrite any file.
-    init(_ given: String) throws(CommandFailure) {
-        var location = FileLocation(path: given, parent: try Directory(containing: given))
+    init(_ path: String) throws(CommandFailure) {
+        var location = FileLocation(path: path, parent: try Directory(containing: path))
         var linkOwners: [uid_t] = []
         while let status = location.status, status.st_mode & S_IFMT == S_IFLNK {
             guard linkOwners.count < Self.linksMax else {
-                throw .refused("\(given) leads through more than \(Self.linksMax) symbolic links")
+                throw .refused("\(path) leads through more than \(Self.linksMax) symbolic links")
             }
-            let link: (target: String, owner: uid_t) = try location.link()
+            let link = try location.link()
             linkOwners.append(link.owner)
-            let path: String =
-                link.target.utf8.first == Self.slash ? link.target : Self.split(location.path).directory + link.target
-            location = FileLocation(path: path, parent: try Directory(containing: path))
+            let isAbsolute = link.target.utf8.first == Self.slash
+            let target = isAbsolute ? link.target : Self.split(location.path).directory + link.target
+            location = FileLocation(path: target, parent: try Directory(containing: target))
         }
         let status: stat? = location.status
-        guard !location.name.isEmpty, status.map({ $0.st_mode & S_IFMT == S_IFREG }) ?? true else {
-            throw .refused("\(given) is not a regular file, so a renewal cannot replace it")
+        let isRegularOrMissing = status.map { $0.st_mode & S_IFMT == S_IFREG } ?? true
+        guard !location.name.isEmpty, isRegularOrMissing else {
+            throw .refused("\(path) is not a regular file, so a renewal cannot replace it")
         }
+        let root: uid_t = 0
         let owner: uid_t = (status ?? location.directoryStatus).st_uid
-        guard linkOwners.allSatisfy({ [0, geteuid(), owner].contains($0) }) else {
+        let trustedUsers = [root, geteuid(), owner]
+        guard linkOwners.allSatisfy(trustedUsers.contains) else {
             throw .refused(
-                "\(given) is another user's symbolic link to a file that is not theirs; if you trust the link, pass the path of its target"
+                "\(path) is another user's symbolic link to a file that is not theirs; if you trust the link, pass the path of its target"
             )
         }
         self = location
@@ -109,7 +125,7 @@ struct FileLocation: Equatable {
     func remove() { unsafe unlinkat(directory, name, 0) }
 
     /// Reads both values from one descriptor, so that they describe the same link.
-    private func link() throws(CommandFailure) -> (target: String, owner: uid_t) {
+    private func link() throws(CommandFailure) -> Link {
         let descriptor: Int32 = open(clinux_open_path_only)
         guard descriptor >= 0 else { throw .system("follow", path) }
         defer { close(descriptor) }
@@ -117,16 +133,18 @@ struct FileLocation: Equatable {
         var target = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count: Int = unsafe readlinkat(descriptor, "", &target, Int(PATH_MAX))
         guard count > 0, unsafe fstat(descriptor, &status) == 0 else { throw .system("follow", path) }
-        return (String(decoding: target.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self), status.st_uid)
+        let bytes = target.prefix(count).map(UInt8.init(bitPattern:))
+        return Link(target: String(decoding: bytes, as: UTF8.self), owner: status.st_uid)
     }
 
     private static let slash = UInt8(ascii: "/")
 
-    /// The directory is empty or ends with a slash.
-    private static func split(_ path: String) -> (directory: String, name: String) {
+    private static func split(_ path: String) -> PathParts {
         let bytes: [UInt8] = Array(path.utf8)
         let start: Int = bytes.lastIndex(of: slash).map { $0 + 1 } ?? 0
-        return (String(decoding: bytes[..<start], as: UTF8.self), String(decoding: bytes[start...], as: UTF8.self))
+        return PathParts(
+            directory: String(decoding: bytes[..<start], as: UTF8.self),
+            name: String(decoding: bytes[start...], as: UTF8.self))
     }
 }
 
@@ -134,6 +152,8 @@ extension CommandFailure {
     /// Describes the system call that has just failed.
     static func system(_ action: String, _ path: String, advice: String? = nil) -> CommandFailure {
         let reason: String = unsafe String(cString: strerror(errno))
-        return .refused("cannot \(action) \(path): \(reason)\(advice.map { "; " + $0 } ?? "")")
+        var message = "cannot \(action) \(path): \(reason)"
+        if let advice { message += "; " + advice }
+        return .refused(message)
     }
 }

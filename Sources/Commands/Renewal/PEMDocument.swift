@@ -1,3 +1,6 @@
+import Crypto
+import Intake
+
 /// Replaces blocks in a PEM file, and keeps every other byte.
 enum PEMDocument {
     private static let begin: [UInt8] = Array("-----BEGIN ".utf8)
@@ -12,26 +15,35 @@ enum PEMDocument {
         var result: [UInt8] = []
         var rest: ArraySlice<UInt8> = bytes[...]
         while let opening = rest.firstRange(of: begin), let closing = rest[opening.upperBound...].firstRange(of: end),
-            let last = rest[closing.upperBound...].firstRange(of: hyphens)
+            let finalHyphens = rest[closing.upperBound...].firstRange(of: hyphens)
         {
-            let block: [UInt8] = Array(rest[opening.lowerBound..<last.upperBound])
+            let block: [UInt8] = Array(rest[opening.lowerBound..<finalHyphens.upperBound])
             result += rest[..<opening.lowerBound]
             if let text = replacement(block) {
                 result += Array(text.utf8).split(separator: UInt8(ascii: "\n")).joined(separator: separator(in: block))
             } else {
                 result += block
             }
-            rest = rest[last.upperBound...]
+            rest = rest[finalHyphens.upperBound...]
         }
         return result + rest
+    }
+
+    /// Nil unless the block has exactly one certificate.
+    static func certificate(in block: [UInt8]) -> Certificate? {
+        guard let found = try? CertificateFile(block).certificates, found.count == 1 else { return nil }
+        return found[0]
     }
 
     /// The line break and the indentation that follow the BEGIN line.
     private static func separator(in block: [UInt8]) -> [UInt8] {
         let label: ArraySlice<UInt8> = block.dropFirst(begin.count)
-        let content: ArraySlice<UInt8> = label[(label.firstRange(of: hyphens)?.upperBound ?? label.endIndex)...]
+        let labelEnd = label.firstRange(of: hyphens)?.upperBound ?? label.endIndex
+        let content = label[labelEnd...]
         guard let lineBreak = lineBreaks.first(where: { content.starts(with: $0) }) else { return [UInt8(ascii: "\n")] }
-        return lineBreak
-            + content.dropFirst(lineBreak.count).prefix { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+        let indentation = content.dropFirst(lineBreak.count).prefix {
+            $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t")
+        }
+        return lineBreak + indentation
     }
 }

@@ -22,7 +22,11 @@ struct RenewableFiles {
         keyFile = try Self.pemFile(keyPath)
         // Version 0.3.0 kept KEY.next beside a symbolic link, and not beside its target.
         let besideLink: String = keyPath + ".next"
-        nextKeyFile = PrivateFile.exists(besideLink) ? try FileLocation(besideLink) : keyFile.appending(".next")
+        if PrivateFile.exists(besideLink) {
+            nextKeyFile = try FileLocation(besideLink)
+        } else {
+            nextKeyFile = keyFile.appending(".next")
+        }
     }
 
     func certificate() throws(CommandFailure) -> Certificate {
@@ -48,10 +52,7 @@ struct RenewableFiles {
 
     /// The key is on disk when this returns.
     func createNextKey() throws(CommandFailure) -> PrivateKey {
-        let key: PrivateKey
-        do throws(CryptoError) { key = try PrivateKey.generate(.p256) } catch {
-            throw .refused("cannot generate a key: \(error)")
-        }
+        let key = try ClientKey.generate()
         try StagedFile.commit([try StagedFile(Array(FileArgument.pem(key).utf8), for: nextKeyFile, like: keyFile)])
         return key
     }
@@ -70,14 +71,15 @@ struct RenewableFiles {
         // After a crash between the two files, the key file still has the previous key, and maybe its certificate.
         let isInterrupted: Bool = currentKey != current.subjectPublicKeyInfo
         var staged: [StagedFile] = []
-        for file in certificateFile == keyFile ? [keyFile] : [certificateFile, keyFile] {
+        let files = certificateFile == keyFile ? [keyFile] : [certificateFile, keyFile]
+        for file in files {
             let old: [UInt8] = try file.read()
             var hasCertificate: Bool = false
             let new: [UInt8] = PEMDocument.replacingBlocks(in: old) { block in
                 if let found = try? KeyFile.key(block) { return found.publicKey.spki == currentKey ? key : nil }
-                guard let found = try? CertificateFile(block).certificates, found.count == 1,
-                    found[0] == current || (isInterrupted && found[0].subjectPublicKeyInfo == currentKey)
-                else { return nil }
+                guard let found = PEMDocument.certificate(in: block) else { return nil }
+                let isPrevious = isInterrupted && found.subjectPublicKeyInfo == currentKey
+                guard found == current || isPrevious else { return nil }
                 hasCertificate = true
                 return certificate
             }

@@ -19,9 +19,11 @@ struct RenewalHook: ParsableArguments {
         var status: Int32 = 0
         var waited: pid_t
         repeat { waited = unsafe waitpid(process, &status, 0) } while waited < 0 && errno == EINTR
-        guard waited != process || status != 0 else { return }
+        if waited == process, status == 0 { return }
+        // The macros WTERMSIG and WEXITSTATUS are not available in Swift.
         let signal = status & 0x7F
-        let outcome = signal == 0 ? "exit code \((status >> 8) & 0xFF)" : "signal \(signal)"
+        let exitCode = (status >> 8) & 0xFF
+        let outcome = signal == 0 ? "exit code \(exitCode)" : "signal \(signal)"
         throw .refused(
             "the credential was renewed, but the --then command failed (\(outcome)); the next run repeats it")
     }
@@ -33,20 +35,29 @@ struct RenewalHook: ParsableArguments {
         var attributes = posix_spawnattr_t()
         guard unsafe posix_spawnattr_init(&attributes) == 0 else { return nil }
         defer { unsafe posix_spawnattr_destroy(&attributes) }
-        // A child inherits blocked and ignored signals, and this process has both.
-        var none = sigset_t()
-        var pipe = sigset_t()
-        unsafe sigemptyset(&none)
-        unsafe sigemptyset(&pipe)
-        unsafe sigaddset(&pipe, SIGPIPE)
-        guard unsafe posix_spawnattr_setsigmask(&attributes, &none) == 0,
-            unsafe posix_spawnattr_setsigdefault(&attributes, &pipe) == 0,
-            unsafe posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF)) == 0,
-            unsafe posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO) == 0
-        else { return nil }
+        guard resetSignals(in: &attributes) else { return nil }
+        guard unsafe posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO) == 0 else { return nil }
         var arguments: [UnsafeMutablePointer<CChar>?] = unsafe [strdup("sh"), strdup("-c"), strdup(command), nil]
         defer { for position in unsafe arguments.indices { unsafe free(arguments[position]) } }
         var process = pid_t()
-        return unsafe posix_spawn(&process, "/bin/sh", &actions, &attributes, &arguments, environ) == 0 ? process : nil
+        guard unsafe posix_spawn(&process, "/bin/sh", &actions, &attributes, &arguments, environ) == 0 else {
+            return nil
+        }
+        return process
+    }
+
+    /// A child inherits blocked and ignored signals, and this process has both. Returns false on failure.
+    private static func resetSignals(in attributes: inout posix_spawnattr_t) -> Bool {
+        var blocked = sigset_t()
+        unsafe sigemptyset(&blocked)
+        guard unsafe posix_spawnattr_setsigmask(&attributes, &blocked) == 0 else { return false }
+
+        var restored = sigset_t()
+        unsafe sigemptyset(&restored)
+        unsafe sigaddset(&restored, SIGPIPE)
+        guard unsafe posix_spawnattr_setsigdefault(&attributes, &restored) == 0 else { return false }
+
+        let flags = Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF)
+        return unsafe posix_spawnattr_setflags(&attributes, flags) == 0
     }
 }

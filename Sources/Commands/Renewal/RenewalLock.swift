@@ -26,19 +26,25 @@ struct RenewalLock {
 
     func release() { close(descriptor) }
 
-    /// The lock file belongs to the owner of `file`, even if root creates it.
+    /// Returns a negative number and sets `errno` on failure. The lock file belongs to the owner of `file`, even if root
+    /// creates it.
     private static func open(_ lock: FileLocation, for file: FileLocation) -> Int32 {
         let existing: Int32 = lock.open(O_RDWR)
         if existing >= 0 { return existing }
         // The file got a new owner, or an earlier version left a lock file that belongs to root.
-        if errno == EACCES, lock.status?.st_uid != geteuid(), (file.status ?? file.directoryStatus).st_uid == geteuid()
-        {
+        if errno == EACCES, isForeign(lock, besideOwn: file) {
             lock.remove()
         }
         let created: Int32 = lock.open(O_RDWR | O_CREAT | O_EXCL)
-        guard created >= 0 else { return errno == EEXIST ? lock.open(O_RDWR) : created }
+        if created < 0, errno == EEXIST { return lock.open(O_RDWR) }
+        guard created >= 0 else { return created }
         let owner: stat = file.status ?? file.directoryStatus
         _ = fchown(created, owner.st_uid, owner.st_gid)
         return created
+    }
+
+    /// Whether the current user owns the file, but not its lock file.
+    private static func isForeign(_ lock: FileLocation, besideOwn file: FileLocation) -> Bool {
+        lock.status?.st_uid != geteuid() && (file.status ?? file.directoryStatus).st_uid == geteuid()
     }
 }

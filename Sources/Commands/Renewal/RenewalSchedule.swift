@@ -39,13 +39,10 @@ struct RenewalSchedule {
         do throws(CommandFailure) {
             response = try await Self.ask(remote)
         } catch {
-            guard error.isServerUntrusted || isDue else {
-                try useLocalClock(because: error.message, at: now)
-                return
-            }
-            guard now < certificate.notBeforeAt else { throw error }
-            throw CommandFailure(status: error.status, message: "\(error.message); also, \(slowClock(at: now))")
+            try handleUnreachableCluster(error, at: now)
+            return
         }
+        // A cluster that was restored from an earlier backup may recognize only the recovery certificate.
         if response.status == .forbidden, let recovering: Remote = RecoveryCertificate(files).remote(connection),
             let second: ClientResponse = try? await Self.ask(recovering), second.status == .ok
         {
@@ -54,18 +51,30 @@ struct RenewalSchedule {
         }
         if let rejection: CommandFailure = Self.rejection(in: response) { throw rejection }
         guard response.status == .ok else {
-            // Members before 0.4.0 cannot report a schedule. They reject a renewal that comes too early.
-            if response.status == .notFound || response.status == .methodNotAllowed {
-                isDue = isDue || now < certificate.notBeforeAt
-                return
-            }
-            if response.status == .misdirectedRequest { _ = try remote.metadata(of: response) }
-            if !isDue {
-                try useLocalClock(because: "\(remote.name) responded with status \(response.status.code)", at: now)
-            }
+            try handleErrorResponse(response, at: now)
             return
         }
         try adopt(try remote.metadata(of: response).decoded(as: RenewalScheduleFields.self))
+    }
+
+    /// Throws if the certificate is due or the server is not trusted. Otherwise the local clock decides.
+    private func handleUnreachableCluster(_ failure: CommandFailure, at now: Int64) throws(CommandFailure) {
+        guard failure.isServerUntrusted || isDue else { return try useLocalClock(because: failure.message, at: now) }
+        guard now < certificate.notBeforeAt else { throw failure }
+        throw CommandFailure(status: failure.status, message: "\(failure.message); also, \(slowClock(at: now))")
+    }
+
+    private mutating func handleErrorResponse(_ response: ClientResponse, at now: Int64) throws(CommandFailure) {
+        // Members before 0.4.0 cannot report a schedule. They reject a renewal that comes too early.
+        if response.status == .notFound || response.status == .methodNotAllowed {
+            isDue = isDue || now < certificate.notBeforeAt
+            return
+        }
+        // `metadata` throws the member's own explanation.
+        if response.status == .misdirectedRequest { _ = try remote.metadata(of: response) }
+        if !isDue {
+            try useLocalClock(because: "\(remote.name) responded with status \(response.status.code)", at: now)
+        }
     }
 
     /// The usual advice for a 403 is to pass a token, which does not help here.

@@ -33,7 +33,7 @@ final class StagedFile {
     static func commit(_ files: [StagedFile]) throws(CommandFailure) {
         for file in files {
             let directory: Int32 = file.location.directory
-            let hadOtherLinks: Bool = file.location.status?.st_nlink ?? 1 > 1
+            let hadOtherLinks: Bool = (file.location.status?.st_nlink ?? 1) > 1
             guard unsafe renameat(directory, file.temporary.name, directory, file.location.name) == 0 else {
                 throw .system("replace", file.location.path)
             }

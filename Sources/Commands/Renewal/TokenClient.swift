@@ -12,10 +12,12 @@ extension TokenClient {
         let json = try? JSON(parsing: text)
         let words = text.split(whereSeparator: \.isWhitespace)
         func value(_ name: String) -> String? {
-            json?[name]?.stringValue
-                ?? words.first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+            if let value = json?[name]?.stringValue { return value }
+            guard let assignment = words.first(where: { $0.hasPrefix(name + "=") }) else { return nil }
+            return String(assignment.dropFirst(name.count + 1))
         }
-        guard let secret = value("client_secret") ?? (words.count == 1 ? String(words[0]) : nil), !secret.isEmpty else {
+        let bareSecret = words.count == 1 ? String(words[0]) : nil
+        guard let secret = value("client_secret") ?? bareSecret, !secret.isEmpty else {
             throw .usage("--secret-file must contain the output of `credence client create`, or only the client secret")
         }
         guard let id = givenID ?? value("client_id") else {

@@ -13,12 +13,10 @@ struct TokenDocument {
 
     /// Nil if it is unclear where the token belongs. Without a token, the file may only have a placeholder of one line.
     init?(_ bytes: [UInt8]) {
-        let tokens: [ArraySlice<UInt8>] = bytes.split { !Self.isOfToken($0) }.filter {
-            Self.claims(of: Array($0)) != nil
-        }
-        guard tokens.count == 1 || (tokens.isEmpty && bytes.split(separator: UInt8(ascii: "\n")).count <= 1) else {
-            return nil
-        }
+        let words = bytes.split { !Self.isOfToken($0) }
+        let tokens = words.filter { Self.claims(of: Array($0)) != nil }
+        let isPlaceholder = tokens.isEmpty && bytes.split(separator: UInt8(ascii: "\n")).count <= 1
+        guard tokens.count == 1 || isPlaceholder else { return nil }
         self.bytes = bytes
         range = tokens.first?.indices ?? bytes.indices
     }

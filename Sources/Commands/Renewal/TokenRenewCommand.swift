@@ -49,14 +49,17 @@ struct TokenRenewCommand: Verb {
         let client = try client()
         let file: FileLocation = try tokenFile()
         let pending: FileLocation = file.appending(".pending")
-        let rejected: String? = current(of: client, in: file) == nil ? nil : try await rejectedToken(in: file)
+        var rejected: String?
+        if current(of: client, in: file) != nil { rejected = try await rejectedToken(in: file) }
         if rejected == nil, let outcome = current(of: client, in: file), pending.status == nil {
             return outcome.show(as: connection.format)
         }
         let lock = try RenewalLock(for: out)
         defer { lock.release() }
+        // Another run may have replaced the token before this one took the lock.
+        let hasRejectedToken = rejected != nil && rejected == (try? document(in: file).token)
         var outcome: RenewalOutcome
-        if rejected == nil || rejected != (try? document(in: file).token), let current = current(of: client, in: file) {
+        if !hasRejectedToken, let current = current(of: client, in: file) {
             outcome = current
         } else {
             outcome = try await replace(file, marking: pending, as: client)
@@ -97,11 +100,17 @@ struct TokenRenewCommand: Verb {
 
     /// Nil if the file needs a new token.
     private func current(of client: TokenClient, in file: FileLocation) -> RenewalOutcome? {
-        guard !force, let claims = try? document(in: file).claims, claims.subject == client.id,
-            Set(scopeNames).isSubset(of: claims.scope ?? []), Set(audience).isSubset(of: claims.audiences ?? []),
-            (claims.object["cnf"] != nil) == certificateBound, let outcome = outcome(claims)
-        else { return nil }
+        guard !force, let claims = try? document(in: file).claims else { return nil }
+        guard matchesOptions(claims, of: client), let outcome = outcome(claims) else { return nil }
         return WallClock.nowSeconds() < outcome.dueAt ? outcome : nil
+    }
+
+    /// Whether a token has everything that this run would request.
+    private func matchesOptions(_ claims: JWTClaims, of client: TokenClient) -> Bool {
+        let hasScopes = Set(scopeNames).isSubset(of: claims.scope ?? [])
+        let hasAudiences = Set(audience).isSubset(of: claims.audiences ?? [])
+        let isBound = claims.object["cnf"] != nil
+        return claims.subject == client.id && hasScopes && hasAudiences && isBound == certificateBound
     }
 
     /// The token in the file, if a member rejects it. A member that cannot decide is no reason to replace it.
@@ -139,14 +148,14 @@ struct TokenRenewCommand: Verb {
         // No token is requested unless it can be saved.
         _ = try stage(String(repeating: "A", count: Self.tokenBytesMax))
         let token = try await requestToken(as: client)
-        guard let outcome = TokenDocument.claims(of: Array(token.utf8)).flatMap(outcome) else {
+        guard let claims = TokenDocument.claims(of: Array(token.utf8)), let outcome = outcome(claims) else {
             throw .refused("the response does not contain a token with a lifetime; nothing was changed")
         }
         try StagedFile.commit(try stage(token))
         return outcome
     }
 
-    private func requestToken(as client: TokenClient) async throws(CommandFailure) -> String {
+    private func tokenRequestForm(of client: TokenClient) throws(CommandFailure) -> [(name: String, value: String)] {
         var form: [(name: String, value: String)] = [("grant_type", "client_credentials"), ("client_id", client.id)]
         if let secret = client.secret { form.append(("client_secret", secret)) }
         if !scopeNames.isEmpty { form.append(("scope", scopeNames.joined(separator: " "))) }
@@ -155,18 +164,22 @@ struct TokenRenewCommand: Verb {
             form.append(("expires_in", String(try Lifetime.seconds(expiresIn, option: "--expires-in"))))
         }
         if certificateBound { form.append(("certificate_bound", "true")) }
-        let remote =
-            client.secret == nil
-            ? try connection.remote() : try connection.anonymous(presentingCertificate: certificateBound).remote
+        return form
+    }
+
+    private func requestToken(as client: TokenClient) async throws(CommandFailure) -> String {
+        let form = try tokenRequestForm(of: client)
+        let remote: Remote
+        if client.secret == nil {
+            remote = try connection.remote()
+        } else {
+            remote = try connection.anonymous(presentingCertificate: certificateBound).remote
+        }
         if case .unix = remote.endpoint {
             throw .usage(
                 "an OAuth client needs a TLS connection; pass --remote, or --address with --ca or --fingerprint")
         }
-        let response = try await remote.send(
-            ClientRequest(
-                method: .post, target: "/oauth2/token",
-                fields: [.userAgent: "credence", .contentType: "application/x-www-form-urlencoded"],
-                body: .bytes(Array(PercentEncoding.form(form).utf8))))
+        let response = try await remote.post("/oauth2/token", form: form)
         if response.status == .ok, let granted = try? Body<OAuthTokenFields>(response: JSON(trusting: response.body)) {
             return granted.accessToken
         }
@@ -175,6 +188,7 @@ struct TokenRenewCommand: Verb {
             "\(remote.name) issued no token: \(Table.printable(reason ?? "HTTP status \(response.status.code)"))")
     }
 
+    /// A token is due when a third of its lifetime is left. Nil if it has no valid lifetime.
     private func outcome(_ claims: JWTClaims) -> RenewalOutcome? {
         guard let start = claims.issuedAt, let end = claims.expiresAt, start >= 0, start < end else { return nil }
         return RenewalOutcome(path: out, isRenewed: false, expiresAt: end, dueAt: end - (end - start) / 3)

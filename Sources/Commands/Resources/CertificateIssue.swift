@@ -1,8 +1,5 @@
 import Crypto
 import EventLoop
-import FoundationEssentials
-import HTTP
-import JOSE
 
 /// Supports issuing a key and a certificate in one step. The key is generated locally and never leaves this machine.
 struct CertificateIssue {
@@ -17,14 +14,8 @@ struct CertificateIssue {
         guard !PrivateFile.exists(certificatePath) else {
             throw .refused("\(certificatePath) already exists; choose a different --out")
         }
-        let pem: String
-        do throws(CryptoError) {
-            key = try PrivateKey.generate(.p256)
-            pem = PEM.encode(label: "PRIVATE KEY", key.pkcs8().withSpan { span in span.indices.map { span[$0] } })
-        } catch {
-            throw .refused("cannot generate a key: \(error)")
-        }
-        try Self.save(pem, to: keyPath)
+        key = try ClientKey.generate()
+        try Self.save(FileArgument.pem(key), to: keyPath)
     }
 
     private static func save(_ pem: String, to path: String) throws(CommandFailure) {
@@ -45,11 +36,6 @@ struct CertificateIssue {
     }
 
     func request(for name: String) throws(CommandFailure) -> String {
-        do throws(CryptoError) {
-            return PEM.encode(
-                label: "CERTIFICATE REQUEST", try CertificateRequest.make(commonName: name, uriNames: [], key: key))
-        } catch {
-            throw .refused("cannot create a certificate request: \(error)")
-        }
+        try ClientKey.signingRequest(for: key, commonName: name)
     }
 }
