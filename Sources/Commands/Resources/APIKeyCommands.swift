@@ -70,7 +70,7 @@ extension TokenCommand {
             var body = Body<APIKeyChangeFields> {
                 $0.name = name
                 $0.role = role
-                $0.disabled = disable || enable ? disable : nil
+                $0.disabled = (disable || enable) ? disable : nil
             }
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
             if !audience.isEmpty { body.audience = audience }
@@ -80,16 +80,7 @@ extension TokenCommand {
                 }
                 body.metadata = object
             }
-            if expiresAt == "never" {
-                body.expiresAt = StoredAPIKey.neverExpiresAt
-            } else if let expiresAt, let seconds = try? Lifetime.seconds(expiresAt, option: ""),
-                seconds <= StateLimits.secondsMax
-            {
-                body.expiresIn = seconds
-            } else if let expiresAt {
-                body.expiresAt = try await Moment.end(
-                    of: expiresAt, option: "--expires-at", .future, now: Moment.now(for: expiresAt, at: connection))
-            }
+            if let expiresAt { try await setExpiry(expiresAt, in: &body) }
             guard !body.object.isEmpty else { throw .usage("nothing to change; see `credence token edit --help`") }
             body.reason = reason
             let remote: Remote = try connection.remote()
@@ -102,6 +93,17 @@ extension TokenCommand {
             Terminal.error(
                 "The key \(Table.printable(key.id)) is \(Table.cell(key[\.status])) on every member. Scopes: \(Table.cell(key[\.scopes])). Expires: \(TokenCommand.expiry(key.expiresAt))."
             )
+        }
+
+        private func setExpiry(_ text: String, in body: inout Body<APIKeyChangeFields>) async throws(CommandFailure) {
+            if text == "never" {
+                body.expiresAt = StoredAPIKey.neverExpiresAt
+            } else if let seconds = try? Lifetime.seconds(text, option: ""), seconds <= StateLimits.secondsMax {
+                body.expiresIn = seconds
+            } else {
+                let now = try await Moment.now(for: text, at: connection)
+                body.expiresAt = try Moment.end(of: text, option: "--expires-at", .future, now: now)
+            }
         }
     }
 

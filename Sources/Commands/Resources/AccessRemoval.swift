@@ -8,6 +8,8 @@ struct AccessRemoval {
     /// Enough requests for as many certificates and clients as a cluster can store.
     static let requestsMax = 256
     private static let shownMax = 20
+    /// The kinds of items for which the command does not suggest `--with-descendants`.
+    private static let sharedKinds: Set<String> = ["authority", "issuer", "imported_key", "member", "role"]
 
     /// Repeats the request until the member reports that it is complete.
     ///
@@ -20,10 +22,10 @@ struct AccessRemoval {
         body.wait = options.wait
         let remote = try options.connection.remote()
         for _ in 0..<Self.requestsMax {
-            let answer = try await remote.postLong("/1.0/access/revoke", body.object).decoded(
+            let response = try await remote.postLong("/1.0/access/revoke", body.object).decoded(
                 as: AccessRevocationResultFields.self)
-            show(answer.revoked, count: answer.revokedCount, prefix: "revoked: ")
-            if answer.complete { return answer }
+            show(response.revoked, count: response.revokedCount, prefix: "revoked: ")
+            if response.complete { return response }
         }
         throw .refused("new credentials appear as fast as they are revoked; run this command again")
     }
@@ -43,20 +45,21 @@ struct AccessRemoval {
             try await check(target, of: holder, after: first)
             return try options.checkEffect(first.effect)
         }
-        let answer = try await run(
+        let response = try await run(
             Body {
                 $0.of = holder
                 $0.onlyDescendants = true
             })
-        try Self.checkSpelling(of: target, among: answer.remaining)
-        try options.checkEffect(answer.effect)
-        _ = showWhatRemains(after: answer, of: holder)
-        for warning in first.warnings ?? [] where !answer.warnings.contains(warning) {
+        try Self.checkSpelling(of: target, among: response.remaining)
+        try options.checkEffect(response.effect)
+        _ = showWhatRemains(after: response, of: holder)
+        for warning in first.warnings ?? [] where !response.warnings.contains(warning) {
             Terminal.error("WARNING: \(Table.printable(warning))")
         }
         try await checkEncoding(of: holder)
     }
 
+    /// Reports what still works after a revocation without descendants.
     private func check(
         _ target: Body<RevocationRequestFields>, of holder: String, after response: Body<RevocationResultFields>
     ) async throws(CommandFailure) {
@@ -71,9 +74,9 @@ struct AccessRemoval {
 
     /// Bytes that are not valid UTF-8 reach the command as U+FFFD. Only a stored credential shows that this was intended.
     func checkEncoding(of holder: String) async throws(CommandFailure) {
-        guard holder.unicodeScalars.contains("\u{FFFD}"),
-            (try? await Access.of(holder, options.connection.remote()))?.count ?? 0 == 0
-        else { return }
+        guard holder.unicodeScalars.contains("\u{FFFD}") else { return }
+        let storedCount = (try? await Access.of(holder, options.connection.remote()))?.count ?? 0
+        guard storedCount == 0 else { return }
         throw .refused(
             "the name is not valid UTF-8, so the intended credentials may still work; set the terminal or script to UTF-8, and revoke again"
         )
@@ -83,20 +86,23 @@ struct AccessRemoval {
     private static func checkSpelling(of target: Body<RevocationRequestFields>, among working: [Access.Item])
         throws(CommandFailure)
     {
-        guard let typed = target.subject,
-            working.contains(where: { $0.subject == typed && $0.subject?.utf8.elementsEqual(typed.utf8) == false })
-        else { return }
+        guard let typed = target.subject else { return }
+        let hasOtherSpelling = working.contains { item in
+            guard let subject = item.subject else { return false }
+            return subject == typed && !subject.utf8.elementsEqual(typed.utf8)
+        }
+        guard hasOtherSpelling else { return }
         throw .refused(
             "tokens whose subject looks the same, but has different Unicode bytes, are still valid; `credence revoke NAME` revokes every stored spelling"
         )
     }
 
     /// - Returns: true if there was nothing to show.
-    func showWhatRemains(after answer: Body<AccessRevocationResultFields>, of holder: String) -> Bool {
-        let descendants = answer.remaining.filter { !$0.own }
-        let lines: [String] = PlanText.remainder(answer.remainder, warnings: answer.warnings)
+    func showWhatRemains(after response: Body<AccessRevocationResultFields>, of holder: String) -> Bool {
+        let descendants = response.remaining.filter { !$0.own }
+        let lines: [String] = PlanText.remainder(response.remainder, warnings: response.warnings)
         for line in lines { Terminal.error(line) }
-        showDescendants(descendants, of: holder, after: answer.remainder)
+        showDescendants(descendants, of: holder, after: response.remainder)
         return descendants.isEmpty && lines.isEmpty
     }
 
@@ -106,8 +112,7 @@ struct AccessRemoval {
             Terminal.error("still valid, and issued by \(Table.printable(holder)) or by a descendant:")
             show(items, count: nil, prefix: "    ")
         }
-        let shared: [String] = ["authority", "issuer", "imported_key", "member", "role"]
-        if items.contains(where: { !shared.contains($0.kind) }) {
+        if items.contains(where: { !Self.sharedKinds.contains($0.kind) }) {
             Terminal.error("pass --with-descendants to revoke the credentials that this owner issued")
         }
     }

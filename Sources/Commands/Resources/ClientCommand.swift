@@ -4,6 +4,7 @@ import HTTP
 import JOSE
 import TrustStore
 
+/// `credence client`.
 struct ClientCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "client",
@@ -24,8 +25,8 @@ struct ClientCommand: Noun {
 
     fileprivate static func warnOfAnyAudience(if hasNoList: Bool, _ connection: ConnectionOptions) async {
         guard hasNoList, Terminal.isErrorTerminal else { return }
-        let setting: JSON? = (try? await connection.remote().get(ConfigCommand.path))?[
-            ClusterSetting.clientAudiences.rawValue]
+        let settings = try? await connection.remote().get(ConfigCommand.path)
+        let setting = settings?[ClusterSetting.clientAudiences.rawValue]
         Terminal.error(
             setting == .string(ClusterSettings.audienceRequired)
                 ? "This client gets tokens only for the cluster itself. Pass --audience to name the services that it calls."
@@ -33,6 +34,7 @@ struct ClientCommand: Noun {
         )
     }
 
+    /// Splits the values of a repeatable option at commas and spaces.
     static func names(_ scopes: [String]) -> [String] {
         scopes.flatMap { $0.split(whereSeparator: { $0 == "," || $0 == " " }).map(String.init) }
     }
@@ -150,7 +152,8 @@ extension ClientCommand {
 
         func perform() async throws(CommandFailure) {
             var body = Body<OAuthClientChangeFields>()
-            (body.name, body.limits) = (name, limits.body)
+            body.name = name
+            body.limits = limits.body
             if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
             guard !body.object.isEmpty else {
                 throw .usage("nothing to change; pass --name, --scope, --audience or --exchange-from")

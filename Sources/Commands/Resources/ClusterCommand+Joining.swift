@@ -48,25 +48,23 @@ extension ClusterCommand {
             if exists { return }
             let token = try Self.joinToken(of: try await operation(connection.remote()))
             let expiresAt = RFC3339.text(token.expiresAt)
-            let shown: JSON = [
-                "name": .string(token.serverName), "token": .string(token.text), "expires_at": .string(expiresAt),
-            ]
-            if let text = connection.format.text(of: shown) { return Terminal.out(text) }
+            if let text = connection.format.text(of: Self.json(of: token)) { return Terminal.out(text) }
             if ephemeral {
                 Terminal.error(
                     "this join token is shown only once, and is valid until it is revoked. Start each verifier with: credence serve --join TOKEN --listen-loopback PORT"
                 )
                 return Terminal.out(token.text)
             }
-            let whom = replicas.map { "up to \($0) members named \(name)-ID" } ?? "\(name) (single use)"
+            let joiners = replicas.map { "up to \($0) members named \(name)-ID" } ?? "\(name) (single use)"
+            let extraOptions = verifier ? " --listen-loopback PORT" : ""
             Terminal.error(
-                "join token for \(whom), valid until \(expiresAt). On the new machine, run: credence init --join TOKEN\(verifier ? " --listen-loopback PORT" : "")"
+                "join token for \(joiners), valid until \(expiresAt). On the new machine, run: credence init --join TOKEN\(extraOptions)"
             )
             Terminal.out(token.text)
             if !verifier, let advice = await Self.advice(connection) { Terminal.error(advice) }
         }
 
-        /// An older member ignores fields that it does not know, and its token would hand a verifier all keys.
+        /// An older member ignores fields that it does not know, and its token would give a verifier all keys.
         private func operation(_ remote: Remote) async throws(CommandFailure) -> Body<OperationFields> {
             let body = Body<JoinTokenRequestFields> {
                 $0.serverName = name
@@ -75,9 +73,10 @@ extension ClusterCommand {
                 $0.ephemeral = ephemeral ? true : nil
             }
             let operation = try await remote.post("/1.0/cluster/members", body.object).decoded(as: OperationFields.self)
-            guard operation.metadata.verifier == body.verifier, operation.metadata.ephemeral == body.ephemeral,
-                ephemeral || operation.metadata.replicas == replicas
-            else {
+            let metadata = operation.metadata
+            let hasRequestedKind = metadata.verifier == body.verifier && metadata.ephemeral == body.ephemeral
+            let hasRequestedCount = ephemeral || metadata.replicas == replicas
+            guard hasRequestedKind, hasRequestedCount else {
                 _ = try? await remote.delete("/1.0/operations/\(PercentEncoding.encode(operation.id))")
                 throw .refused(
                     "this member's version does not support \(ephemeral ? "--ephemeral" : "--verifier or --replicas"); upgrade all members first"
@@ -86,7 +85,8 @@ extension ClusterCommand {
             return operation
         }
 
-        /// Members join without it; clients that check the name of whom they talk to do not.
+        /// A member can join even if the server certificate does not cover its address. Clients that verify the host name
+        /// then cannot connect to it.
         private static func advice(_ connection: ConnectionOptions) async -> String? {
             guard let remote = try? connection.remote(), let server = try? await remote.server(),
                 let status = try? await remote.status()
@@ -97,7 +97,14 @@ extension ClusterCommand {
                 : "the server certificate does not cover \(missing.joined(separator: ", ")); after all members have joined, run: credence cluster update-certificate --reset"
         }
 
-        /// The client builds the token's text, as Incus has it.
+        fileprivate static func json(of token: JoinToken) -> JSON {
+            [
+                "name": .string(token.serverName), "token": .string(token.text),
+                "expires_at": .string(RFC3339.text(token.expiresAt)),
+            ]
+        }
+
+        /// As in Incus, the client assembles the token from the operation's metadata.
         static func joinToken(of operation: Body<OperationFields>) throws(CommandFailure) -> JoinToken {
             let metadata = operation.metadata
             guard let name = metadata.serverName, let expiresAt = metadata.expiresAt
@@ -121,38 +128,33 @@ extension ClusterCommand {
 
         func perform() async throws(CommandFailure) {
             let operations = try await connection.remote().operations().filter { $0.metadata.serverName != nil }
-            if let name {
-                guard let operation = operations.first(where: { $0.metadata.serverName == name }) else {
-                    throw .refused("there is no join token for \(name); see `credence cluster list-tokens`")
-                }
-                guard operation.metadata.ephemeral != true else {
-                    throw .refused("a token for ephemeral verifiers is shown only once; create one with another name")
-                }
-                guard !operation.metadata.secret.isEmpty else {
-                    throw .refused(
-                        "the token is still valid but cannot be shown again, because it was created before the cluster's encryption key was rotated or by an older version"
-                    )
-                }
-                let token = try Add.joinToken(of: operation)
-                let shown: JSON = [
-                    "name": .string(name), "token": .string(token.text),
-                    "expires_at": .string(RFC3339.text(token.expiresAt)),
-                ]
-                return Terminal.out(connection.format.text(of: shown) ?? token.text)
-            }
+            if let name { return try showToken(for: name, among: operations) }
             connection.format.show(
                 operations,
                 columns: [
                     .init("NAME") { $0.metadata[\.serverName] }, .init("ID", \.id).optional(),
                     .init("EXPIRES") { $0.metadata.ephemeral == true ? "never" : $0.metadata[\.expiresAt] },
-                    .init("USES LEFT") {
-                        $0.metadata.ephemeral == true
-                            ? .string("\($0.metadata.replicas ?? 0) at once") : $0.metadata[\.replicas] ?? 1
-                    },
+                    .init("USES LEFT") { Self.usesLeft($0.metadata) },
                     .init("VERIFIER") { $0.metadata[\.verifier] ?? false },
                 ])
         }
 
+        private func showToken(for name: String, among operations: [Body<OperationFields>]) throws(CommandFailure) {
+            guard let operation = operations.first(where: { $0.metadata.serverName == name }) else {
+                throw .refused("there is no join token for \(name); see `credence cluster list-tokens`")
+            }
+            guard operation.metadata.ephemeral != true else {
+                throw .refused("a token for ephemeral verifiers is shown only once; create one with another name")
+            }
+            guard !operation.metadata.secret.isEmpty else { throw .tokenSecretUnavailable }
+            let token = try Add.joinToken(of: operation)
+            Terminal.out(connection.format.text(of: Add.json(of: token)) ?? token.text)
+        }
+
+        private static func usesLeft(_ metadata: Body<OperationMetadataFields>) -> JSON {
+            if metadata.ephemeral == true { return .string("\(metadata.replicas ?? 0) at once") }
+            return metadata[\.replicas] ?? 1
+        }
     }
 
     struct RevokeToken: Verb {
@@ -170,4 +172,11 @@ extension ClusterCommand {
             Terminal.error("revoked the join token for \(name)")
         }
     }
+}
+
+extension CommandFailure {
+    /// A member returned a join token or an enrollment token without its secret.
+    static let tokenSecretUnavailable: CommandFailure = .refused(
+        "the token is still valid but cannot be shown again, because it was created before the cluster's encryption key was rotated or by an older version"
+    )
 }

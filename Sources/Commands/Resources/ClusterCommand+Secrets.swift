@@ -26,11 +26,10 @@ extension ClusterCommand {
 
         func perform() async throws(CommandFailure) {
             let environment = try await connection.remote().server().environment
-            // In an overlap there are two CAs, and who trusts both notices nothing when it ends.
-            let texts =
-                (authority
-                ? [environment?.certificateAuthority, environment?.certificateAuthorityNext]
-                : [environment?.certificate]).compactMap(\.self).filter { !$0.isEmpty }
+            // During a rotation there are two CAs. A client that trusts both keeps working when the overlap ends.
+            let authorities = [environment?.certificateAuthority, environment?.certificateAuthorityNext]
+            let requested = authority ? authorities : [environment?.certificate]
+            let texts = requested.compactMap(\.self).filter { !$0.isEmpty }
             guard !texts.isEmpty else {
                 throw .refused(
                     "the member returns its certificate only to authenticated callers; pass --token, or run this command as root on a member's machine"
@@ -64,13 +63,13 @@ extension ClusterCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            let shown: String
+            let fingerprint: String
             if reset {
                 guard certificate == nil else {
                     throw .usage("pass either --reset or a certificate and its key, not both")
                 }
                 _ = try await remote.delete("/1.0/cluster/certificate")
-                shown = try await remote.server().environment?.certificateFingerprint ?? ""
+                fingerprint = try await remote.server().environment?.certificateFingerprint ?? ""
             } else {
                 guard let certificate, let key else { throw .usage("pass a certificate and its key, or --reset") }
                 let identity = try Self.identity(certificate, key)
@@ -79,13 +78,13 @@ extension ClusterCommand {
                 body.clusterCertificateKey = FileArgument.pem(identity.key)
                 _ = try await remote.call(.put, "/1.0/cluster/certificate", body: body.object)
                 // No second request: --fingerprint or --ca may not match the new certificate.
-                shown = identity.chain[0].fingerprint
+                fingerprint = identity.chain[0].fingerprint
             }
             Terminal.error("all members now present the new certificate, which has this fingerprint:")
-            Terminal.out(connection.format.text(of: ["fingerprint": .string(shown)]) ?? shown)
+            Terminal.out(connection.format.text(of: ["fingerprint": .string(fingerprint)]) ?? fingerprint)
         }
 
-        /// Files that do not fit are refused; nothing is wrong with how the command was written.
+        /// A problem with the files gives exit code 1, because it is not a usage error.
         private static func identity(_ certificate: String, _ key: String) throws(CommandFailure) -> TLSIdentity {
             do throws(CommandFailure) {
                 return try ClientIdentity.read(certificate: certificate, key: key)
@@ -111,21 +110,17 @@ extension ClusterCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            let answer: JSON
+            let response: JSON
             if end {
-                answer = try await remote.delete("/1.0/cluster/authority/former")
+                response = try await remote.delete("/1.0/cluster/authority/former")
             } else {
-                let seconds =
-                    try Int64(overlap) == nil
-                    ? Lifetime.seconds(overlap, option: "--overlap")
-                    : Lifetime.seconds(overlap + "d", option: "--overlap")
-                guard (0...(90 * 86_400)).contains(seconds) else { throw .usage("--overlap must be 0 to 90 days") }
-                answer = try await remote.post(
+                let seconds = try overlapSeconds()
+                response = try await remote.post(
                     "/1.0/cluster/authority",
                     Body<AuthorityRotationRequestFields> { $0.overlapSeconds = seconds }.object)
             }
-            if let text = connection.format.text(of: answer) { return Terminal.out(text) }
-            let authority = try answer.decoded(as: ClusterAuthorityFields.self)
+            if let text = connection.format.text(of: response) { return Terminal.out(text) }
+            let authority = try response.decoded(as: ClusterAuthorityFields.self)
             if let until = authority.former.map({ RFC3339.text($0.overlapEndsAt) }) {
                 Terminal.error(
                     "give clients the output of `credence cluster certificate --authority` before \(until). Software that verifies client certificates needs it now, because renewable ones move to the new CA within minutes. After the overlap, members switch to a server certificate from the new CA, which has this fingerprint:"
@@ -134,6 +129,14 @@ extension ClusterCommand {
                 Terminal.error("members now present a server certificate from the new CA, which has this fingerprint:")
             }
             Terminal.out(authority.current.fingerprint)
+        }
+
+        private func overlapSeconds() throws(CommandFailure) -> Int64 {
+            let hasUnit = Int64(overlap) == nil
+            let seconds = try Lifetime.seconds(hasUnit ? overlap : overlap + "d", option: "--overlap")
+            let ninetyDays: Int64 = 90 * 86_400
+            guard (0...ninetyDays).contains(seconds) else { throw .usage("--overlap must be 0 to 90 days") }
+            return seconds
         }
     }
 
@@ -155,7 +158,7 @@ extension ClusterCommand {
         }
     }
 
-    /// The same under its first name.
+    /// The previous name of `rotate-encryption-key`.
     struct RotateDataKey: Verb {
         static let configuration = CommandConfiguration(
             abstract: "Alias for `cluster rotate-encryption-key`.", shouldDisplay: false)

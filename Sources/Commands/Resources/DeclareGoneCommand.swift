@@ -21,7 +21,8 @@ struct DeclareGoneCommand: Verb {
     @OptionGroup var connection: ConnectionOptions
 
     func perform() async throws(CommandFailure) {
-        guard all == names.isEmpty else { throw .usage("pass either the names of previous members or --all") }
+        let hasNames = !names.isEmpty
+        guard all != hasNames else { throw .usage("pass either the names of previous members or --all") }
         let remote: Remote = try connection.remote()
         try await remote.requireVersion(minor: 5, alternative: "skip this step")
         let request = Body<PreviousMembersRequestFields> {

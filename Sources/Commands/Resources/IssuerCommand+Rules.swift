@@ -4,6 +4,7 @@ import HTTP
 import JOSE
 
 extension IssuerCommand {
+    /// `credence issuer rule`.
     struct RuleCommand: Noun {
         static let configuration = CommandConfiguration(
             commandName: "rule",
@@ -69,6 +70,7 @@ extension IssuerCommand {
                 Terminal.out(connection.format.text(of: rule.json) ?? Table.printable(rule.name))
             }
 
+            /// Groups the values of `--match CLAIM=VALUE` by claim.
             static func claims(_ matches: [String]) throws(CommandFailure) -> JSONObject {
                 var claims = JSONObject()
                 for match in matches {
@@ -76,8 +78,9 @@ extension IssuerCommand {
                         throw .usage("--match \(match): expected CLAIM=VALUE, for example repository=org/app")
                     }
                     let claim = String(match[..<sign])
-                    claims[claim] = .array(
-                        (claims[claim]?.arrayValue ?? []) + [.string(String(match[match.index(after: sign)...]))])
+                    let value = String(match[match.index(after: sign)...])
+                    let earlierValues = claims[claim]?.arrayValue ?? []
+                    claims[claim] = .array(earlierValues + [.string(value)])
                 }
                 return claims
             }

@@ -4,6 +4,7 @@ import HTTP
 import JOSE
 import Notation
 
+/// `credence issuer`.
 struct IssuerCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "issuer",

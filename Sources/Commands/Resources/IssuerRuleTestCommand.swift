@@ -2,6 +2,7 @@ import ArgumentParser
 import Bodies
 import JOSE
 
+/// `credence issuer rule test`.
 struct IssuerRuleTestCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "test", abstract: "Test an issuer's rules, or a new rule, against a sample token.",
@@ -22,13 +23,15 @@ struct IssuerRuleTestCommand: Verb {
     var projects: [String] = []
     @OptionGroup var connection: ConnectionOptions
 
+    private var hasNewRule: Bool { !matches.isEmpty }
+
     func perform() async throws(CommandFailure) {
-        guard !matches.isEmpty || scopes.isEmpty && projects.isEmpty else {
+        guard hasNewRule || (scopes.isEmpty && projects.isEmpty) else {
             throw .usage("--scope and --project describe a new rule, so they require --match")
         }
         var body = Body<IssuerTestRequestFields>()
         body.token = try TokenArgument.read(token)
-        if !matches.isEmpty {
+        if hasNewRule {
             let claims: JSONObject = try IssuerCommand.RuleCommand.Add.claims(matches)
             body.rule = Body {
                 $0.match = claims
@@ -39,14 +42,27 @@ struct IssuerRuleTestCommand: Verb {
         let result: Body<IssuerTestResultFields> = try await connection.remote().post(
             IssuerCommand.target(issuer) + "/test", body.object
         ).decoded(as: IssuerTestResultFields.self)
-        if let text: String = connection.format.text(of: result.json) { Terminal.out(text) } else { show(result) }
+        if let text = connection.format.text(of: result.json) {
+            Terminal.out(text)
+        } else {
+            show(result)
+        }
+        try requireMatch(result)
+    }
+
+    private func requireMatch(_ result: Body<IssuerTestResultFields>) throws(CommandFailure) {
         guard result.issuerMatches else { throw .tokenInvalid("the token's iss is not this issuer's URL") }
         guard result.audienceMatches else {
             throw .tokenInvalid("the token has none of the issuer's audiences")
         }
         guard result.subject != nil else { throw .tokenInvalid("the token has no subject") }
-        guard (matches.isEmpty ? result.rules : result.rules.suffix(1)).contains(where: \.matches) else {
-            throw .tokenInvalid(matches.isEmpty ? "no rule matches the token" : "the new rule does not match the token")
+        if hasNewRule {
+            // The member reports the new rule last.
+            guard result.rules.last?.matches == true else {
+                throw .tokenInvalid("the new rule does not match the token")
+            }
+        } else {
+            guard result.rules.contains(where: \.matches) else { throw .tokenInvalid("no rule matches the token") }
         }
     }
 

@@ -47,11 +47,17 @@ struct IssuerSettings: ParsableArguments {
         body.subjectClaim = subjectClaim
         body.keysURL = keysURL
         if let issuerCA {
-            body.ca = issuerCA.isEmpty ? "" : try FileArgument.certificates(issuerCA).certificates.map(\.pem).joined()
+            body.ca = try Self.certificateBundle(issuerCA)
         }
         if let keys { body.keys = try Self.publicKeys(keys) }
         if let refresh { body.refreshSeconds = try Lifetime.seconds(refresh, option: "--refresh") }
         return body
+    }
+
+    /// An empty path gives an empty bundle.
+    private static func certificateBundle(_ path: String) throws(CommandFailure) -> String {
+        guard !path.isEmpty else { return "" }
+        return try FileArgument.certificates(path).certificates.map(\.pem).joined()
     }
 
     /// The file is parsed locally so that only public keys leave this machine.
@@ -63,7 +69,8 @@ struct IssuerSettings: ParsableArguments {
             let skipped: [JSON] = (file.leftOut + file.forOtherUses).map {
                 ["reason": .string($0), "other_use": .bool(file.forOtherUses.contains($0))]
             }
-            return skipped.isEmpty ? file.json : ["keys": file.json["keys"] ?? .null, "skipped_keys": .array(skipped)]
+            guard !skipped.isEmpty else { return file.json }
+            return ["keys": file.json["keys"] ?? .null, "skipped_keys": .array(skipped)]
         } catch {
             throw .refused("\(path): \(Table.printable("\(error)"))")
         }

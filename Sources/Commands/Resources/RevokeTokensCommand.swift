@@ -32,8 +32,16 @@ extension RevokeCommand {
 
         func perform() async throws(CommandFailure) {
             try options.checkWait()
+            let ids = try readIDs()
+            let now = try await Moment.now(for: expiresAt, at: options.connection)
+            var expiry: Int64?
+            if let expiresAt { expiry = try Moment.end(of: expiresAt, option: "--expires-at", .future, now: now) }
+            try await revoke(ids, expiringAt: expiry, at: try options.connection.remote())
+        }
+
+        private func readIDs() throws(CommandFailure) -> [String] {
             let text = try TextFile.read(file, bytesMax: Self.fileBytesMax)
-            var ids = try TokenIDList.ids(in: text, file: file == "-" ? "standard input" : file, anyFormat: anyFormat)
+            var ids = try TokenIDList.ids(in: text, file: StreamArgument.name(ofInput: file), anyFormat: anyFormat)
             guard !ids.isEmpty else { throw .usage("\(file) contains no token IDs") }
             let foreignCount = ids.count { !TokenIDText.isStandard($0) }
             if foreignCount > 0, !anyFormat {
@@ -44,14 +52,16 @@ extension RevokeCommand {
             // Members store revocations by ID. In any other order, almost every ID would make them rewrite a database
             // page.
             if ids.count > Self.batchCountMax { ids.sort() }
-            let now = try await Moment.now(for: expiresAt, at: options.connection)
-            let expiresAt = try expiresAt.map { (text) throws(CommandFailure) in
-                try Moment.end(of: text, option: "--expires-at", .future, now: now)
-            }
-            let remote = try options.connection.remote()
+            return ids
+        }
+
+        private func revoke(_ ids: [String], expiringAt expiresAt: Int64?, at remote: Remote)
+            async throws(CommandFailure)
+        {
             let progress = Progress("revoking", of: ids.count)
             var done = 0
             var effect: Body<RevocationEffectFields>?
+            // Nil once a response does not say how many of its IDs belong to stored tokens.
             var stored: Int? = 0
             while done < ids.count {
                 let batch = Self.batch(ids[done...])
@@ -62,9 +72,9 @@ extension RevokeCommand {
                 if done + batch.count == ids.count { body.wait = options.wait }
                 let watch = Task { [done] in await Self.watch(remote, progress, from: done, to: done + batch.count) }
                 defer { watch.cancel() }
-                let answer: Body<RevocationResultFields>
+                let response: Body<RevocationResultFields>
                 do throws(CommandFailure) {
-                    answer = try await remote.postLong("/1.0/revocations", body.object).decoded(
+                    response = try await remote.postLong("/1.0/revocations", body.object).decoded(
                         as: RevocationResultFields.self)
                 } catch {
                     guard batch.count < ids.count else { throw error }
@@ -74,9 +84,13 @@ extension RevokeCommand {
                             "\(error.message) (the IDs are sent in batches that may not follow the file's order; run this command again with the whole file)"
                     )
                 }
-                try RevocationCheck.require(answer, count: batch.count)
-                stored = stored.flatMap { sum in answer.stored.map { sum + Int($0) } }
-                effect = answer.effect
+                try RevocationCheck.require(response, count: batch.count)
+                if let sum = stored, let count = response.stored {
+                    stored = sum + Int(count)
+                } else {
+                    stored = nil
+                }
+                effect = response.effect
                 done += batch.count
                 progress.show(done)
             }
@@ -98,9 +112,12 @@ extension RevokeCommand {
 
         private static func revokedCount(_ remote: Remote) async -> Int? {
             let name = #"credence_stored{kind="revoked_tokens"} "#
-            let answer = try? await remote.send(ClientRequest(method: .get, target: "/1.0/metrics"))
-            let lines = answer.map { String(decoding: $0.body, as: UTF8.self).split(separator: "\n") } ?? []
-            return lines.first { $0.hasPrefix(name) }.flatMap { Int($0.dropFirst(name.count)) }
+            guard let response = try? await remote.send(ClientRequest(method: .get, target: "/1.0/metrics")) else {
+                return nil
+            }
+            let lines = String(decoding: response.body, as: UTF8.self).split(separator: "\n")
+            guard let line = lines.first(where: { $0.hasPrefix(name) }) else { return nil }
+            return Int(line.dropFirst(name.count))
         }
 
         private static func batch(_ ids: ArraySlice<String>) -> [String] {

@@ -4,6 +4,7 @@ import HTTP
 import HTTPTypes
 import JOSE
 
+/// `credence role`.
 struct RoleCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "role", abstract: "Manage roles, which delegate a limited part of administration.",
@@ -49,14 +50,13 @@ struct RoleCommand: Noun {
     static func effectText(_ effect: Body<RoleEffectFields>, isDryRun: Bool) -> String? {
         guard let tokens: Int64 = effect.invalidatedTokens, let enrollments: Int64 = effect.invalidatedEnrollmentTokens
         else { return nil }
-        func counted(_ count: Int64, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
-        let counts: String = "\(counted(tokens, "stored token")) and \(counted(enrollments, "enrollment token"))"
-        let renewals: String =
-            effect.stoppedRenewals.map {
-                ", and \(isDryRun ? "stop" : "stopped") the renewal of \(counted($0, "certificate"))"
-            } ?? ""
-        return (isDryRun ? "nothing was changed; this would invalidate " : "invalidated ") + counts + renewals
-            + "; tokens without a name are not counted"
+        var text = isDryRun ? "nothing was changed; this would invalidate " : "invalidated "
+        text += "\(PlanText.counted(tokens, "stored token")) and \(PlanText.counted(enrollments, "enrollment token"))"
+        if let renewals = effect.stoppedRenewals {
+            let verb = isDryRun ? "stop" : "stopped"
+            text += ", and \(verb) the renewal of \(PlanText.counted(renewals, "certificate"))"
+        }
+        return text + "; tokens without a name are not counted"
     }
 
     fileprivate static func show(remaining certificates: [Body<RoleCertificateFields>], _ format: OutputFormat) {
@@ -69,7 +69,8 @@ struct RoleCommand: Noun {
     /// A lifetime in the largest unit that divides it.
     static func lifetimeText(_ seconds: Int64) -> String {
         let units: [(seconds: Int64, suffix: String)] = [(86_400, "d"), (3_600, "h"), (60, "m")]
-        return units.first { seconds % $0.seconds == 0 }.map { "\(seconds / $0.seconds)\($0.suffix)" } ?? "\(seconds)s"
+        guard let unit = units.first(where: { seconds % $0.seconds == 0 }) else { return "\(seconds)s" }
+        return "\(seconds / unit.seconds)\(unit.suffix)"
     }
 }
 

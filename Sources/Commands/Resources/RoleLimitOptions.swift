@@ -36,8 +36,10 @@ struct RoleLimitOptions: ParsableArguments {
         if !scopes.isEmpty { body.scopes = ClientCommand.names(scopes) }
         if !audience.isEmpty { body.audiences = audience.filter { !$0.isEmpty } }
         if !projects.isEmpty { body.projects = ClientCommand.names(projects) }
-        if let expiresInMax {
-            body.expiresInMax = expiresInMax == "0" ? 0 : try Lifetime.seconds(expiresInMax, option: "--expires-in-max")
+        if expiresInMax == "0" {
+            body.expiresInMax = 0
+        } else if let expiresInMax {
+            body.expiresInMax = try Lifetime.seconds(expiresInMax, option: "--expires-in-max")
         }
         return body
     }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Bodies
 import JOSE
 
+/// `credence shutdown`.
 struct ShutdownCommand: Verb {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "shutdown", abstract: "Stop the member that you connect to, as SIGTERM does.",

@@ -2,6 +2,7 @@ import ArgumentParser
 import Bodies
 import JOSE
 
+/// `credence subject`.
 struct SubjectCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "subject", abstract: "Suspend and resume all tokens and API keys of a subject.",
@@ -42,6 +43,7 @@ struct SubjectCommand: Noun {
         }
     }
 
+    /// The arguments and the request that `suspend` and `resume` share.
     struct Request: ParsableArguments {
         @Argument(help: "Subject (sub) of the tokens.") var subject: String
         @Option(help: "Reason to store with the change.") var reason: String?

@@ -27,7 +27,7 @@ extension TrustCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            try checkNameIsNoFile()
+            try checkNameIsNotAFile()
             let exists = try await existing.skips("a certificate or enrollment token for \(name)", connection.format) {
                 () async throws(CommandFailure) in
                 let resources = try ExistingResources(remote: connection.remote())
@@ -46,11 +46,11 @@ extension TrustCommand {
             let metadata = try await connection.remote().post("/1.0/certificates", body.object).decoded(
                 as: OperationFields.self
             ).metadata
-            let text = AddTokens.text(of: metadata, for: name)
-            let answer: JSONObject = [
+            let text = EnrollmentTokens.text(of: metadata, for: name)
+            let result: JSONObject = [
                 "name": .string(name), "token": .string(text), "expires_at": metadata[\.expiresAt] ?? .null,
             ]
-            if let shown = connection.format.text(of: .object(answer)) { return Terminal.out(shown) }
+            if let shown = connection.format.text(of: .object(result)) { return Terminal.out(shown) }
             Terminal.error(
                 metadata[\.expiresAt].map { "expires \(Table.cell($0))" }
                     ?? "the token does not expire; revoke it with `credence trust revoke-token`")
@@ -58,7 +58,7 @@ extension TrustCommand {
         }
 
         /// `authority add` takes a file, so users expect the same here.
-        private func checkNameIsNoFile() throws(CommandFailure) {
+        private func checkNameIsNotAFile() throws(CommandFailure) {
             let advice: String =
                 "to trust a certificate, run `credence trust add-certificate \(ShellWord.quoted(name))`"
             let isCertificate: Bool = PrivateFile.exists(name) && (try? FileArgument.chain(name)) != nil
@@ -83,19 +83,15 @@ extension TrustCommand {
         @OptionGroup var connection: ConnectionOptions
 
         func perform() async throws(CommandFailure) {
-            let tokens = try await AddTokens.running(connection.remote())
+            let tokens = try await EnrollmentTokens.unused(connection.remote())
             if let name {
                 guard
                     let metadata = tokens.last(where: { $0.metadata.request?.name == name })?.metadata
                 else {
                     throw .refused("there is no enrollment token named \"\(name)\"; see `credence trust list-tokens`")
                 }
-                guard !metadata.secret.isEmpty else {
-                    throw .refused(
-                        "the token is still valid but cannot be shown again, because it was created before the cluster's encryption key was rotated or by an older version"
-                    )
-                }
-                let text = AddTokens.text(of: metadata, for: name)
+                guard !metadata.secret.isEmpty else { throw .tokenSecretUnavailable }
+                let text = EnrollmentTokens.text(of: metadata, for: name)
                 let shown: JSON = [
                     "name": .string(name), "token": .string(text), "expires_at": metadata[\.expiresAt] ?? .null,
                 ]
@@ -118,7 +114,7 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            let found = try await AddTokens.running(remote).filter {
+            let found = try await EnrollmentTokens.unused(remote).filter {
                 $0.id == name || $0.metadata.request?.name == name
             }
             guard let id = found.first?.id else {
@@ -134,7 +130,7 @@ extension TrustCommand {
     }
 }
 
-private enum AddTokens {
+private enum EnrollmentTokens {
     /// As in Incus, the client assembles the token from the operation's metadata.
     static func text(of metadata: Body<OperationMetadataFields>, for name: String) -> String {
         var token: JSONObject = [
@@ -147,7 +143,7 @@ private enum AddTokens {
     }
 
     /// Join tokens are listed by `credence cluster list-tokens`.
-    static func running(_ remote: Remote) async throws(CommandFailure) -> [Body<OperationFields>] {
+    static func unused(_ remote: Remote) async throws(CommandFailure) -> [Body<OperationFields>] {
         try await remote.operations().filter { $0.metadata.request != nil }
     }
 }

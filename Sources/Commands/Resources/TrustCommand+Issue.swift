@@ -45,11 +45,11 @@ extension TrustCommand {
             }
             if exists { return }
             guard let csr else { return try await issueWithKey(remote) }
-            let answer = try await issue(FileArgument.request(csr), remote)
+            let issued = try await issue(FileArgument.request(csr), remote)
 
-            if let out { try write(answer, to: out) }
-            if let text = connection.format.text(of: answer.json) { return Terminal.out(text) }
-            if out == nil { Terminal.out(answer.certificate) }
+            if let out { try write(issued, to: out) }
+            if let text = connection.format.text(of: issued.json) { return Terminal.out(text) }
+            if out == nil { Terminal.out(issued.certificate) }
         }
 
         private func issueWithKey(_ remote: Remote) async throws(CommandFailure) {
@@ -58,22 +58,23 @@ extension TrustCommand {
                     "pass --out BASE to generate a key and certificate (BASE.key, BASE.crt), or --csr FILE to use an existing key"
                 )
             }
-            let new = try CertificateIssue(base: out)
-            let answer: Body<IssuedCertificateFields>
+            let files = try CertificateIssue(base: out)
+            let issued: Body<IssuedCertificateFields>
             do throws(CommandFailure) {
-                answer = try await issue(new.request(for: name), remote)
+                issued = try await issue(files.request(for: name), remote)
             } catch {
-                try? PrivateFile.discard(new.keyPath)
+                try? PrivateFile.discard(files.keyPath)
                 throw error
             }
 
-            try write(answer, to: new.certificatePath)
-            if let text = connection.format.text(of: answer.json) { return Terminal.out(text) }
+            try write(issued, to: files.certificatePath)
+            if let text = connection.format.text(of: issued.json) { return Terminal.out(text) }
+            let access = conditions.restricted == true ? "is restricted" : "is a cluster administrator"
             Terminal.error(
-                "wrote \(new.keyPath) and \(new.certificatePath); this client \(conditions.restricted == true ? "is restricted" : "is a cluster administrator"). To test the certificate, run:"
+                "wrote \(files.keyPath) and \(files.certificatePath); this client \(access). To test the certificate, run:"
             )
             Terminal.error(
-                "    curl --cert \(ShellWord.quoted(new.certificatePath)) --key \(ShellWord.quoted(new.keyPath)) --cacert authority.crt https://MEMBER:8443/1.0    (authority.crt: credence cluster certificate --authority)"
+                "    curl --cert \(ShellWord.quoted(files.certificatePath)) --key \(ShellWord.quoted(files.keyPath)) --cacert authority.crt https://MEMBER:8443/1.0    (authority.crt: credence cluster certificate --authority)"
             )
         }
 
@@ -102,10 +103,10 @@ extension TrustCommand {
                 as: IssuedCertificateFields.self)
         }
 
-        private func write(_ answer: Body<IssuedCertificateFields>, to path: String) throws(CommandFailure) {
-            guard FileManager.default.createFile(atPath: path, contents: Data(answer.certificate.utf8)) else {
+        private func write(_ issued: Body<IssuedCertificateFields>, to path: String) throws(CommandFailure) {
+            guard FileManager.default.createFile(atPath: path, contents: Data(issued.certificate.utf8)) else {
                 throw .refused(
-                    "the certificate was issued and is trusted, but \(path) cannot be written; retrieve the certificate with `credence trust show \(answer.fingerprint.prefix(12))`"
+                    "the certificate was issued and is trusted, but \(path) cannot be written; retrieve the certificate with `credence trust show \(issued.fingerprint.prefix(12))`"
                 )
             }
         }

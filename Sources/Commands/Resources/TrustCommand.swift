@@ -7,6 +7,7 @@ import Intake
 import JOSE
 import Notation
 
+/// `credence trust`.
 struct TrustCommand: Noun {
     static let configuration = CommandConfiguration(
         commandName: "trust", abstract: "Manage the trust store of client certificates (mTLS).",
@@ -46,9 +47,10 @@ extension TrustCommand {
         }
 
         private static func expiry(of entry: Body<CertificateFields>) -> JSON? {
-            (try? PEM.decode(entry.certificate).first).flatMap {
-                CertificateEnd.seconds(ofDER: $0.bytes)
-            }.map { .string(RFC3339.text($0)) }
+            guard let block = try? PEM.decode(entry.certificate).first,
+                let seconds = CertificateEnd.seconds(ofDER: block.bytes)
+            else { return nil }
+            return .string(RFC3339.text(seconds))
         }
     }
 
@@ -70,7 +72,8 @@ extension TrustCommand {
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
             var body = Body<NewCertificateFields>()
-            (body.entry.type, body.entry.certificate) = (type, try FileArgument.client(file))
+            body.entry.type = type
+            body.entry.certificate = try FileArgument.client(file)
             body.entry.name = name
             body.entry.description = description
             body.entry.restricted = conditions.restricted
@@ -117,9 +120,7 @@ extension TrustCommand {
 
         func perform() async throws(CommandFailure) {
             let remote = try connection.remote()
-            let text =
-                PrivateFile.exists(certificate)
-                ? try FileArgument.chain(certificate) : try await whole(certificate, remote)
+            let text = try await pem(remote)
             let explanation = try await remote.post(
                 "/1.0/certificates/explain", Body<CertificateExplainRequestFields> { $0.certificate = text }.object
             ).decoded(as: ExplanationFields.self)
@@ -130,8 +131,11 @@ extension TrustCommand {
             }
         }
 
-        private func whole(_ certificate: String, _ remote: Remote) async throws(CommandFailure) -> String {
-            try await remote.get(TrustCommand.target(certificate, remote), as: CertificateFields.self).certificate
+        /// Reads the file that the argument names, or else fetches the trusted certificate.
+        private func pem(_ remote: Remote) async throws(CommandFailure) -> String {
+            if PrivateFile.exists(certificate) { return try FileArgument.chain(certificate) }
+            return try await remote.get(TrustCommand.target(certificate, remote), as: CertificateFields.self)
+                .certificate
         }
     }
 

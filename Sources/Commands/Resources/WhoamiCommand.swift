@@ -2,6 +2,7 @@ import ArgumentParser
 import Bodies
 import JOSE
 
+/// `credence whoami`.
 struct WhoamiCommand: Verb {
     static let configuration = CommandConfiguration(
         commandName: "whoami", abstract: "Show the identity that the cluster sees for you.")

@@ -14,9 +14,10 @@ package struct LossPreview {
     /// Nil if no stored credential ends.
     package var text: String? {
         guard loss.apiKeys > 0 || loss.tokens > 0 || loss.certificates > 0 else { return nil }
-        func counted(_ count: Int64, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
-        return "With this change, \(counted(loss.apiKeys, "API key")), \(counted(loss.tokens, "stored token")) and "
-            + "\(counted(loss.certificates, "certificate")) stop working. "
+        let keys = PlanText.counted(loss.apiKeys, "API key")
+        let tokens = PlanText.counted(loss.tokens, "stored token")
+        let certificates = PlanText.counted(loss.certificates, "certificate")
+        return "With this change, \(keys), \(tokens) and \(certificates) stop working. "
             + (loss.permanent ? "This CANNOT be undone." : "They work again if you reverse the change.")
     }
 

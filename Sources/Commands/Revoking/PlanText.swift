@@ -22,6 +22,11 @@ enum PlanText {
         return ids.map { "To undo this: credence revoke undo \(Table.printable($0))" }
     }
 
+    /// For example: `1 API key` or `2 API keys`.
+    static func counted(_ count: Int64, _ noun: String) -> String {
+        count == 1 ? "1 \(noun)" : "\(count) \(noun)s"
+    }
+
     /// For example: `token "deploy" of ci (ID)`.
     static func description(of match: Body<CredentialMatchFields>) -> String {
         var words: [String] = [match.kind.replacing("add_", with: "enrollment ").replacing("_", with: " ")]

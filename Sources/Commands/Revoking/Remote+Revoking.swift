@@ -1,5 +1,4 @@
 import Bodies
-import JOSE
 
 extension Remote {
     func revoke(_ request: Body<RevokeRequestFields>) async throws(CommandFailure) -> Body<RevokeResultFields> {

@@ -16,7 +16,8 @@ struct RevocationInput {
 
     func request(for argument: String) async throws(CommandFailure) -> Request {
         guard !StreamArgument.isStandardInput(argument) else { return try await fromStandardInput() }
-        guard base.kind ?? "certificate" == "certificate", PrivateFile.exists(argument),
+        let mayBeCertificate = base.kind == nil || base.kind == "certificate"
+        guard mayBeCertificate, PrivateFile.exists(argument),
             let pem = try? FileArgument.client(argument)
         else { return with(text: argument) }
         guard try await remote.plan(with(text: argument)).outcome == .noMatch else {
@@ -24,9 +25,9 @@ struct RevocationInput {
                 "this is both a certificate file and a name in the cluster, so nothing was revoked; for the file, run `credence revoke - < FILE`"
             )
         }
-        let isOld: Bool = try await remote.olderVersion(than: 5) != nil
-        var request: Request = with(
-            text: isOld || pem.utf8.count > JWSCompact.bytesMax ? try FileArgument.fingerprint(argument) : pem)
+        let isOldMember = try await remote.olderVersion(than: 5) != nil
+        var request = with(text: pem)
+        if isOldMember || pem.utf8.count > JWSCompact.bytesMax { request.text = try FileArgument.fingerprint(argument) }
         request.kind = "certificate"
         request.unseen = true
         return request
@@ -39,7 +40,8 @@ struct RevocationInput {
         guard !text.isEmpty else { throw .usage("no token on standard input") }
         let candidates: [String] = LeakedText.candidates(in: text) + LeakedText.certificates(in: text)
         let mayBeName: Bool = text.utf8.count <= Self.nameBytesMax && !text.contains(where: \.isNewline)
-        if candidates == [text] || mayBeName && candidates.isEmpty { return with(text: text) }
+        let isOneValue = candidates == [text] || (mayBeName && candidates.isEmpty)
+        if isOneValue { return with(text: text) }
         guard candidates.count <= RevokeRequestFields.secretsMax,
             JSON.strings(candidates).encoded().count <= Self.secretsBytesMax
         else {
@@ -47,6 +49,7 @@ struct RevocationInput {
                 "the input has \(candidates.count) strings that could be secrets, which is too many for one plan, so nothing was revoked; split it into smaller parts"
             )
         }
+        // A member before 0.5.0 takes only one text per request.
         let lookup = SeparateSecretLookup(remote: remote, base: base)
         if try await remote.olderVersion(than: 5) != nil, let secrets = try await lookup.find(candidates, in: text) {
             if secrets.count == 1 { return with(text: secrets[0]) }
@@ -55,8 +58,9 @@ struct RevocationInput {
         try await remote.requireVersion(minor: 5, alternative: "pass one secret at a time, without other text")
         var request: Request = base
         request.secrets = candidates
-        guard mayBeName, try await remote.plan(request).outcome == .noMatch else { return request }
-        return with(text: text)
+        // If none of the candidates is a secret, the whole text is tried as a name.
+        if mayBeName, try await remote.plan(request).outcome == .noMatch { return with(text: text) }
+        return request
     }
 
     private func with(text: String) -> Request {

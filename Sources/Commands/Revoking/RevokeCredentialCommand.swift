@@ -46,9 +46,15 @@ struct RevokeCredentialCommand: Verb {
     private typealias Request = Body<RevokeRequestFields>
     private typealias Plan = Body<RevokeResultFields>
 
+    /// What all requests of one revocation achieved.
+    private struct Revocation {
+        var lastResponse: Plan
+        var undoIDs: [String]
+    }
+
     func perform() async throws(CommandFailure) {
         guard since == nil || withDescendants else { throw .usage("--since requires --with-descendants") }
-        guard wait ?? "everywhere" == "everywhere" else {
+        guard wait == nil || wait == "everywhere" else {
             throw .usage("this command always waits for every member; omit --wait")
         }
         let remote: Remote = try connection.remote()
@@ -63,32 +69,53 @@ struct RevokeCredentialCommand: Verb {
         }
         request.since = try await Moment.since(since, at: connection)
         request = try await RevocationInput(remote: remote, base: request).request(for: text)
-        var result: Plan = try await send(request, remote)
+        let result: Plan = try await send(request, remote)
         show(
             result.matches.map { "Matched: " + PlanText.description(of: $0) }
                 + PlanText.stops(result.stops, count: result.stopsCount))
         guard !dryRun else { return finish(result, "This was a dry run, so nothing was revoked.") }
+        try conclude(try await complete(request, after: result, remote))
+    }
 
-        var undoIDs: [String] = result.undoIDs ?? []
-        for match in result.outcome == .incomplete ? result.matches : [] {
-            // The text could match something else by now. Secrets of tokens are sent again, because they may not be stored.
-            var next: Request = request
-            if match.kind != "token" || match.matchedBy != "secret" {
-                next.text = match.id
-                next.secrets = nil
-                next.unseen = true
-            }
-            next.kind = match.kind
+    /// One request may revoke only part of a plan. This repeats the request for each match until that match is revoked.
+    private func complete(_ request: Request, after first: Plan, _ remote: Remote) async throws(CommandFailure)
+        -> Revocation
+    {
+        var revocation = Revocation(lastResponse: first, undoIDs: first.undoIDs ?? [])
+        guard first.outcome == .incomplete else { return revocation }
+        for match in first.matches {
+            let next = Self.narrowed(request, to: match)
             for _ in 0..<AccessRemoval.requestsMax {
-                result = try await remote.revoke(next)
-                undoIDs += result.undoIDs ?? []
-                if result.outcome == .revoked { break }
+                let response = try await remote.revoke(next)
+                revocation.lastResponse = response
+                revocation.undoIDs += response.undoIDs ?? []
+                if response.outcome == .revoked { break }
             }
-            if result.outcome != .revoked { break }
+            if revocation.lastResponse.outcome != .revoked { break }
         }
+        return revocation
+    }
+
+    /// The text could match something else by now, so the match is named by its ID. Secrets of tokens are sent again,
+    /// because they may not be stored.
+    private static func narrowed(_ request: Request, to match: Body<CredentialMatchFields>) -> Request {
+        var narrowed = request
+        let isTokenSecret = match.kind == "token" && match.matchedBy == "secret"
+        if !isTokenSecret {
+            narrowed.text = match.id
+            narrowed.secrets = nil
+            narrowed.unseen = true
+        }
+        narrowed.kind = match.kind
+        return narrowed
+    }
+
+    /// Prints the result, also when it throws because some access may still work.
+    private func conclude(_ revocation: Revocation) throws(CommandFailure) {
+        let result = revocation.lastResponse
         var conclusion: String?
         defer { finish(result, conclusion) }
-        for line in PlanText.undoing(undoIDs) where connection.format == .table { Terminal.error(line) }
+        for line in PlanText.undoing(revocation.undoIDs) where connection.format == .table { Terminal.error(line) }
         guard result.outcome == .revoked else {
             throw .refused("some credentials in the plan still work; run this command again")
         }
@@ -104,7 +131,9 @@ struct RevokeCredentialCommand: Verb {
     /// If the text is unknown or ambiguous, prints the choices and throws.
     private func send(_ request: Request, _ remote: Remote) async throws(CommandFailure) -> Plan {
         var plan: Plan
-        do throws(CommandFailure) { plan = try await remote.revoke(request) } catch {
+        do throws(CommandFailure) {
+            plan = try await remote.revoke(request)
+        } catch {
             // Only a dry run returns the choices as data.
             guard error.status == .refused, error.code == nil, let found = try? await remote.plan(request),
                 found.outcome != .planned
@@ -112,11 +141,17 @@ struct RevokeCredentialCommand: Verb {
             plan = found
         }
         guard plan.outcome == .noMatch || plan.outcome == .ambiguous else { return plan }
+        showChoices(in: plan)
+        throw .refused(Table.cell(plan[\.message]))
+    }
+
+    private func showChoices(in plan: Plan) {
         if let text = connection.format.text(of: plan.json) { Terminal.out(text) }
         // A copied command must not lose the options that decide what it revokes.
-        let options: [String] =
-            (dryRun ? ["--dry-run"] : []) + (withDescendants ? ["--with-descendants"] : [])
-            + (since.map { ["--since", $0] } ?? [])
+        var options: [String] = []
+        if dryRun { options.append("--dry-run") }
+        if withDescendants { options.append("--with-descendants") }
+        if let since { options += ["--since", since] }
         for match in plan.matches {
             let choice: Remedy = .revoke(
                 match.id, kind: Match.Kind(rawValue: match.kind),
@@ -124,7 +159,6 @@ struct RevokeCredentialCommand: Verb {
             Terminal.error("\(PlanText.description(of: match))\n    \(Table.printable(choice.command))")
         }
         for name in plan.nearMatches ?? [] { Terminal.error("Did you mean \(Table.printable(name))?") }
-        throw .refused(Table.cell(plan[\.message]))
     }
 
     private func show(_ lines: [String]) {

@@ -36,12 +36,16 @@ struct RotateSecretsCommand: Verb {
         let result: Body<SecretRotationResultFields> = try await remote.postLong(
             "/1.0/cluster/rotate-secrets", request.object
         ).decoded(as: SecretRotationResultFields.self)
-        for line in PlanText.stops(result.stops, count: result.stopsCount)
-            + PlanText.remainder(result.remainder, warnings: result.warnings)
-        { Terminal.error(line) }
+        try report(result)
+    }
+
+    private func report(_ result: Body<SecretRotationResultFields>) throws(CommandFailure) {
+        let stops = PlanText.stops(result.stops, count: result.stopsCount)
+        let remainder = PlanText.remainder(result.remainder, warnings: result.warnings)
+        for line in stops + remainder { Terminal.error(line) }
         if let text = connection.format.text(of: result.json) ?? result.token { Terminal.out(text) }
         guard !dryRun else { return Terminal.error("This was a dry run, so nothing was changed.") }
-        // A remote operator cannot connect again without it.
+        // A remote operator cannot connect again without the new CA, so it is printed even if the command fails.
         let pem: [Substring] = (result.caCertificate ?? "").split(separator: "\n")
         Terminal.error(
             (["Give your clients the new cluster CA:"] + pem.map { Table.printable(String($0)) }).joined(

@@ -28,13 +28,15 @@ struct SeparateSecretLookup {
         }
         let secrets = Array(secretsByID.values)
         guard secrets.count == 1, !unmatched.isEmpty else { return secrets }
-        return try await mayHaveSecret(among: unmatched, besides: secrets[0]) ? nil : secrets
+        if try await mayHaveSecret(among: unmatched, besides: secrets[0]) { return nil }
+        return secrets
     }
 
     private func mayHaveSecret(among unmatched: [String], besides secret: String) async throws(CommandFailure) -> Bool {
         let hasRandomValue: Bool = unmatched.contains { Hex.decode($0)?.count == Self.randomSecretBytes }
         if try await isAdministrator(lookingUp: secret) {
             guard hasRandomValue else { return false }
+            // The value could be the secret of a join or enrollment token, if the cluster has any.
             return try await !remote.operations().isEmpty
         }
         // A role can verify a token that it cannot see, but it cannot check any other secret.
