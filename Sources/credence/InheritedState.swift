@@ -9,7 +9,9 @@ enum InheritedState {
         unsafe sigemptyset(&signals)
         unsafe sigprocmask(SIG_SETMASK, &signals, nil)
         // The owner must be able to use the files and directories that it creates.
-        umask(umask(0o077) & 0o077)
+        let groupAndOthers: mode_t = 0o077
+        let inheritedMask = umask(groupAndOthers)
+        umask(inheritedMask & groupAndOthers)
     }
 
     /// If standard error is closed, the next file that is opened takes its number, and log lines would overwrite that file.

@@ -27,7 +27,8 @@ extension AuditCommand {
             do throws(BackupFault) { backup = try sinceBackup.map(Backup.describe) } catch {
                 throw .refused(error.description)
             }
-            let remote: Remote? = fromDirectory == nil ? try connection.remote() : nil
+            var remote: Remote?
+            if fromDirectory == nil { remote = try connection.remote() }
             let output = Output(writer: try AuditExportFile.Writer(creating: file), backup: backup)
             do throws(CommandFailure) {
                 if let remote { _ = try await Verify.checkRemote(remote, from: output.firstIndex, each: output.write) }
@@ -43,6 +44,7 @@ extension AuditCommand {
         private static func read(_ directory: String, into output: Output) throws(CommandFailure) {
             try Offline.checkOwner(of: directory, "audit export")
             try Offline.run { () throws(StartError) in try AuditFiles.settle(directory: directory) }
+            // The callback cannot throw, so it keeps its first failure and skips the remaining entries.
             var failure: CommandFailure?
             do throws(AuditFault) {
                 _ = try AuditFiles.check(directory) { index, term, kind, bytes, previousChain, chain in
@@ -83,7 +85,8 @@ extension AuditCommand {
         }
 
         func finish() throws(CommandFailure) {
-            guard backup == nil || continuesBackup && check.stretches.count == 1 else {
+            let isUnbroken = check.stretches.count == 1
+            guard backup == nil || (continuesBackup && isUnbroken) else {
                 throw .refused(
                     "this member's audit log does not continue the backup; use another member, or save a new backup")
             }

@@ -3,37 +3,44 @@ import Commands
 
 /// The entries that a member's audit log lacks.
 struct MissingAuditEntries {
-    private var ranges: [(first: Int64, last: Int64)] = []
+    /// The indexes of consecutive missing entries.
+    private struct Gap {
+        let first: Int64
+        let last: Int64
+    }
+
+    /// Oldest first.
+    private var gaps: [Gap] = []
 
     init(_ head: Body<AuditHeadFields>) {
         if let missing = head.missing {
-            ranges = missing.map { ($0.first, $0.last) }
+            gaps = missing.map { Gap(first: $0.first, last: $0.last) }
         } else if head.fromIndex > 1 {
             // Members before 0.6.0 report only where their last gap ends.
-            ranges = [(1, head.fromIndex - 1)]
+            gaps = [Gap(first: 1, last: head.fromIndex - 1)]
         }
     }
 
     init(_ check: AuditCheck) {
         var end: Int64 = 0
         for stretch in check.stretches {
-            if end < stretch.after { ranges.append((end + 1, stretch.after)) }
+            if end < stretch.after { gaps.append(Gap(first: end + 1, last: stretch.after)) }
             end = stretch.end
         }
     }
 
     /// The index of the oldest entry that the member has.
     var firstStored: Int64 {
-        guard let oldest = ranges.first, oldest.first == 1 else { return 1 }
+        guard let oldest = gaps.first, oldest.first == 1 else { return 1 }
         return min(oldest.last, .max - 1) + 1
     }
 
     /// The index of the newest missing entry.
-    var last: Int64? { ranges.last?.last }
+    var last: Int64? { gaps.last?.last }
 
     /// Prints a warning if an entry after this index is missing.
     func warn(after index: Int64 = 0) {
-        let list: [String] = ranges.filter { $0.last > index }.map { "\($0.first) to \($0.last)" }
+        let list: [String] = gaps.filter { $0.last > index }.map { "\($0.first) to \($0.last)" }
         guard !list.isEmpty else { return }
         Terminal.error(
             "WARNING: this member's audit log lacks the entries \(list.joined(separator: ", ")). A snapshot skipped them, or --audit-keep deleted them. Another member or an earlier export may have them."

@@ -60,6 +60,7 @@ final class BackupSpool: Sendable {
     /// Copies a stream, but little more than its header announces, so that wrong input cannot fill the disk.
     func fill(from file: String) throws(CommandFailure) {
         var beginning: [UInt8] = []
+        // The size that the header announces. Nil until a valid header has arrived.
         var announced: UInt64?
         var copied: UInt64 = 0
         var isTooLong: Bool { copied > (announced ?? 0) + UInt64(BackupDownload.beginningBytesMax) }

@@ -4,6 +4,7 @@ import ArgumentParser
 struct ListenOption: ExpressibleByArgument {
     static let standard: String = "[::]:8443"
 
+    /// Nil if the option was not passed.
     private(set) var given: String?
 
     init() {}

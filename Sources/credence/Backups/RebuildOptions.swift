@@ -28,27 +28,38 @@ struct RebuildOptions: ParsableArguments {
     }
 
     func explanation(of plan: RebuildPlan, cutoff: Int64?) -> [String] {
-        var lines: [String] =
-            replay.isEmpty ? [] : ["\(plan.replayedCount) entries will be replayed, up to entry \(plan.lastIndex)."]
+        var lines: [String] = []
+        if !replay.isEmpty {
+            lines.append("\(plan.replayedCount) entries will be replayed, up to entry \(plan.lastIndex).")
+        }
         lines += Self.list(
             plan.grants,
             "These replayed changes add an administrator or a source of trust. Check that they are genuine:")
         lines += Self.list(
             plan.undone, "These later changes took access away, and will be UNDONE. Repeat those that you still need:")
-        lines += plan.repeated.map(LaterAuditExport.report) ?? []
-        lines.append(
-            "Any \(plan.repeated == nil ? "" : "other ")changes after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "
-                + "Credentials that they created stop working, and credentials that they revoked will be ACCEPTED AGAIN. "
-                + "Unused join and enrollment tokens stop working, except those of ephemeral verifiers."
-                + (replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""))
+        if let repeated = plan.repeated { lines += LaterAuditExport.report(repeated) }
+        lines.append(lostChangesWarning(of: plan))
         lines += plan.replacedSecrets.compactMap(Self.consequence)
-        if let cutoff {
-            lines.append(
-                "\(keepsAPIKeys ? "JWTs" : "Tokens and API keys") issued up to \(RFC3339.text(cutoff)) will be revoked. "
-                    + "Certificates will not, so review the trust store afterwards."
-                    + (keepsAPIKeys ? "" : " To revoke only JWTs, add --keep-api-keys."))
-        }
-        return lines + [LossPreview(Body(plan.loss)).text].compactMap(\.self)
+        if let cutoff { lines.append(revocationNotice(upTo: cutoff)) }
+        if let loss = LossPreview(Body(plan.loss)).text { lines.append(loss) }
+        return lines
+    }
+
+    private func lostChangesWarning(of plan: RebuildPlan) -> String {
+        let changes = plan.repeated == nil ? "Any changes" : "Any other changes"
+        let advice = replay.isEmpty ? " To keep later changes, pass an audit export with --replay." : ""
+        return "\(changes) after \(RFC3339.text(plan.changedAt)) (entry \(plan.lastIndex)) will be LOST. "
+            + "Credentials that they created stop working, and credentials that they revoked will be ACCEPTED AGAIN. "
+            + "Unused join and enrollment tokens stop working, except those of ephemeral verifiers."
+            + advice
+    }
+
+    private func revocationNotice(upTo cutoff: Int64) -> String {
+        let revoked = keepsAPIKeys ? "JWTs" : "Tokens and API keys"
+        let advice = keepsAPIKeys ? "" : " To revoke only JWTs, add --keep-api-keys."
+        return "\(revoked) issued up to \(RFC3339.text(cutoff)) will be revoked. "
+            + "Certificates will not, so review the trust store afterwards."
+            + advice
     }
 
     /// Nil if no previous member may be running.

@@ -11,23 +11,33 @@ enum HelpLayout {
     static func topic(_ arguments: [String]) -> String? {
         switch arguments {
         case ["help", "all"]: arranged(Credence.helpMessage(), describesAll: true)
-        case ["help", "connection"]:
-            sections(of: CommandList.whoami.helpMessage()).first { $0.hasPrefix(connectionHeading) }.map {
-                "Every command that connects to a member accepts these options, before or after\nthe subcommand.\n\n"
-                    + $0
-            }
+        case ["help", "connection"]: connectionTopic
         default: nil
         }
     }
 
+    /// The text comes from the help of one command that has the connection options.
+    private static var connectionTopic: String? {
+        let all = sections(of: CommandList.whoami.helpMessage())
+        guard let options = all.first(where: { $0.hasPrefix(connectionHeading) }) else { return nil }
+        return "Every command that connects to a member accepts these options, before or after\nthe subcommand.\n\n"
+            + options
+    }
+
+    /// Shortens a help text from ArgumentParser.
+    ///
+    /// - Parameter describesAll: Keep the descriptions of the rarely used commands.
     static func arranged(_ message: String, describesAll: Bool = false) -> String {
         // ArgumentParser appends this word to the title of each group.
         let all: [String] = sections(of: message.replacing(" SUBCOMMANDS:\n", with: ":\n"))
-        let kept: [String] = all.filter { !$0.hasPrefix(connectionHeading) }.map {
-            !describesAll && $0.hasPrefix(moreTitle.uppercased() + ":\n") ? moreSection : shorteningUsage($0)
+        var kept: [String] = []
+        for section in all where !section.hasPrefix(connectionHeading) {
+            let listsRareCommands = section.hasPrefix(moreTitle.uppercased() + ":\n")
+            kept.append(listsRareCommands && !describesAll ? moreSection : shorteningUsage(section))
         }
         let text: String = kept.joined(separator: "\n\n")
-        guard kept.count < all.count else { return text }
+        let hadConnectionOptions = kept.count < all.count
+        guard hadConnectionOptions else { return text }
         return text + (text.hasSuffix("\n") ? "\n" : "\n\n")
             + "See 'credence help connection' for --address, --token, --format and others."
     }

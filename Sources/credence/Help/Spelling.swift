@@ -25,6 +25,7 @@ enum Spelling {
             if word.hasPrefix("-") {
                 let name = String(word.dropFirst(2).prefix { $0 != "=" })
                 guard word.hasPrefix("--"), ArgumentDescription.connection.contains(name) else { break }
+                // The value is either part of this argument or the next one.
                 let count: Int = word.contains("=") ? 1 : 2
                 options += rest.prefix(count)
                 rest = rest.dropFirst(count)

@@ -5,6 +5,7 @@ import Crypto
 import EventLoop
 import YAMLSyntax
 
+/// `credence version`.
 struct VersionCommand: Verb {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "version", abstract: "Print the version of this binary.")

@@ -9,6 +9,8 @@ enum ConsoleOption: Equatable {
     /// For console development. The files are read from this directory on every request.
     case folder(String)
 
+    private static let fileBytesMax: Int = 16 << 20
+
     init(_ text: String) throws(CommandFailure) {
         switch text.lowercased() {
         case "on", "true", "yes": self = .on
@@ -26,9 +28,13 @@ enum ConsoleOption: Equatable {
         switch self {
         case .on: .embedded
         case .off: .off
-        // A name without a slash cannot escape the directory.
-        case .folder(let folder):
-            .folder { $0.contains("/") ? nil : try? PrivateFile.read("\(folder)/\($0)", bytesMax: 16 << 20) }
+        case .folder(let folder): .folder { Self.read($0, in: folder) }
         }
+    }
+
+    private static func read(_ name: String, in folder: String) -> [UInt8]? {
+        // A name without a slash cannot escape the directory.
+        guard !name.contains("/") else { return nil }
+        return try? PrivateFile.read("\(folder)/\(name)", bytesMax: fileBytesMax)
     }
 }

@@ -12,7 +12,12 @@ import TrustStore
 
 /// Runs `serve --dev`. It reads no settings from the environment, where they could name a real cluster.
 struct DevelopmentServer {
-    private static let defaultPorts: (tls: UInt16, plain: UInt16) = (8443, 8451)
+    private struct Ports {
+        let tls: UInt16
+        let plain: UInt16
+    }
+
+    private static let defaultPorts = Ports(tls: 8443, plain: 8451)
     private static let subject: String = "alice"
     private static let scope: String = "orders:read"
     private static let audience: String = "api.example"
@@ -21,33 +26,38 @@ struct DevelopmentServer {
     private let settings: ServeSettings
     private let format: OutputFormat
 
-    init(_ given: Serve) async throws(CommandFailure) {
+    init(_ options: Serve) async throws(CommandFailure) {
+        try Self.requireNoClusterOptions(in: options)
+        guard let listen = try? HostPort(parsing: options.listen ?? "127.0.0.1:\(Self.defaultPorts.tls)"),
+            ["127.0.0.1", "localhost"].contains(listen.host)
+        else { throw .usage("--dev listens only on loopback; use --listen 127.0.0.1:PORT") }
+        var ports = Self.defaultPorts
+        if options.listen != nil { ports = try await Self.freePorts() }
+        var flags: Serve = options
+        flags.listen = "127.0.0.1:\(listen.port == 0 ? ports.tls : listen.port)"
+        flags.listenLoopback = options.listenLoopback ?? String(ports.plain)
+        flags.data = "\(Terminal.environment("TMPDIR") ?? "/tmp")/credence-dev-\(Hex.encode(SecureRandom.bytes(4)))"
+        flags.name = options.name ?? "dev"
+        flags.logLevel = options.logLevel ?? "warning"
+        flags.encryptKeystore = "false"
+        flags.diskReserve = "0"
+        settings = try ServeSettings(flags, OptionSources(file: nil) { _ in nil })
+        format = options.format ?? .table
+    }
+
+    private static func requireNoClusterOptions(in options: Serve) throws(CommandFailure) {
         let conflicts: KeyValuePairs<String, Bool> = [
-            "data": given.data != nil, "config": given.config != nil, "join": given.join != nil,
-            "peer": !given.peer.isEmpty,
-            "cluster-secret-file": given.clusterSecretFile != nil, "advertise": !given.advertise.isEmpty,
-            "service-address": !given.serviceAddress.isEmpty, "save-token": given.saveToken != nil,
-            "exit-after-init": given.exitAfterInit,
-            "encrypt-keystore": given.encryptKeystore != nil,
-            "keystore-passphrase-file": given.keystorePassphraseFile != nil,
+            "data": options.data != nil, "config": options.config != nil, "join": options.join != nil,
+            "peer": !options.peer.isEmpty,
+            "cluster-secret-file": options.clusterSecretFile != nil, "advertise": !options.advertise.isEmpty,
+            "service-address": !options.serviceAddress.isEmpty, "save-token": options.saveToken != nil,
+            "exit-after-init": options.exitAfterInit,
+            "encrypt-keystore": options.encryptKeystore != nil,
+            "keystore-passphrase-file": options.keystorePassphraseFile != nil,
         ]
         if let name: String = conflicts.first(where: \.value)?.key {
             throw .usage("--dev runs a temporary cluster, and cannot be combined with --\(name)")
         }
-        guard let listen = try? HostPort(parsing: given.listen ?? "127.0.0.1:\(Self.defaultPorts.tls)"),
-            ["127.0.0.1", "localhost"].contains(listen.host)
-        else { throw .usage("--dev listens only on loopback; use --listen 127.0.0.1:PORT") }
-        let ports: (tls: UInt16, plain: UInt16) = given.listen == nil ? Self.defaultPorts : try await Self.freePorts()
-        var flags: Serve = given
-        flags.listen = "127.0.0.1:\(listen.port == 0 ? ports.tls : listen.port)"
-        flags.listenLoopback = given.listenLoopback ?? String(ports.plain)
-        flags.data = "\(Terminal.environment("TMPDIR") ?? "/tmp")/credence-dev-\(Hex.encode(SecureRandom.bytes(4)))"
-        flags.name = given.name ?? "dev"
-        flags.logLevel = given.logLevel ?? "warning"
-        flags.encryptKeystore = "false"
-        flags.diskReserve = "0"
-        settings = try ServeSettings(flags, OptionSources(file: nil) { _ in nil })
-        format = given.format ?? .table
     }
 
     func run(_ hangUps: HangUps) async throws(CommandFailure) {
@@ -125,7 +135,7 @@ struct DevelopmentServer {
     }
 
     /// The issuer URL contains the port, so it must be known before the cluster is created.
-    private static func freePorts() async throws(CommandFailure) -> (tls: UInt16, plain: UInt16) {
+    private static func freePorts() async throws(CommandFailure) -> Ports {
         let loop: EventLoop = try Remote.makeLoop()
         defer { loop.shutdown() }
         let ports: [UInt16] = await withCheckedContinuation { continuation in
@@ -138,6 +148,6 @@ struct DevelopmentServer {
             }
         }
         guard ports.count == 2 else { throw .refused("cannot find two free ports on 127.0.0.1") }
-        return (ports[0], ports[1])
+        return Ports(tls: ports[0], plain: ports[1])
     }
 }

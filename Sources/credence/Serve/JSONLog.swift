@@ -21,15 +21,18 @@ enum JSONLog {
     static func format(ofServe arguments: [String], environment: @escaping (String) -> String? = Terminal.environment)
         -> LogFormat
     {
+        var file = value(of: "--config", in: arguments)
         // A pipe can be read only once, and the settings need it.
-        let file = value(of: "--config", in: arguments).flatMap { StreamArgument.isInput($0) ? nil : $0 }
+        if let path = file, StreamArgument.isInput(path) { file = nil }
         let sources =
             (try? OptionSources(file: file, environment: environment))
             ?? (try? OptionSources(file: nil, environment: environment))
-        let name = try? sources?.value("log-format", value(of: "--log-format", in: arguments))
-        return name.flatMap { LogFormat(rawValue: $0.lowercased()) } ?? .text
+        let flag = value(of: "--log-format", in: arguments)
+        guard let name = try? sources?.value("log-format", flag) else { return .text }
+        return LogFormat(rawValue: name.lowercased()) ?? .text
     }
 
+    /// The last value of an option, written as `--name VALUE` or `--name=VALUE`.
     private static func value(of option: String, in arguments: [String]) -> String? {
         var value: String?
         for (previous, argument) in zip([""] + arguments, arguments) {

@@ -7,10 +7,7 @@ extension ListenerOptions {
     init(_ flags: Serve, _ sources: OptionSources) throws(CommandFailure) {
         self.init()
         let networks = try Self.networks(try sources.values("trusted-proxy", flags.trustedProxy))
-        let name = try sources.value("client-address-from", flags.clientAddressFrom)?.lowercased()
-        guard let method = name.map(TrustedProxies.Method.init(rawValue:)) ?? .proxyProtocol else {
-            throw .usage("--client-address-from must be proxy-protocol or x-forwarded-for")
-        }
+        let method = try Self.method(named: try sources.value("client-address-from", flags.clientAddressFrom))
         guard method == .proxyProtocol || !networks.isEmpty else {
             throw .usage("--client-address-from requires --trusted-proxy with the addresses of your load balancers")
         }
@@ -20,6 +17,14 @@ extension ListenerOptions {
         case "1.2": allowsTLS12 = true
         default: throw .usage("--tls-min-version must be 1.2 or 1.3")
         }
+    }
+
+    private static func method(named name: String?) throws(CommandFailure) -> TrustedProxies.Method {
+        guard let name else { return .proxyProtocol }
+        guard let method = TrustedProxies.Method(rawValue: name.lowercased()) else {
+            throw .usage("--client-address-from must be proxy-protocol or x-forwarded-for")
+        }
+        return method
     }
 
     private static func networks(_ values: [String]) throws(CommandFailure) -> [IPNetwork] {

@@ -9,7 +9,8 @@ import YAMLSyntax
 ///
 /// Options are strings or lists of strings. A number or a date is therefore kept as written, and nothing is nested.
 enum SettingsFile {
-    static let bytesMax = 64 * 1024
+    static let bytesMax: Int = 64 * 1024
+    private static let typographicQuotes: String = "\u{201C}\u{201D}\u{201E}\u{2018}\u{2019}\u{AB}"
 
     struct Failure: Error, Equatable, CustomStringConvertible {
         /// Starts at 1.
@@ -40,9 +41,8 @@ enum SettingsFile {
 
     /// - Parameter names: The valid option names.
     static func parse(_ text: String, names: [String]) throws -> JSONObject {
-        if text.first(where: { !$0.isWhitespace }) == "{", let json = try? JSON(parsing: text),
-            case .object(let object) = json
-        {
+        let startsLikeJSON = text.first { !$0.isWhitespace } == "{"
+        if startsLikeJSON, case .object(let object)? = try? JSON(parsing: text) {
             if let unknown = object.names.first(where: { !names.contains($0) }) {
                 throw Failure(.start, explanation(of: unknown, names))
             }
@@ -106,7 +106,7 @@ enum SettingsFile {
         guard !text.unicodeScalars.contains("\u{FFFD}") else {
             throw Failure(place, "the value is not valid UTF-8; save the file as UTF-8")
         }
-        if let first = text.first, "\u{201C}\u{201D}\u{201E}\u{2018}\u{2019}\u{AB}".contains(first), text.count > 1 {
+        if let first = text.first, typographicQuotes.contains(first), text.count > 1 {
             throw Failure(place, "typographic quotes would become part of the value; use \" or ' instead")
         }
         switch style {
@@ -145,11 +145,14 @@ enum SettingsFile {
     /// Advice for the most common mistake, an unquoted value such as `listen: [::]:8443`.
     private static func advice(on text: String, line: Int) -> String {
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        let near = lines.dropFirst(max(0, line - 2)).prefix(2)
-        let isOpen = near.contains { line in
-            let value = line.drop { $0 != ":" }.dropFirst().drop { $0 == " " }
-            return value.first.map { "[{&*!|>%@`".contains($0) } ?? false
-        }
-        return isOpen ? "; put quotes around a value that starts with a special character such as [" : ""
+        let thisAndPreviousLine = lines.dropFirst(max(0, line - 2)).prefix(2)
+        guard thisAndPreviousLine.contains(where: valueStartsWithSyntax) else { return "" }
+        return "; put quotes around a value that starts with a special character such as ["
+    }
+
+    private static func valueStartsWithSyntax(_ line: Substring) -> Bool {
+        let value = line.drop { $0 != ":" }.dropFirst().drop { $0 == " " }
+        guard let first = value.first else { return false }
+        return "[{&*!|>%@`".contains(first)
     }
 }
