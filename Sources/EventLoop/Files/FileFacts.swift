@@ -2,7 +2,12 @@ internal import Glibc
 
 /// The metadata of a file. Symbolic links are followed.
 package struct FileFacts: Sendable {
-    package let byteCount, bytesOnDisk: UInt64
+    /// The unit of `st_blocks`, on every file system.
+    private static let blockBytes: UInt64 = 512
+
+    package let byteCount: UInt64
+    /// The allocated space, which is less than `byteCount` for a sparse or compressed file.
+    package let bytesOnDisk: UInt64
     /// As in chmod(1).
     package let mode: UInt32
 
@@ -10,7 +15,7 @@ package struct FileFacts: Sendable {
         var information = stat()
         try FileError.check("inspect", path, unsafe stat(path, &information))
         byteCount = UInt64(clamping: information.st_size)
-        bytesOnDisk = UInt64(clamping: information.st_blocks) * 512
+        bytesOnDisk = UInt64(clamping: information.st_blocks) * Self.blockBytes
         mode = information.st_mode & 0o7777
     }
 }
@@ -29,8 +34,11 @@ package struct FileSystemSpace: Sendable {
         try FileError.check("inspect", folder, unsafe statvfs(folder, &information))
         total = UInt64(information.f_blocks) * UInt64(information.f_frsize)
         available = UInt64(information.f_bavail) * UInt64(information.f_frsize)
-        availableInodes =
-            information.f_files == 0 ? .max : Self.inodes(reported: UInt64(information.f_favail), in: folder)
+        if information.f_files == 0 {
+            availableInodes = .max
+        } else {
+            availableInodes = Self.inodes(reported: UInt64(information.f_favail), in: folder)
+        }
     }
 
     /// Some network and FUSE file systems always report zero free inodes, so zero counts only if no file can be created.
@@ -39,7 +47,12 @@ package struct FileSystemSpace: Sendable {
         let probe = folder + "/inode.probe"
         try? PrivateFile.discard(probe)
         defer { try? PrivateFile.discard(probe) }
-        return (try? PrivateFile.createEmpty(probe)) == nil ? 0 : .max
+        do throws(FileError) {
+            try PrivateFile.createEmpty(probe)
+            return .max
+        } catch {
+            return 0
+        }
     }
 }
 
@@ -53,7 +66,8 @@ extension PrivateFile {
     /// Returns true if the file's directory is setgid and gives its group full access.
     package static func isInSharedFolder(_ path: String) -> Bool {
         let shared = S_ISGID | S_IRWXG
-        return ((try? FileFacts(of: parentDirectory(of: path)))?.mode ?? 0) & shared == shared
+        guard let directory = try? FileFacts(of: parentDirectory(of: path)) else { return false }
+        return directory.mode & shared == shared
     }
 
     /// Removes all access for anyone but the owner.

@@ -2,6 +2,9 @@ internal import Glibc
 
 /// Operations on files that are too large to hold in memory.
 extension PrivateFile {
+    private static let copyPieceBytes: UInt64 = 1 << 20
+    private static let fillPieceBytes: Int = 64 << 10
+
     /// Creates an empty file if none exists. Use this before calling a library that would create it readable by others.
     package static func createEmpty(_ path: String) throws(FileError) {
         _ = try FileDescriptor.open(path, O_WRONLY | O_CREAT, mode: 0o600)
@@ -25,19 +28,19 @@ extension PrivateFile {
     ///
     /// - Parameter each: Called with every piece, in order.
     package static func copy(
-        _ path: String, from offset: UInt64, byteCount: UInt64, toNew other: String, each: ([UInt8]) -> Void
+        _ path: String, from offset: UInt64, byteCount: UInt64, toNew destination: String, each: ([UInt8]) -> Void
     ) throws(FileError) {
-        let target = try FileDescriptor.open(other, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
+        let target = try FileDescriptor.open(destination, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
         var done: UInt64 = 0
         while done < byteCount {
-            let piece = try read(path, from: offset + done, countMax: Int(min(1 << 20, byteCount - done)))
+            let piece = try read(path, from: offset + done, countMax: Int(min(copyPieceBytes, byteCount - done)))
             guard !piece.isEmpty else { throw .system(operation: "read", path: path, code: EIO) }
             each(piece)
-            try target.writeAll(piece.span, at: done, path: other)
+            try target.writeAll(piece.span, at: done, path: destination)
             done += UInt64(piece.count)
         }
-        try target.synchronize(path: other)
-        try synchronizeDirectory(of: other)
+        try target.synchronize(path: destination)
+        try synchronizeDirectory(of: destination)
     }
 
     /// Creates a file with disk space allocated for all of its bytes.
@@ -53,8 +56,9 @@ extension PrivateFile {
     /// Writes random data, which no file system can compress.
     package static func fill(_ path: String, byteCount: UInt64) throws(FileError) {
         var random = SystemRandomNumberGenerator()
-        for offset in stride(from: 0, to: byteCount, by: 1 << 16) {
-            let words: [UInt64] = (0..<8_192).map { _ in random.next() }
+        let wordsPerPiece = fillPieceBytes / MemoryLayout<UInt64>.size
+        for offset in stride(from: 0, to: byteCount, by: fillPieceBytes) {
+            let words: [UInt64] = (0..<wordsPerPiece).map { _ in random.next() }
             let bytes = unsafe words.withUnsafeBytes { unsafe [UInt8]($0.prefix(Int(byteCount - offset))) }
             try append(bytes, to: path, at: offset)
         }

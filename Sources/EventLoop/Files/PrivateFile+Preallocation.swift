@@ -19,7 +19,10 @@ extension PrivateFile {
         do throws(FileError) {
             try write(bytes, to: path)
         } catch {
-            guard error.isDiskFull, (try? swapIn(bytes, at: path)) != nil else { throw error }
+            guard error.isDiskFull else { throw error }
+            // If the spare file does not help, the full disk is still the cause to report.
+            let isWritten = (try? swapIn(bytes, at: path)) != nil
+            guard isWritten else { throw error }
             return
         }
         let spareBytes = (try? FileFacts(of: spare(of: path)).byteCount) ?? 0
@@ -27,15 +30,15 @@ extension PrivateFile {
     }
 
     private static func swapIn(_ bytes: [UInt8], at path: String) throws(FileError) {
-        let other = spare(of: path)
+        let sparePath = spare(of: path)
         // Until an earlier swap is durable, the spare file is the one that a power failure would restore.
         try synchronizeDirectory(of: path)
-        let file = try FileDescriptor.open(other, O_WRONLY | O_NOFOLLOW)
-        try file.writeAll(bytes.span, path: other)
-        try FileError.check("write", other, ftruncate(file.number, off_t(bytes.count)))
-        try file.synchronize(path: other)
+        let file = try FileDescriptor.open(sparePath, O_WRONLY | O_NOFOLLOW)
+        try file.writeAll(bytes.span, path: sparePath)
+        try FileError.check("write", sparePath, ftruncate(file.number, off_t(bytes.count)))
+        try file.synchronize(path: sparePath)
         let flags = UInt32(credence_rename_exchange)
-        try FileError.check("replace", path, unsafe renameat2(AT_FDCWD, other, AT_FDCWD, path, flags))
+        try FileError.check("replace", path, unsafe renameat2(AT_FDCWD, sparePath, AT_FDCWD, path, flags))
         try synchronizeDirectory(of: path)
     }
 }
