@@ -23,13 +23,15 @@ package struct Identifier: Sendable {
         digits = FingerprintText.digits(id).flatMap { $0.utf8.count >= Self.digitsMin ? $0 : nil }
     }
 
+    /// Set if the text is a whole fingerprint.
     var fingerprint: String? { digits.flatMap { Fingerprint.isValid($0) ? $0 : nil } }
 
     /// The stored token with this ID, or the API key with this hash.
     static func token(for text: String, in state: TrustState) -> NamedTokenRecord? {
         let id: String = TokenIDText.unwrapped(text)
-        return state.namedTokens[id]
-            ?? (APIKeyHash.parsing(text) ?? APIKeyHash.parsing(id)).flatMap { state.apiKey(withHash: $0.hash) }
+        if let record: NamedTokenRecord = state.namedTokens[id] { return record }
+        guard let parsed = APIKeyHash.parsing(text) ?? APIKeyHash.parsing(id) else { return nil }
+        return state.apiKey(withHash: parsed.hash)
     }
 
     /// The IDs of the deleted clients and certificates that had this name.
@@ -41,6 +43,7 @@ package struct Identifier: Sendable {
             })
     }
 
+    /// Whether the text is the name of the item's owner. The previous names of a certificate or a client count too.
     func isOwner(of item: AccessItem, in state: TrustState) -> Bool {
         switch item.kind {
         case .token, .addToken: item.owner == text
@@ -49,6 +52,7 @@ package struct Identifier: Sendable {
         }
     }
 
+    /// How the text matches the item's ID or one of its fingerprints. Nil if it does not match.
     func wayByID(to item: AccessItem, in state: TrustState) -> Match.Way? {
         guard item.kind == .certificate else { return item.id == id || item.id == text ? .id : nil }
         return way(toCertificate: item.id, in: state)
@@ -62,7 +66,9 @@ package struct Identifier: Sendable {
             return actor == "\(issuer):\(text)"
         }
         let current: String = state.certificateEntry(everNamed: actor)?.fingerprint ?? actor
-        return Self.names(ofID: current, in: state).contains(text) || digits.map(actor.hasPrefix) == true
+        if Self.names(ofID: current, in: state).contains(text) { return true }
+        guard let digits else { return false }
+        return actor.hasPrefix(digits)
     }
 
     /// The trust store entry that has or had this fingerprint.
@@ -76,19 +82,22 @@ package struct Identifier: Sendable {
         guard let digits else { return nil }
         if current == digits { return .id }
         let record: TrustedCertificateRecord? = state.certificates[current]
-        let known: [String] = [current] + (record?.renewal?.former ?? []) + (record?.history?.fingerprints ?? [])
-        let start: Substring = digits.prefix(RenewalHistory.prefixDigitsCount)
-        guard
-            known.contains(where: { $0.hasPrefix(digits) })
-                || record?.history?.earlierPrefixes.contains(where: { $0.hasPrefix(start) }) == true
-        else { return nil }
+        let fingerprints: [String] = [current] + (record?.earlierFingerprints ?? [])
+        // Of older certificates, an entry keeps only the first digits.
+        let storedPrefixes: [String] = record?.history?.earlierPrefixes ?? []
+        let firstDigits: Substring = digits.prefix(RenewalHistory.prefixDigitsCount)
+        let isMatch: Bool =
+            fingerprints.contains { $0.hasPrefix(digits) } || storedPrefixes.contains { $0.hasPrefix(firstDigits) }
+        guard isMatch else { return nil }
         return fingerprint == nil ? .fingerprintPrefix : .earlierFingerprint
     }
 
     /// The names of a certificate or a client, beginning with its first one.
     static func names(ofID id: String, in state: TrustState) -> [String] {
         if let client = state.oauthClients[id] { return client.previousNames + [client.name] }
-        return (state.certificates[id].map { $0.previousNames + [$0.name] } ?? [])
-            + [state.issuedCertificates[id]?.subject].compactMap(\.self)
+        var names: [String] = []
+        if let entry = state.certificates[id] { names = entry.previousNames + [entry.name] }
+        if let issued = state.issuedCertificates[id] { names.append(issued.subject) }
+        return names
     }
 }

@@ -2,7 +2,8 @@ internal import HashTreeCollections
 internal import Intake
 internal import TrustStore
 
-/// One thing that a text identifies.
+/// One thing that a text identifies: a credential, an owner, a key or an issuer. `Resolver` finds matches, and
+/// `AccessRevocation` revokes one.
 package struct Match: Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         /// All credentials with one name: a subject's tokens, and certificates, clients and enrollment tokens.
@@ -12,6 +13,7 @@ package struct Match: Sendable {
         case joinToken = "join_token"
     }
 
+    /// How the text identifies the match.
     package enum Way: String, Sendable, CaseIterable {
         /// The text is the token or the secret itself.
         case secret
@@ -37,7 +39,7 @@ package struct Match: Sendable {
     package internal(set) var standing: CredentialStanding = .works
     /// The subject of a token, if it is known.
     package internal(set) var subject: String?
-    /// True if the text has all of its matches as its meaning, and not just one of them.
+    /// True if the text means all of its matches together, so that they are not ambiguous.
     var isJoint: Bool = false
     /// Set if the text was a whole token.
     package internal(set) var token: VerifiedToken?
@@ -56,16 +58,22 @@ package struct Match: Sendable {
         let earlier: [String] = earlierFingerprints(in: state)
         return { item in
             switch (kind, item.kind) {
+            case (.owner, .certificate), (.owner, .oauthClient):
+                if identifier.isOwner(of: item, in: state) { return true }
+                // An owner from `holder(_:)` also stands for the certificate or client that has its text as an ID.
+                return way == .id && identifier.wayByID(to: item, in: state) != nil
             case (.owner, _):
-                identifier.isOwner(of: item, in: state)
-                    || way == .id && (item.kind == .certificate || item.kind == .oauthClient)
-                        && identifier.wayByID(to: item, in: state) != nil
+                return identifier.isOwner(of: item, in: state)
             case (.certificate, .certificate):
-                earlier.contains(item.id) || identifier.wayByID(to: item, in: state) != nil
-            case (.certificate, .token), (.client, .token): item.subject == id
-            case (.key, .token): state.namedTokens[item.id]?.keyID == id
-            case (.issuer, .token): item.owner.hasPrefix(id + ":") && state.namedTokens[item.id]?.originClaims != nil
-            default: item.id == id && Kind(item.kind) == kind
+                return earlier.contains(item.id) || identifier.wayByID(to: item, in: state) != nil
+            case (.certificate, .token), (.client, .token):
+                return item.subject == id
+            case (.key, .token):
+                return state.namedTokens[item.id]?.keyID == id
+            case (.issuer, .token):
+                return item.owner.hasPrefix(id + ":") && state.namedTokens[item.id]?.originClaims != nil
+            default:
+                return item.id == id && Kind(item.kind) == kind
             }
         }
     }
@@ -99,13 +107,18 @@ package struct Match: Sendable {
         case .owner, .certificate, .client: return id
         case .key: return state.importedKeys[id] == nil ? nil : VerifiedToken.importedSubject(keyID: id)
         case .issuer, .addToken, .joinToken: return nil
-        case .token:
-            // An issuer's rules or a certificate's entry may have granted more earlier.
-            if let token, token.method == .issuer || token.method == .certificate { return token.subject }
-            guard let scopes = token?.scopes.names ?? state.namedTokens[id]?.scopes else { return subject }
-            let canIssue: Bool = scopes.contains { $0 == ScopeSet.administration || RoleScope.name(in: $0) != nil }
-            return canIssue ? subject ?? state.namedTokens[id]?.subject : nil
+        case .token: return tokenPrincipal(in: state)
         }
+    }
+
+    /// The token's subject, unless its scopes show that it cannot have issued anything.
+    private func tokenPrincipal(in state: TrustState) -> String? {
+        // An issuer's rules or a certificate's entry may have granted more earlier.
+        if let token, token.method == .issuer || token.method == .certificate { return token.subject }
+        guard let scopes = token?.scopes.names ?? state.namedTokens[id]?.scopes else { return subject }
+        let canIssue: Bool = scopes.contains { $0 == ScopeSet.administration || RoleScope.name(in: $0) != nil }
+        guard canIssue else { return nil }
+        return subject ?? state.namedTokens[id]?.subject
     }
 }
 
@@ -134,5 +147,6 @@ extension TokenView {
 }
 
 extension [Match] {
+    /// Whether the user must choose one of the matches. Several secrets in one text are all meant.
     package var isAmbiguous: Bool { count > 1 && !allSatisfy { $0.isJoint || $0.way == .secret } }
 }

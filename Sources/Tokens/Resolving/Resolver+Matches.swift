@@ -5,20 +5,23 @@ package import TrustStore
 
 /// Finds everything that a text can identify, before the rules for ambiguity choose among the results.
 extension Resolver {
+    /// The length of a SHA-256 key thumbprint in base64url.
+    private static let thumbprintLength: Int = 43
+
     /// Everything that the text identifies, sorted by kind and ID.
     func matches(of text: String, kind: Match.Kind? = nil) -> [Match] {
         let identifier = Identifier(text)
         var found: [Match] =
             secrets(among: Self.candidates(in: text)) + credentials(identifier, kind: kind) + signers(identifier)
-        if found.allSatisfy({ !$0.way.isUnique }) { found += tracedClient(identifier) }
-        let subjects: [String] = [text] + view.state.issuers.keys.map { "\($0):\(text)" }
-        found += subjects.compactMap { owner($0, way: $0 == text ? .name : .subjectWithoutIssuer) }
+        if !found.contains(where: \.way.isUnique) { found += tracedClient(identifier) }
+        if let owner: Match = owner(text, way: .name) { found.append(owner) }
+        found += view.state.issuers.keys.compactMap { issuer in owner("\(issuer):\(text)", way: .subjectWithoutIssuer) }
         return found.filter { kind == nil || $0.kind == kind }.sorted {
             ($0.kind.rawValue, $0.id) < ($1.kind.rawValue, $1.id)
         }
     }
 
-    /// A million keys can have the same name, so the result is limited.
+    /// The tokens that are current. A million keys can have the same name, so the result is limited.
     static func current(_ tokens: some Sequence<NamedTokenRecord>, _ view: TokenView, _ now: Int64)
         -> [NamedTokenRecord]
     {
@@ -39,6 +42,7 @@ extension Resolver {
         }
     }
 
+    /// The stored credentials that the text identifies by an ID or by a name.
     private func credentials(_ identifier: Identifier, kind: Match.Kind?) -> [Match] {
         let items: [AccessItem] = candidates(for: identifier)
         // A renewed entry stands for its earlier certificates, even after it is deleted.
@@ -46,35 +50,47 @@ extension Resolver {
             $0.kind == .certificate && identifier.wayByID(to: $0, in: view.state) != nil
         }
         let hasEntry: Bool = certificates.contains { !$0.isDeleted }
-        let superseded: [String?] = certificates.filter { $0.firstFingerprint != $0.id }.map(\.firstFingerprint)
+        let supersededIDs: [String] = certificates.filter { $0.firstFingerprint != $0.id }.compactMap(
+            \.firstFingerprint)
         let tokenID: String? = Identifier.token(for: identifier.text, in: view.state)?.id
-        let tokens: [NamedTokenRecord] = Self.storedTokens(identifier.text, in: view, at: now) { isVisible($0.subject) }
-        // A revoked token can have descendants that still work.
-        let ended: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).prefix(Self.namesakesMax)
-            .filter { record in
-                isVisible(record.subject) && !tokens.contains { $0.id == record.id }
+
+        func way(to item: AccessItem) -> Match.Way? {
+            if item.kind == .token, item.id == tokenID { return .id }
+            if let way: Match.Way = identifier.wayByID(to: item, in: view.state) {
+                let isRepresentedByEntry = item.isDeleted && (hasEntry || supersededIDs.contains(item.id))
+                return isRepresentedByEntry ? nil : way
             }
-        return (items + (tokens + ended).map(view.item)).compactMap { item in
-            if item.kind == .token, item.id == tokenID { return Match(view.judged(item, at: now), way: .id) }
-            if let way = identifier.wayByID(to: item, in: view.state) {
-                return item.isDeleted && (hasEntry || superseded.contains(item.id))
-                    ? nil : Match(view.judged(item, at: now), way: way)
-            }
-            // Other names identify their owner, unless the caller asks for one kind.
-            let isNamed: Bool =
-                item.kind == .token || item.kind == .joinToken
-                ? item.name == identifier.text
-                : kind != nil && !item.isDeleted && identifier.isOwner(of: item, in: view.state)
-            return isNamed ? Match(view.judged(item, at: now), way: .name) : nil
+            return isNamed(item, by: identifier, kind: kind) ? .name : nil
+        }
+        return (items + candidateTokens(for: identifier).map(view.item)).compactMap { item in
+            guard let way: Match.Way = way(to: item) else { return nil }
+            return Match(view.judged(item, at: now), way: way)
         }
     }
 
+    /// Includes tokens that have ended, because a revoked token can have descendants that still work.
+    private func candidateTokens(for identifier: Identifier) -> [NamedTokenRecord] {
+        let preferred: [NamedTokenRecord] = Self.storedTokens(identifier.text, in: view, at: now) {
+            isVisible($0.subject)
+        }
+        let others: [NamedTokenRecord] = view.state.tokens(withNameOrID: identifier.text).prefix(Self.namesakesMax)
+            .filter { record in isVisible(record.subject) && !preferred.contains { $0.id == record.id } }
+        return preferred + others
+    }
+
+    private func isNamed(_ item: AccessItem, by identifier: Identifier, kind: Match.Kind?) -> Bool {
+        if item.kind == .token || item.kind == .joinToken { return item.name == identifier.text }
+        // Other names identify their owner, unless the caller asks for one kind.
+        return kind != nil && !item.isDeleted && identifier.isOwner(of: item, in: view.state)
+    }
+
+    /// The keys and issuers that the text identifies. A caller with roles sees none of them.
     private func signers(_ identifier: Identifier) -> [Match] {
         guard roles == nil else { return [] }
         var found: [Match] = []
         if let key = view.state.signingKeys[identifier.id] {
             // Users choose the ID of a key that they import, so only a thumbprint wins over names.
-            let isThumbprint: Bool = key.kid.utf8.count == 43 && TokenIDText.isStandard(key.kid)
+            let isThumbprint: Bool = key.kid.utf8.count == Self.thumbprintLength && TokenIDText.isStandard(key.kid)
             found.append(
                 Match(
                     kind: .key, id: key.kid, name: key.algorithm.rawValue, way: isThumbprint ? .id : .name,

@@ -13,18 +13,24 @@ extension Resolver {
             tokens.first { !view.standing(of: $0, at: now).hasEnded } ?? tokens.first { _ in true }
         var own: [AccessItem] = candidates(for: identifier).filter { identifier.isOwner(of: $0, in: view.state) }
         if let token { own.append(view.item(of: token)) }
-        let hasAccess: Bool =
-            own.contains { !view.judged($0, at: now).standing.hasEnded }
-            || view.state.importedKeys.keys.contains { VerifiedToken.importedSubject(keyID: $0) == name }
-            || own.isEmpty && identifier.fingerprint == nil && isTraced(name)
-        guard hasAccess || !own.isEmpty else { return nil }
-        return Match(kind: .owner, id: name, name: name, way: way, standing: hasAccess ? .works : .revoked)
+
+        func match(_ standing: CredentialStanding) -> Match {
+            Match(kind: .owner, id: name, name: name, way: way, standing: standing)
+        }
+        if own.contains(where: { !view.judged($0, at: now).standing.hasEnded }) { return match(.works) }
+        let hasImportedKey: Bool = view.state.importedKeys.keys.contains {
+            VerifiedToken.importedSubject(keyID: $0) == name
+        }
+        if hasImportedKey { return match(.works) }
+        if !own.isEmpty { return match(.revoked) }
+        return identifier.fingerprint == nil && isTraced(name) ? match(.works) : nil
     }
 
     /// Whether the cluster knows this owner, and the owner was never revoked or has a credential that has not ended.
     func hasAccess(owner name: String) -> Bool {
         guard owner(name, way: .name) != nil else { return false }
-        return view.state.broadRevocations[RevocationTarget.name(ofSubject: name)] == nil
+        let wasNeverRevoked = view.state.broadRevocations[RevocationTarget.name(ofSubject: name)] == nil
+        return wasNeverRevoked
             || view.state.tokens(ofSubject: name).contains { !view.standing(of: $0, at: now).hasEnded }
             || hasItem(owner: name)
     }
@@ -46,6 +52,7 @@ extension Resolver {
         }
     }
 
+    /// Whether the name appears in the trace of anything that is stored. A caller with roles may not learn that.
     func isTraced(_ name: String) -> Bool {
         guard roles == nil else { return false }
         let principal: String = Principal.digest(of: name)

@@ -6,37 +6,48 @@ internal import TrustStore
 
 /// Identifies credentials by their own text: a token, a secret, or a certificate in PEM format.
 extension Resolver {
+    /// The parts of a text that may be secrets or certificates. Unless it contains PEM, the whole text is one of them.
     package static func candidates(in text: String) -> [String] {
-        (text.contains("-----BEGIN") ? [] : [PlainText.trimmed(text)]) + LeakedText.candidates(in: text)
-            + LeakedText.certificates(in: text)
+        let wholeText: [String] = text.contains("-----BEGIN") ? [] : [PlainText.trimmed(text)]
+        return wholeText + LeakedText.candidates(in: text) + LeakedText.certificates(in: text)
     }
 
     /// The credentials whose secrets are among the strings. No string is treated as a name or an ID.
     package func secrets(among candidates: [String]) -> [Match] {
-        var hashed: [[UInt8]: AccessItem] = [:]
-        for item in items {
+        let itemsByHash: [[UInt8]: AccessItem] = itemsBySecretHash()
+        var seenIDs: Set<String> = []
+        return candidates.flatMap { matches(ofSecret: $0, among: itemsByHash) }.filter {
+            seenIDs.insert($0.id).inserted
+        }
+    }
+
+    /// The OAuth clients, enrollment tokens and join tokens that the caller may see.
+    private func itemsBySecretHash() -> [[UInt8]: AccessItem] {
+        var itemsByHash: [[UInt8]: AccessItem] = [:]
+        for item in items where !item.kind.isShared {
             let client: OAuthClientRecord? = view.state.oauthClients[item.id]
-            let hashes: [[UInt8]?] = [
+            let currentHashes: [[UInt8]?] = [
                 client?.secretHash, view.state.addTokens[item.id]?.secretHash,
                 view.state.joinTokens[item.id]?.secretHash,
             ]
-            for hash in hashes.compactMap(\.self) + (client?.secretHashes(at: now) ?? []) where !item.kind.isShared {
-                hashed[hash] = item
-            }
+            for case let hash? in currentHashes { itemsByHash[hash] = item }
+            for hash in client?.secretHashes(at: now) ?? [] { itemsByHash[hash] = item }
         }
-        var seen: Set<String> = []
-        return candidates.flatMap { (text: String) -> [Match] in
-            if text.hasPrefix("-----BEGIN"), let certificate = try? Certificate(pem: text) {
-                return resolve(certificate)
-            }
-            let hashes: [[UInt8]] = [
-                ClientSecretHash.of(text), TokenSecretHash.ofEnrollment(text), TokenSecretHash.ofJoin(text),
-            ]
-            return (hashes.map { hashed[$0].flatMap { Match($0, way: .secret) } } + [token(withSecret: text)])
-                .compactMap(\.self)
-        }.filter { seen.insert($0.id).inserted }
+        return itemsByHash
     }
 
+    private func matches(ofSecret text: String, among itemsByHash: [[UInt8]: AccessItem]) -> [Match] {
+        if text.hasPrefix("-----BEGIN"), let certificate = try? Certificate(pem: text) { return resolve(certificate) }
+
+        let hashes: [[UInt8]] = [
+            ClientSecretHash.of(text), TokenSecretHash.ofEnrollment(text), TokenSecretHash.ofJoin(text),
+        ]
+        var found: [Match] = hashes.compactMap { itemsByHash[$0] }.compactMap { Match($0, way: .secret) }
+        if let token: Match = token(withSecret: text) { found.append(token) }
+        return found
+    }
+
+    /// Matches a token whose signature or secret is valid, even if a rule rejects it.
     private func token(withSecret text: String) -> Match? {
         let verdict: Verdict = TokenVerifier.verify(text.utf8.span, in: view, now: now)
         switch verdict {

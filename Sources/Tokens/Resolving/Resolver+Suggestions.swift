@@ -15,10 +15,10 @@ extension Resolver {
     package func nearMatches(of text: String) -> [String] {
         let wanted: [UInt8] = Self.folded(text)
         func isNear(_ name: String) -> Bool {
-            name != text
-                && [name[...], name.drop { $0 != ":" }].map(Self.folded).contains {
-                    !$0.isEmpty && ($0 == wanted || wanted.count >= Self.prefixLengthMin && $0.starts(with: wanted))
-                }
+            guard name != text else { return false }
+            // A subject is also compared without the prefix of its issuer.
+            let forms: [Substring] = [name[...], name.drop { $0 != ":" }]
+            return forms.contains { Self.isSimilar(Self.folded($0), to: wanted) }
         }
         func near(_ names: [String]) -> [String] {
             Set(names).filter(isNear).sorted { ($0.utf8.count, $0) < ($1.utf8.count, $1) }
@@ -28,12 +28,19 @@ extension Resolver {
         }
         let credentials: [AccessItem] =
             allItems.filter { !$0.kind.isShared && !$0.isDeleted } + tokens.prefix(Self.namesakesMax).map(view.item)
-        let names: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
-        let owners: [String] = near(names + (roles == nil ? Array(view.state.issuers.keys) : []))
+
+        var ownerNames: [String] = credentials.flatMap { [$0.owner] + Identifier.names(ofID: $0.id, in: view.state) }
+        if roles == nil { ownerNames += view.state.issuers.keys }
+        var suggestions: [String] = near(ownerNames)
         // A token's name reaches only that token, so it is suggested only if no owner is similar.
-        return Array(
-            (owners.isEmpty ? near(credentials.map(\.name) + credentials.map(\.id)) : owners).prefix(
-                Self.suggestionsMax))
+        if suggestions.isEmpty { suggestions = near(credentials.map(\.name) + credentials.map(\.id)) }
+        return Array(suggestions.prefix(Self.suggestionsMax))
+    }
+
+    /// Both arguments are folded.
+    private static func isSimilar(_ name: [UInt8], to wanted: [UInt8]) -> Bool {
+        guard !name.isEmpty else { return false }
+        return name == wanted || (wanted.count >= prefixLengthMin && name.starts(with: wanted))
     }
 
     /// What to do when the text matches nothing.
@@ -48,19 +55,24 @@ extension Resolver {
             return "Run `credence token explain` to see why this token is not recognized."
         }
         let subject: String = view.state.issuers.isEmpty ? "SUBJECT" : "[ISSUER:]SUBJECT"
-        return "For a subject that has only unnamed tokens, use `credence revoke --kind owner --unseen \(subject)`."
-            + (view.state.authorities.isEmpty
-                ? "" : " For a certificate that a trusted CA issued, use its fingerprint.")
+        var advice =
+            "For a subject that has only unnamed tokens, use `credence revoke --kind owner --unseen \(subject)`."
+        if !view.state.authorities.isEmpty {
+            advice += " For a certificate that a trusted CA issued, use its fingerprint."
+        }
+        return advice
     }
 
     /// Warnings for a request that takes the text literally as a subject or an owner.
     package func warnings(forSubject text: String) -> [String] {
         let found: [Match] = matches(of: text)
         guard !found.contains(where: { $0.kind == .owner && $0.way == .name }) else { return [] }
-        var warnings: [String] = found.filter { !$0.standing.hasEnded && $0.kind != .certificate && $0.kind != .client }
-            .prefix(Self.suggestionsMax).map {
-                "This text also identifies a credential that was not revoked. To revoke it, run `\(Remedy.revoke($0.id, kind: $0.kind).command)`."
-            }
+        let unaffected: [Match] = found.filter {
+            !$0.standing.hasEnded && $0.kind != .certificate && $0.kind != .client
+        }
+        var warnings: [String] = unaffected.prefix(Self.suggestionsMax).map {
+            "This text also identifies a credential that was not revoked. To revoke it, run `\(Remedy.revoke($0.id, kind: $0.kind).command)`."
+        }
         let near: [String] = found.isEmpty ? nearMatches(of: text) : []
         if !near.isEmpty {
             warnings.append(
@@ -82,7 +94,9 @@ extension Resolver {
     /// The ASCII letters and digits in lower case, or the whole text in lower case if it has none.
     private static func folded(_ text: some StringProtocol) -> [UInt8] {
         let bytes = Array(text.lowercased().utf8)
-        let plain: [UInt8] = bytes.filter { (0x30...0x39).contains($0) || (0x61...0x7A).contains($0) }
+        let digits: ClosedRange<UInt8> = UInt8(ascii: "0")...UInt8(ascii: "9")
+        let letters: ClosedRange<UInt8> = UInt8(ascii: "a")...UInt8(ascii: "z")
+        let plain: [UInt8] = bytes.filter { digits.contains($0) || letters.contains($0) }
         return plain.isEmpty ? bytes : plain
     }
 }

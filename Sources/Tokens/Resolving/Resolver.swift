@@ -43,64 +43,83 @@ package struct Resolver: Sendable {
         _ text: String, kind: Match.Kind? = nil, acceptsUnseen: Bool = false, withDescendants: Bool = false
     ) -> [Match] {
         if !LeakedText.certificates(in: text).isEmpty {
-            return secrets(among: Self.candidates(in: text)).filter { $0.kind == kind ?? $0.kind }
+            return secrets(among: Self.candidates(in: text)).filter { kind == nil || $0.kind == kind }
         }
         var found: [Match] = matches(of: text, kind: kind)
+
         // A leak can have revoked secrets beside valid ones, and some revocations can be undone.
-        if case let secrets = found.filter({ $0.way == .secret }), secrets.count > 1 { return secrets }
-        if !found.contains(where: \.way.isUnique), let unseen = unseen(Identifier(text), kind: kind) {
-            // A name must not hide the ID of a token or certificate that is not stored.
-            return acceptsUnseen ? [unseen] : found.isEmpty ? [] : found + [unseen]
+        let foundSecrets: [Match] = found.filter { $0.way == .secret }
+        if foundSecrets.count > 1 { return foundSecrets }
+
+        // A name must not hide the ID of a token or certificate that is not stored.
+        let hasUniqueMatch: Bool = found.contains(where: \.way.isUnique)
+        if !hasUniqueMatch, let unseen: Match = unseen(Identifier(text), kind: kind) {
+            if acceptsUnseen { return [unseen] }
+            return found.isEmpty ? [] : found + [unseen]
         }
+
         if kind == .owner {
-            if acceptsUnseen || found.contains(where: { $0.way == .name }) { found.removeAll { $0.way != .name } }
+            // The exact name wins over the same name at an issuer.
+            let takesTextLiterally = acceptsUnseen || found.contains { $0.way == .name }
+            if takesTextLiterally { found.removeAll { $0.way != .name } }
             if found.isEmpty, acceptsUnseen, isVisible(text), !view.isAPIKey(text) {
                 return [Match(kind: .owner, id: text, name: text, way: .format)]
             }
         }
-        // An owner can have unnamed tokens, so it counts even if none of its stored credentials works.
-        let preferred: [Match] = Self.preferred(found) {
-            $0.standing.isCurrent || $0.kind == .owner || withDescendants && canIssue($0)
-        }
-        let owners: [String] = preferred.filter { $0.kind == .owner && isEquivalent(owner: $0.id, toTokensNamed: text) }
-            .map(\.id)
-        return preferred.filter { $0.subject.map(owners.contains) != true }
+        return omittingTokensOfEquivalentOwners(preferred(found, withDescendants: withDescendants), named: text)
     }
 
     /// An ID wins over a name, and an active credential wins over one that is revoked or expired.
-    private static func preferred(_ matches: [Match], isActive: (Match) -> Bool) -> [Match] {
+    private func preferred(_ matches: [Match], withDescendants: Bool) -> [Match] {
         let unique: [Match] = matches.filter(\.way.isUnique)
         let candidates: [Match] = unique.isEmpty ? matches : unique
-        let active: [Match] = candidates.filter(isActive)
+        let active: [Match] = candidates.filter { match in
+            // An owner can have unnamed tokens, so it counts even if none of its stored credentials works.
+            match.standing.isCurrent || match.kind == .owner || (withDescendants && canIssue(match))
+        }
         return active.isEmpty ? candidates : active
+    }
+
+    /// If the text names both an owner and tokens that are equivalent to it, only the owner remains.
+    private func omittingTokensOfEquivalentOwners(_ matches: [Match], named text: String) -> [Match] {
+        let owners: [String] = matches.filter { $0.kind == .owner && isEquivalent(owner: $0.id, toTokensNamed: text) }
+            .map(\.id)
+        return matches.filter { match in
+            guard let subject: String = match.subject else { return true }
+            return !owners.contains(subject)
+        }
     }
 
     private func canIssue(_ match: Match) -> Bool { match.principal(in: view.state) != nil }
 
+    /// A match for a text that only has the format of a fingerprint or a token ID. A caller with roles gets none.
     private func unseen(_ identifier: Identifier, kind: Match.Kind?) -> Match? {
         guard roles == nil else { return nil }
-        if let fingerprint = identifier.fingerprint, kind ?? .certificate == .certificate {
+        if let fingerprint = identifier.fingerprint, kind == nil || kind == .certificate {
             return Match(kind: .certificate, id: fingerprint, name: "", way: .format)
         }
-        guard TokenIDText.isStandard(identifier.id), kind ?? .token == .token else { return nil }
+        guard TokenIDText.isStandard(identifier.id), kind == nil || kind == .token else { return nil }
         return Match(kind: .token, id: identifier.id, name: "", way: .format)
     }
 
     // MARK: Roles
 
+    /// Whether the caller may see the credentials of this owner.
     func isVisible(_ owner: String) -> Bool {
-        roles?.contains { RolePattern.matches(owner, anyOf: $0.limits.subjects) } ?? true
+        guard let roles else { return true }
+        return roles.contains { RolePattern.matches(owner, anyOf: $0.limits.subjects) }
     }
 
     /// A role sees what it may revoke.
     static func isVisible(_ item: AccessItem, to roles: [RoleRecord]?, in state: TrustState) -> Bool {
-        roles?.contains { role in
+        guard let roles else { return true }
+        return roles.contains { role in
             switch item.kind {
             case .token: !item.isDeleted && RolePattern.matches(item.owner, anyOf: role.limits.subjects)
             case .certificate: RolePattern.matches(item.owner, anyOf: role.limits.subjects)
             case .addToken: state.addTokens[item.id]?.roleID == role.id && role.allows(.certificates)
             case .oauthClient, .joinToken, .authority, .issuer, .importedKey, .member, .role: false
             }
-        } ?? true
+        }
     }
 }

@@ -8,35 +8,41 @@ package struct TokenList: Sendable {
     /// The positions of the entries that identify several tokens that have not ended, or an owner. Those tokens stay valid.
     package private(set) var ambiguous: [Int] = []
 
+    /// The length of the token IDs that Credence assigns.
+    private static let assignedIDLength: Int = 22
+
     /// - Parameter roles: the caller's roles, or nil for an administrator.
     package init(_ entries: [String], in view: TokenView, at now: Int64, roles: [RoleRecord]?) {
         func isVisible(_ record: NamedTokenRecord) -> Bool {
             Resolver.isVisible(view.item(of: record), to: roles, in: view.state)
         }
-        var literal: [String] = []
+        var literalIDs: [String] = []
         ids = entries
-        // Users choose names, so a name never takes the place of an ID that Credence assigned.
-        for (position, text) in entries.enumerated() where text.utf8.count != 22 || !TokenIDText.isStandard(text) {
-            let mayBeStored: Bool =
-                view.state.mayHaveTokens(withNameOrSubject: text) || Identifier.token(for: text, in: view.state) != nil
-            guard mayBeStored else { continue }
+        for (position, text) in entries.enumerated() where Self.needsResolving(text, in: view.state) {
             let found: [NamedTokenRecord] = Resolver.storedTokens(text, in: view, at: now, where: isVisible)
             if found.count == 1 {
                 ids[position] = found[0].id
                 // The text can also be the ID of a token that was signed elsewhere. A role cannot revoke such a token by its ID.
-                if roles == nil, found[0].id != text,
-                    (try? RevokeToken(tokenID: text, expiresAt: nil, reason: nil).check()) != nil
-                {
-                    literal.append(text)
-                }
+                if roles == nil, found[0].id != text, Self.isValidTokenID(text) { literalIDs.append(text) }
             }
-            let others = [AnySequence(found), view.state.tokens(ofSubject: text)].joined()
-            if others.contains(where: {
+            let identifiedTokens = [AnySequence(found), view.state.tokens(ofSubject: text)].joined()
+            let leavesOtherTokens: Bool = identifiedTokens.contains {
                 $0.id != ids[position] && isVisible($0) && !view.standing(of: $0, at: now).hasEnded
-            }) {
-                ambiguous.append(position)
             }
+            if leavesOtherTokens { ambiguous.append(position) }
         }
-        ids += literal
+        ids += literalIDs
+    }
+
+    /// False for an entry that can only be used as the ID that it is.
+    private static func needsResolving(_ text: String, in state: TrustState) -> Bool {
+        // Users choose names, so a name never takes the place of an ID that Credence assigned.
+        let isAssignedID = text.utf8.count == assignedIDLength && TokenIDText.isStandard(text)
+        if isAssignedID { return false }
+        return state.mayHaveTokens(withNameOrSubject: text) || Identifier.token(for: text, in: state) != nil
+    }
+
+    private static func isValidTokenID(_ text: String) -> Bool {
+        (try? RevokeToken(tokenID: text, expiresAt: nil, reason: nil).check()) != nil
     }
 }
