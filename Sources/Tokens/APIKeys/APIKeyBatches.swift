@@ -6,12 +6,20 @@ package import TrustStore
 /// Members store tokens by ID. In any other order, almost every key would make them rewrite a database page.
 package struct APIKeyBatches: Sendable {
     private struct Entry {
-        /// The first characters of the ID.
+        /// The first eight bytes of the key's ID as a number, so that most comparisons need no string.
         let order: UInt64
         let hash: APIKeyHash
+        /// The line of the file.
         let line: UInt32
+        /// The position in `blocks` of the block that has the entry's JSON.
         let block: UInt32
+        /// The position of the JSON within that block.
         let range: Range<Int32>
+
+        func isSentBefore(_ other: Entry) -> Bool {
+            guard order == other.order else { return order < other.order }
+            return (hash.text, line) < (other.hash.text, other.line)
+        }
     }
 
     private static let previewCount: Int = 5
@@ -32,12 +40,13 @@ package struct APIKeyBatches: Sendable {
     package var count: Int { entries.count }
 
     mutating func add(_ key: ImportAPIKeys.Key, encoded: [UInt8], line: Int) {
-        if (blocks.last?.count ?? Self.blockBytes) + encoded.count > Self.blockBytes {
+        let freeByteCount: Int = Self.blockBytes - (blocks.last?.count ?? Self.blockBytes)
+        if encoded.count > freeByteCount {
             blocks.append([])
             blocks[blocks.count - 1].reserveCapacity(Self.blockBytes)
         }
         let block: Int = blocks.count - 1
-        let start = Int32(blocks[blocks.count - 1].count)
+        let start = Int32(blocks[block].count)
         blocks[block] += encoded
         let order: UInt64 = key.hash.tokenID.utf8.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
         entries.append(
@@ -49,8 +58,9 @@ package struct APIKeyBatches: Sendable {
         if key.scopes.isEmpty { countWithoutScopes += 1 }
     }
 
+    /// Puts the entries in the order in which they are sent. Throws if two of them have the same hash.
     mutating func sort() throws(APIKeyFile.Flaw) {
-        entries.sort { $0.order == $1.order ? ($0.hash.text, $0.line) < ($1.hash.text, $1.line) : $0.order < $1.order }
+        entries.sort { $0.isSentBefore($1) }
         for (earlier, later) in zip(entries, entries.dropFirst()) where earlier.hash == later.hash {
             throw APIKeyFile.Flaw(line: Int(later.line), message: "the hash is the same as on line \(earlier.line)")
         }
@@ -58,9 +68,9 @@ package struct APIKeyBatches: Sendable {
 
     /// The line of the file that has the hash of this key.
     package func line(ofKey key: String) -> Int? {
-        let short = APIKeyHash(ofKey: key.utf8.span)
-        let long: APIKeyHash? = APIKeyHash(sha512Of: key.utf8.span)
-        return entries.first { $0.hash == short || $0.hash == long }.map { Int($0.line) }
+        let sha256 = APIKeyHash(ofKey: key.utf8.span)
+        let sha512: APIKeyHash? = APIKeyHash(sha512Of: key.utf8.span)
+        return entries.first { $0.hash == sha256 || $0.hash == sha512 }.map { Int($0.line) }
     }
 
     /// The entries for the next request. The result is empty when all have been taken.
@@ -68,14 +78,18 @@ package struct APIKeyBatches: Sendable {
         var batch: [JSON] = []
         var byteCount: Int = 0
         for entry in entries[sentCount...].prefix(countMax) where byteCount < bytesMax {
-            // The encoder wrote these bytes. If they did not parse, the member would reject the null.
-            let bytes: [UInt8] = blocks[Int(entry.block)]
-            batch.append(
-                (try? JSON(trusting: bytes.span.extracting(Int(entry.range.lowerBound)..<Int(entry.range.upperBound))))
-                    ?? .null)
+            batch.append(json(of: entry))
+            // One more byte counts for the comma between entries.
             byteCount += entry.range.count + 1
         }
         sentCount += batch.count
         return batch
+    }
+
+    private func json(of entry: Entry) -> JSON {
+        let block: [UInt8] = blocks[Int(entry.block)]
+        let range: Range<Int> = Int(entry.range.lowerBound)..<Int(entry.range.upperBound)
+        // The encoder wrote these bytes. If they did not parse, the member would reject the null.
+        return (try? JSON(trusting: block.span.extracting(range))) ?? .null
     }
 }

@@ -11,6 +11,9 @@ package enum APIKeyEntry {
         "sha256", "sha512", "subject", "name", "scopes", "audience", "expires_at", "last_four", "metadata",
     ]
 
+    /// A shorter name or subject is not checked for being the key itself.
+    private static let checkedKeyBytesMin: Int = 16
+
     /// - Parameter secondsMax: the setting `api_key_seconds_max`.
     package static func key(_ json: JSON, secondsMax: Int64, now: Int64) throws(JSONFieldError) -> ImportAPIKeys.Key {
         var reader = try JSONObjectReader(json)
@@ -26,10 +29,7 @@ package enum APIKeyEntry {
             request.audiences = try reader.optionalStrings("audience") ?? []
         }
         try request.checkForAPIKey(secondsMax: secondsMax)
-        let (hash, isSHA512): (APIKeyHash, Bool) = try hash(&reader)
-        var secret = StoredAPIKey(
-            hash: hash, prefix: nil, lastFour: try lastFour(&reader), metadata: try metadata(&reader))
-        secret.isSHA512 = isSHA512
+        let secret: StoredAPIKey = try secret(&reader)
         let name: String = request.name ?? request.subject
         for (field, text) in [("name", name), ("subject", request.subject)] where isKey(text, of: secret) {
             throw JSONFieldError(field: field, "is the key itself, which must not be stored")
@@ -48,7 +48,9 @@ package enum APIKeyEntry {
     {
         var edit = APIKeyEdit(of: record)
         if !key.subject.hasSameBytes(as: record.subject) { edit.newSubject = key.subject }
-        if entry["name"] != nil || record.name == record.subject, !key.name.hasSameBytes(as: record.name) {
+        // A name that equals the subject is the default, so it follows the subject.
+        let setsName = entry["name"] != nil || record.name == record.subject
+        if setsName, !key.name.hasSameBytes(as: record.name) {
             edit.name = key.name
         }
         if entry["scopes"] != nil, Set(key.scopes) != Set(record.scopes) { edit.scopes = key.scopes }
@@ -59,44 +61,52 @@ package enum APIKeyEntry {
         if record.apiKey?.hash == key.hash, key.secret.lastFour != record.apiKey?.lastFour {
             edit.lastFour = key.secret.lastFour
         }
-        // A default lifetime would give another time in each run.
-        if let end: JSON = entry["expires_at"], key.expiresAt != record.expiresAt,
-            key.expiresAt == StoredAPIKey.neverExpiresAt || end != .null && end != "infinity"
-        {
-            edit.expiresAt = key.expiresAt
+        if let expiry: JSON = entry["expires_at"], key.expiresAt != record.expiresAt {
+            // A default lifetime would give another time in each run.
+            let namesNoTime = expiry == .null || expiry == "infinity"
+            let hasDefaultLifetime = namesNoTime && key.expiresAt != StoredAPIKey.neverExpiresAt
+            if !hasDefaultLifetime { edit.expiresAt = key.expiresAt }
         }
         return edit
     }
 
-    private static func hash(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> (APIKeyHash, Bool) {
-        let long: String? = try reader.optionalString("sha512")
-        guard long == nil || !reader.has("sha256") else {
-            throw JSONFieldError(field: "sha512", "cannot be combined with sha256")
-        }
-        let (field, other): (String, String) = long == nil ? ("sha256", "sha512") : ("sha512", "sha256")
+    private static func secret(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> StoredAPIKey {
+        let isSHA512: Bool = try reader.optionalString("sha512") != nil
+        if isSHA512, reader.has("sha256") { throw JSONFieldError(field: "sha512", "cannot be combined with sha256") }
+        var secret = StoredAPIKey(
+            hash: try hash(&reader, isSHA512: isSHA512), prefix: nil, lastFour: try lastFour(&reader),
+            metadata: try metadata(&reader))
+        secret.isSHA512 = isSHA512
+        return secret
+    }
+
+    private static func hash(_ reader: inout JSONObjectReader, isSHA512: Bool) throws(JSONFieldError) -> APIKeyHash {
+        let field: String = isSHA512 ? "sha512" : "sha256"
         let text: String = try reader.string(field)
-        guard let (hash, isSHA512) = APIKeyHash.parsing(text) else {
+        guard let (hash, hasSHA512Length) = APIKeyHash.parsing(text) else {
             throw JSONFieldError(
                 field: field,
                 text.contains("$")
                     ? "is a salted hash, such as bcrypt or PBKDF2, which cannot be imported"
                     : "must be the SHA-\(field.suffix(3)) hash of the key, in hexadecimal or base64")
         }
-        guard isSHA512 == (long != nil) else {
-            throw JSONFieldError(field: field, "has the length of another hash; name the field \(other)")
+        guard hasSHA512Length == isSHA512 else {
+            let otherField: String = isSHA512 ? "sha256" : "sha512"
+            throw JSONFieldError(field: field, "has the length of another hash; name the field \(otherField)")
         }
-        return (hash, isSHA512)
+        return hash
     }
 
     private static func isKey(_ text: String, of secret: StoredAPIKey) -> Bool {
-        guard text.utf8.count >= 16 else { return false }
-        return secret.isSHA512
-            ? APIKeyHash(sha512Of: text.utf8.span) == secret.hash : APIKeyHash(ofKey: text.utf8.span) == secret.hash
+        guard text.utf8.count >= checkedKeyBytesMin else { return false }
+        if secret.isSHA512 { return APIKeyHash(sha512Of: text.utf8.span) == secret.hash }
+        return APIKeyHash(ofKey: text.utf8.span) == secret.hash
     }
 
     private static func lastFour(_ reader: inout JSONObjectReader) throws(JSONFieldError) -> String? {
         guard let text: String = try reader.optionalString("last_four") else { return nil }
-        guard (1...4).contains(text.utf8.count), text.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
+        let visibleASCII: ClosedRange<UInt8> = 0x21...0x7E
+        guard (1...4).contains(text.utf8.count), text.utf8.allSatisfy(visibleASCII.contains) else {
             throw JSONFieldError(field: "last_four", "must be the last four characters of the key")
         }
         return text
@@ -114,7 +124,9 @@ package enum APIKeyEntry {
         guard let value, value != "infinity" else {
             return secondsMax > 0 ? now + secondsMax : StoredAPIKey.neverExpiresAt
         }
-        let end: Int64 = try time(value.stringValue ?? value.integerValue.map { String($0) } ?? "")
+        var text: String = value.stringValue ?? ""
+        if let seconds: Int64 = value.integerValue { text = String(seconds) }
+        let end: Int64 = try time(text)
         guard secondsMax == 0 || end <= now + secondsMax else {
             throw JSONFieldError(
                 field: "expires_at", "is later than the role or the setting api_key_seconds_max allows")
@@ -124,11 +136,8 @@ package enum APIKeyEntry {
 
     /// A duration is rejected, because a repeated import would read it differently.
     private static func time(_ text: String) throws(JSONFieldError) -> Int64 {
-        // PostgreSQL omits the minutes of an offset.
-        let hasShortOffset: Bool = text.utf8.count > 18 && text.dropLast(2).last.map { $0 == "+" || $0 == "-" } == true
-        let whole: String = hasShortOffset ? text + ":00" : text
-        let isAbsolute: Bool = whole.utf8.count >= 10 && whole.utf8.prefix(4).allSatisfy { (0x30...0x39).contains($0) }
-        guard isAbsolute, let seconds = try? TimeText.seconds(whole, now: 0, .future).lowerBound,
+        let whole: String = hasOffsetWithoutMinutes(text) ? text + ":00" : text
+        guard beginsLikeAbsoluteTime(whole), let seconds = try? TimeText.seconds(whole, now: 0, .future).lowerBound,
             (0...RFC3339.secondsMax).contains(seconds)
         else {
             throw JSONFieldError(
@@ -137,5 +146,19 @@ package enum APIKeyEntry {
             )
         }
         return seconds
+    }
+
+    /// PostgreSQL omits the minutes of an offset, as in `2027-01-31 12:00:00+01`.
+    private static func hasOffsetWithoutMinutes(_ text: String) -> Bool {
+        guard text.utf8.count >= "2027-01-31 12:00+01".utf8.count, let sign: Character = text.dropLast(2).last else {
+            return false
+        }
+        return sign == "+" || sign == "-"
+    }
+
+    /// A date and a current time in Unix seconds both have at least ten characters, and begin with four digits.
+    private static func beginsLikeAbsoluteTime(_ text: String) -> Bool {
+        let digits: ClosedRange<UInt8> = UInt8(ascii: "0")...UInt8(ascii: "9")
+        return text.utf8.count >= 10 && text.utf8.prefix(4).allSatisfy(digits.contains)
     }
 }

@@ -11,6 +11,8 @@ package struct APIKeyFile: Sendable {
 
     /// The format is chosen once this much has been read.
     private static let startBytes: Int = 1_024
+    /// The first byte of U+FFFD in UTF-8. Searching for it is much cheaper than searching for the character.
+    private static let replacementLeadByte: UInt8 = 0xEF
     private static let escapingAdvice: String =
         "backslashes may have been doubled, as mysql and COPY in text format do; export CSV with `psql --csv`, or JSON_OBJECT rows with `mysql --raw --skip-column-names`"
 
@@ -19,9 +21,12 @@ package struct APIKeyFile: Sendable {
     private let secondsMax: Int64
     private let now: Int64
     private var decoder = TextDecoder()
+    /// The beginning of the file, which is collected until the format is chosen.
     private var start: [UInt8] = []
+    /// Nil until the format is chosen.
     private var rows: DelimitedRows?
     private var isJSON: Bool = false
+    /// The names in the header of a CSV file. Empty until the header has been read.
     private var columns: [String] = []
     private var batches = APIKeyBatches()
 
@@ -46,26 +51,38 @@ package struct APIKeyFile: Sendable {
         if rows == nil {
             start += text
             guard start.count >= Self.startBytes || isLast else { return }
-            isJSON = start.first { $0 > UInt8(ascii: " ") }.map("{[".utf8.contains) ?? false
+            isJSON = Self.beginsLikeJSON(start)
             rows = DelimitedRows(start, isComplete: isLast)
         }
-        while let entry: JSONObject = isJSON ? try nextLine() : try nextRow() { try add(entry) }
+        while let entry: JSONObject = try nextEntry() { try add(entry) }
+    }
+
+    private static func beginsLikeJSON(_ text: [UInt8]) -> Bool {
+        let firstVisibleByte: UInt8? = text.first { $0 > UInt8(ascii: " ") }
+        return firstVisibleByte == UInt8(ascii: "{") || firstVisibleByte == UInt8(ascii: "[")
+    }
+
+    /// Returns nil if the text that has been read has no further complete entry.
+    private mutating func nextEntry() throws(Flaw) -> JSONObject? {
+        if isJSON { return try nextLine() }
+        return try nextRow()
     }
 
     private mutating func add(_ row: JSONObject) throws(Flaw) {
         var entry: JSONObject = row
-        for member in defaults.members where entry[member.name] ?? .null == .null { entry[member.name] = member.value }
+        for member in defaults.members {
+            let isMissing = (entry[member.name] ?? .null) == .null
+            if isMissing { entry[member.name] = member.value }
+        }
         do throws(JSONFieldError) {
-            // In JSON, a single audience can contain a space.
-            for member in row.members
-            where !isJSON || member.name != "audience" || member.value.stringValue?.hasPrefix("[") == true {
+            for member in row.members where mayNeedConversion(member) {
                 if let value: JSON = try ExportedValue.converted(member.value, in: member.name) {
                     entry[member.name] = value
                 }
             }
             let key: ImportAPIKeys.Key = try APIKeyEntry.key(.object(entry), secondsMax: secondsMax, now: now)
             let bytes: [UInt8] = JSON.object(entry).encoded()
-            if bytes.contains(0xEF), hasDamagedText(entry) {
+            if bytes.contains(Self.replacementLeadByte), hasDamagedText(entry) {
                 throw JSONFieldError(field: "", "must be valid UTF-8; export the file in that encoding")
             }
             batches.add(key, encoded: bytes, line: rows?.line ?? 0)
@@ -75,6 +92,12 @@ package struct APIKeyFile: Sendable {
         guard batches.count <= StateLimits.namedTokensMax else {
             throw flaw("a cluster stores at most \(StateLimits.namedTokensMax) keys")
         }
+    }
+
+    /// In JSON, a single audience can contain a space, so it must not be split into words.
+    private func mayNeedConversion(_ member: JSONObject.Member) -> Bool {
+        guard isJSON, member.name == "audience" else { return true }
+        return member.value.stringValue?.hasPrefix("[") == true
     }
 
     /// Metadata may already contain replacement characters. In any other field, they would identify something else.
@@ -123,7 +146,8 @@ package struct APIKeyFile: Sendable {
         }
         var entry = JSONObject()
         for (column, cell) in zip(columns, cells) {
-            let text: String = cell.utf8.first == 0x20 || cell.utf8.last == 0x20 ? PlainText.trimmed(cell) : cell
+            let isPadded = cell.utf8.first == UInt8(ascii: " ") || cell.utf8.last == UInt8(ascii: " ")
+            let text: String = isPadded ? PlainText.trimmed(cell) : cell
             // These are the ways in which databases write a missing value.
             let isMissing: Bool = text.isEmpty || text == "\\N" || text == "NULL"
             entry[column] = isMissing ? .null : .string(text)
@@ -138,14 +162,17 @@ package struct APIKeyFile: Sendable {
     private mutating func nextCells() throws(Flaw) -> [String]? {
         let cells: [String]?
         do throws(DelimitedRows.Flaw) { cells = try rows?.next() } catch { throw flaw("\(error)") }
-        if let cells, cells.count == 1,
-            cells[0].contains("-+-") || cells[0].hasSuffix(" rows)") || cells[0] == "(1 row)"
-        {
+        if let cells, cells.count == 1, Self.isTableDecoration(cells[0]) {
             throw flaw(
                 "this is a table that was formatted for reading; export it with `psql --csv`, `mysql --batch` or `sqlite3 -header -csv`"
             )
         }
         return cells
+    }
+
+    /// Whether this is the rule below the header of a formatted table, or the row count after it.
+    private static func isTableDecoration(_ line: String) -> Bool {
+        line.contains("-+-") || line.hasSuffix(" rows)") || line == "(1 row)"
     }
 
     /// An unknown column is an error, because it could say that a key is revoked or disabled.
@@ -163,5 +190,4 @@ package struct APIKeyFile: Sendable {
         guard !names.isEmpty else { throw flaw("the first row must name the columns") }
         return names
     }
-
 }

@@ -53,8 +53,13 @@ enum APIKeyLookup {
     static func mayBeImported(_ text: Span<UInt8>) -> Bool {
         guard (importedBytesMin...keyBytesMax).contains(text.count), !beginsLikeJWT(text) else { return false }
         let bytes: ArraySlice<UInt8> = copy(text)
-        return bytes.allSatisfy { (0x21...0x7E).contains($0) && !"\"'`{".utf8.contains($0) }
-            && !APIKeyText.hasShape(bytes) && (try? JWSCompact(parsing: text)) == nil
+        guard bytes.allSatisfy({ isKeyCharacter($0) }), !APIKeyText.hasShape(bytes) else { return false }
+        return (try? JWSCompact(parsing: text)) == nil
+    }
+
+    /// Visible ASCII characters, except for quotation marks and the opening brace.
+    private static func isKeyCharacter(_ byte: UInt8) -> Bool {
+        (0x21...0x7E).contains(byte) && !"\"'`{".utf8.contains(byte)
     }
 
     /// A random key can begin with `eyJ` too, so the period is required.
@@ -75,6 +80,7 @@ extension APIKeyHash {
         self.init(stream.finalizeAndRestart())
     }
 
+    /// The first `byteCount` bytes of the SHA-512 hash. Only imported keys have such a hash.
     init?(sha512Of key: Span<UInt8>) {
         let digest: [UInt8] = SHA512.hash(key)
         self.init(digest.span.extracting(first: Self.byteCount))
@@ -93,7 +99,7 @@ extension TokenView {
         guard hasAPIKeys else { return nil }
         let hash = APIKeyHash(ofKey: text)
         if let record: NamedTokenRecord = state.apiKey(withHash: hash) { return (record, hash) }
-        guard hasSHA512Keys, let long = APIKeyHash(sha512Of: text) else { return nil }
-        return state.apiKey(withHash: long).map { ($0, long) }
+        guard hasSHA512Keys, let sha512 = APIKeyHash(sha512Of: text) else { return nil }
+        return state.apiKey(withHash: sha512).map { ($0, sha512) }
     }
 }

@@ -19,6 +19,7 @@ package enum APIKeyMinter {
             throw .invalid(error)
         }
         let roleSecondsMax: Int64 = request.roleID.flatMap { view.state.roles[$0] }?.limits.secondsMax ?? 0
+        // A limit of zero means no limit. Without a requested lifetime, the key gets the longest one that is allowed.
         let lifetime: Int64? = request.lifetimeSeconds ?? [secondsMax, roleSecondsMax].filter { $0 > 0 }.min()
         var record = RecordToken(
             id: secret.hash.tokenID, name: request.name ?? request.subject, subject: request.subject,
@@ -35,6 +36,7 @@ package enum APIKeyMinter {
         return record
     }
 
+    /// The stored form of a key's metadata. It is nil for an empty object.
     package static func encoded(_ metadata: JSONObject?) throws(JSONFieldError) -> [UInt8]? {
         guard let metadata, !metadata.isEmpty else { return nil }
         let bytes: [UInt8] = JSON.object(metadata).encoded()
@@ -62,11 +64,11 @@ extension MintRequest {
         guard claims.isEmpty else {
             throw JSONFieldError(field: "claims", "cannot be set for an API key; use metadata")
         }
-        let ofSignedTokens: [(field: String, isSet: Bool)] = [
+        let jwtFields: [(field: String, isSet: Bool)] = [
             ("not_before", notBeforeAt != nil), ("algorithm", algorithm != nil), ("type", type != .jwt),
             ("certificate_fingerprint", certificateFingerprint != nil),
         ]
-        if let field: String = ofSignedTokens.first(where: \.isSet)?.field {
+        if let field: String = jwtFields.first(where: \.isSet)?.field {
             throw JSONFieldError(field: field, "applies only to a JWT, and not to an API key")
         }
     }

@@ -23,6 +23,7 @@ enum BackslashEscaping {
 
     init(tabSeparated cells: [String], subject: String?) {
         let line = ArraySlice<UInt8>(cells.joined(separator: "\t").utf8)
+        // An escaped row has a single backslash only in the escape of a control character, such as `\t`.
         guard line.contains(Self.backslash), Self.singleEscapes(in: line).allSatisfy("0bfnrtv".utf8.contains) else {
             self = .absent
             return
@@ -50,6 +51,7 @@ enum BackslashEscaping {
         return found
     }
 
+    /// The code unit of each `\\uXXXX` in the text.
     private static func doubledUnicodeEscapes(in text: ArraySlice<UInt8>) -> [UInt16] {
         text.ranges(of: #"\\u"#.utf8).compactMap {
             UInt16(String(decoding: text[$0.upperBound...].prefix(4), as: UTF8.self), radix: 16)

@@ -14,39 +14,49 @@ enum ExportedValue {
     }
 
     private static func list(_ text: String, in column: String) throws(JSONFieldError) -> JSON {
-        var unreadable: JSONFieldError {
-            JSONFieldError(
+        guard let list: JSON = list(text) else {
+            throw JSONFieldError(
                 field: column,
                 "must be names separated by spaces or commas, or a JSON or PostgreSQL array of names; convert objects, nested lists and nulls in the query"
             )
         }
-        if text.hasPrefix("[") {
-            guard let list = try? JSON(parsing: text) else { throw unreadable }
-            return list
-        }
-        guard text != "null" else { throw unreadable }
+        return list
+    }
+
+    /// Returns nil if the text has none of the supported forms.
+    private static func list(_ text: String) -> JSON? {
+        if text.hasPrefix("[") { return try? JSON(parsing: text) }
+        if text == "null" { return nil }
+
+        // A name such as `{tenant}:read` begins with a brace too.
         let beginsWithPlaceholder: Bool = text.utf8.contains(UInt8(ascii: "}")) && !text.hasSuffix("}")
-        guard text.hasPrefix("{"), !beginsWithPlaceholder else {
-            return .strings(
-                text.utf8.split { $0 == 0x20 || $0 == UInt8(ascii: ",") }.map { String(decoding: $0, as: UTF8.self) })
-        }
-        // PostgreSQL writes an array as {one,"two"}, and ignores spaces around the elements.
-        guard text.hasSuffix("}") else { throw unreadable }
+        if text.hasPrefix("{"), !beginsWithPlaceholder { return names(inPostgreSQLArray: text).map(JSON.strings) }
+
+        let words = text.utf8.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: ",") }
+        return .strings(words.map { String(decoding: $0, as: UTF8.self) })
+    }
+
+    /// PostgreSQL writes an array as `{one,"two"}`, and ignores spaces around the elements.
+    ///
+    /// Returns nil for an array that is incomplete or nested, or that has a null or an escaped character.
+    private static func names(inPostgreSQLArray text: String) -> [String]? {
+        guard text.hasSuffix("}") else { return nil }
         var names: [String] = []
         for part in text.dropFirst().dropLast().split(separator: ",") {
             let element: String = PlainText.trimmed(String(part))
-            if element.first == "\"", element.last == "\"" {
+            let isQuoted = element.first == "\"" && element.last == "\""
+            if isQuoted {
                 let name = String(element.dropFirst().dropLast())
-                guard !name.contains(where: "\"\\".contains) else { throw unreadable }
+                guard !name.contains(where: "\"\\".contains) else { return nil }
                 names.append(name)
             } else {
                 guard element != "NULL", element.first != "'", !element.contains(where: "\"{}\\".contains) else {
-                    throw unreadable
+                    return nil
                 }
                 // PostgreSQL would have quoted a name with a space.
                 names += element.split(separator: " ").map(String.init)
             }
         }
-        return .strings(names)
+        return names
     }
 }
